@@ -14,6 +14,8 @@ export interface MemberKeeperModules {
   readonly host: Pick<ReplicaHost, 'serving' | 'status' | 'changeMembers' | 'transferLeadership'>;
   readonly view: Pick<JobsView, 'featureLevel'>;
   readonly roster: Roster;
+  /** Whether this member answers, and has the records of all finished jobs. */
+  readonly hasWholeHistory: (id: NodeId) => Promise<boolean>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -78,8 +80,11 @@ export class MemberKeeper {
       await this.settled();
       return false;
     }
-    const why = await this.whyNotWith(set.members.filter(({ nodeId }) => nodeId !== id));
+    const others = set.members.filter(({ nodeId }) => nodeId !== id);
+    const why = await this.whyNotWith(others);
     if (why !== '') throw failedPrecondition('REMOVAL_REFUSED', why);
+    const whyNotYet = await this.whyNotYetWith(others);
+    if (whyNotYet !== '') throw unavailable('HISTORY_INCOMPLETE', whyNotYet);
     if (id === roster.selfId) {
       await host.transferLeadership(undefined);
       throw new RequestRefusedError({ code: 'notLeader', leaderId: '' });
@@ -105,6 +110,17 @@ export class MemberKeeper {
       if (clock.monotonicMs() - askedMs < UNHEARD_AFTER_MS) await this.pause(RETRY_MS);
       else return tooFew(voters.length, silent);
     }
+  }
+
+  /** A member gets its vote long before it has fetched the finished jobs: the last one that has them all must not leave meanwhile. */
+  private async whyNotYetWith(members: readonly Member[]): Promise<string> {
+    const stays = (id: NodeId): boolean => members.some(({ nodeId }) => nodeId === id);
+    const ids = idsOf(this.present().members);
+    if (ids.every(stays)) return '';
+    const answers = await Promise.all(ids.map((id) => this.modules.hasWholeHistory(id)));
+    const whole = ids.filter((_id, index) => answers[index]);
+    if (whole.length === 0 || whole.some(stays)) return '';
+    return `Only ${whole.join(' and ')} has all finished jobs: the others still fetch them. Try again in a moment.`;
   }
 
   private isHeardSince(id: NodeId, sinceMs: number): boolean {
@@ -158,7 +174,8 @@ export class MemberKeeper {
     if (change === undefined) return;
     this.looking = true;
     try {
-      const why = await this.whyNotWith(change(this.present().members));
+      const members = change(this.present().members);
+      const why = (await this.whyNotWith(members)) || (await this.whyNotYetWith(members));
       if (why === '') await this.change(change);
       else logger.warn({ why }, 'a change of members has to wait');
     } catch (error) {

@@ -180,6 +180,21 @@ describe('a gap in history', () => {
     expect(await harness.gap.find(idOf(2))).toBeUndefined();
     await settled();
   });
+
+  it('another member says whether it has all; one that is silent or away has not', async () => {
+    const harness = new Harness();
+    harness.peer('c2', [10]);
+    const { history } = harness.peer('c3', [10]);
+    expect(await Promise.all(['c2', 'c3', 'c4'].map((id) => harness.gap.isWholeAt(id)))).toEqual([true, true, false]);
+    await history.skipTo(40, 'c1');
+    expect(await harness.gap.isWholeAt('c3')).toBe(false);
+    harness.fetch = async function* () {
+      yield await new Promise<never>(() => undefined);
+    };
+    const answer = harness.gap.isWholeAt('c2');
+    await advance(harness.clock, 1_000, 100);
+    expect(await answer).toBe(false);
+  });
 });
 
 describe('serving history', () => {

@@ -20,6 +20,8 @@ export interface HistoryGapModules {
 /** Pause before the others are asked again, when none could give it all. */
 const RETRY_MS = 1_000;
 const RETRY_AFTER_MS = 500;
+/** How long another member may take to say whether it has all. */
+const ANSWER_MS = 1_000;
 
 /**
  * A snapshot brings the active state alone. Jobs that left it meanwhile, on the other members, are missing in this coordinator's
@@ -73,6 +75,24 @@ export class HistoryGap {
       }
     }
     throw new RequestRefusedError({ code: 'noLeader', retryAfterMs: RETRY_AFTER_MS });
+  }
+
+  /** Whether another member has the records of all finished jobs. One that doesn't answer in time has none to give. */
+  isWholeAt(peer: NodeId): Promise<boolean> {
+    return new Promise((resolve) => {
+      const cancelTimeout = this.modules.timers.after(ANSWER_MS, () => resolve(false));
+      void this.knowsAllJobs(peer).then(resolve).finally(cancelTimeout);
+    });
+  }
+
+  private async knowsAllJobs(peer: NodeId): Promise<boolean> {
+    try {
+      // Who misses records can't say of a job that it never was.
+      for await (const _none of this.modules.fetch(peer, { jobId: 'never', throughSlot: '0' }));
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   private peersInOrder(): readonly NodeId[] {

@@ -267,7 +267,10 @@ function buildParts(modules: CoordinatorModules, phase: Phase): Parts {
     otherIds: () => roster.others.map(({ id }) => id),
   });
   const nodeStore = buildNodeStore(replication, time);
-  const keeper = new MemberKeeper({ ...time, host: replication.host, view: replication.state.view, roster });
+  const keeper = new MemberKeeper({
+    ...{ ...time, host: replication.host, view: replication.state.view, roster },
+    hasWholeHistory: async (id) => (id === nodeId ? !catchUp.gap.isOpen : catchUp.gap.isWholeAt(id)),
+  });
   replication.board.onChange(({ serving }) => {
     if (serving) keeper.lead();
     else keeper.yield();
