@@ -1,5 +1,5 @@
 import { VERSION } from '@synod/base';
-import { backupPassphrase, rpcSecurity } from '@synod/config';
+import { backupPassphrase, closeDirectory, rpcSecurity } from '@synod/config';
 import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { createLogger, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
@@ -44,6 +44,8 @@ export async function bootstrap(
   followCertificate(security, logger);
   const time = { clock: systemClock, timers: systemTimers, logger };
   const { id, data: directory, clusterName } = options;
+  const problem = closeDirectory(directory);
+  if (problem !== undefined) logger.warn({ problem }, 'the data directory is open to others');
   const featureLevel = Math.max(FIRST_FEATURE_LEVEL, Math.min(options.featureLevelMax, MAX_FEATURE_LEVEL));
   const durable = await openMember({
     ...time,

@@ -1,4 +1,5 @@
 export { BACKUP_KEY_OPTIONS, backupPassphrase } from './backup-key.js';
+export { closeDirectory } from './close-directory.js';
 export { UsageCommand } from './command.js';
 export { readConfigFile } from './config-file.js';
 export { CONFIG_OPTIONS, defineOptions } from './define-options.js';

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { closeDirectory } from '@synod/config';
 import { CliError } from '../failure.js';
 import type { DevOptions, DevRole } from './plan.js';
 
@@ -25,7 +26,9 @@ export class DevFiles {
     this.listFile = join(directory, 'cluster.json');
     this.shapeFile = join(directory, 'dev.json');
     try {
-      mkdirSync(join(directory, 'logs'), { recursive: true });
+      // Where it stays open, each process still closes its own directory in it.
+      closeDirectory(directory);
+      closeDirectory(join(directory, 'logs'));
     } catch (error) {
       const why = (error as NodeJS.ErrnoException).code ?? String(error);
       throw new CliError('fileUnreadable', `${directory} can't be made or written to (${why}); choose another --data`);

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { VirtualClock } from '@synod/testkit';
@@ -47,6 +47,16 @@ describe('a directory of backups', () => {
     await expect(directory.newest()).resolves.toEqual(made);
     await expect(directory.lacks(made)).resolves.toBe(false);
     await expect(directory.lacks({ ...made, sizeBytes: 7 })).resolves.toBe(true);
+  });
+
+  it.each([
+    ['is closed to others', 'by-hand.backup', 0o700],
+    ['stays as it is with files of others in it', 'dpkg.status', 0o755],
+  ])('%s', async (_, name, mode) => {
+    chmodSync(path, 0o755);
+    writeFileSync(join(path, name), '');
+    await put(directoryOf(3));
+    expect(statSync(path).mode & 0o777).toBe(mode);
   });
 
   it('has nothing of one that breaks off, or that another process of this coordinator left behind', async () => {

@@ -2,6 +2,7 @@ import { open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TypedError } from '@synod/base';
 import type { Clock, Logger } from '@synod/base';
+import { closeDirectory } from '@synod/config';
 import { renameDurably } from '@synod/storage';
 import { beginsAsBackup, BACKUP_START_BYTES } from './backup-file.js';
 import { timeInName } from './backup-store.js';
@@ -43,6 +44,7 @@ export class BackupDirectory implements BackupStore {
     let size = 0;
     try {
       await this.removeUnfinished();
+      await this.closeToOthers();
       const file = await open(unfinished, 'w', 0o600);
       try {
         for await (const part of parts) {
@@ -111,6 +113,14 @@ export class BackupDirectory implements BackupStore {
     } catch (error) {
       logger.warn({ error, path }, 'old backups could not be deleted: the next backup tries again');
     }
+  }
+
+  /** Unless other things lie there too, as in /var/backups, which their owners must reach. Each backup is closed by itself anyway. */
+  private async closeToOthers(): Promise<void> {
+    const { path } = this.options;
+    if (!(await readdir(path)).every((name) => /\.backup(\..+\.part)?$/.test(name))) return;
+    const problem = closeDirectory(path);
+    if (problem !== undefined) this.modules.logger.warn({ problem }, 'the directory of backups is open to others');
   }
 
   /** What this coordinator left behind when it was killed. */

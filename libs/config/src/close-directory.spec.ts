@@ -1,0 +1,24 @@
+import { chmodSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { closeDirectory } from './close-directory.js';
+
+describe('closing a directory', () => {
+  let root: string;
+  beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'synod-close-'))));
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  it('closes one that is there, and one that it makes', () => {
+    chmodSync(root, 0o775);
+    for (const path of [root, join(root, 'a', 'b')]) {
+      expect(closeDirectory(path)).toBeUndefined();
+      expect(statSync(path).mode & 0o777).toBe(0o700);
+    }
+  });
+
+  it('leaves one like /tmp as it is, and says so', () => {
+    chmodSync(root, 0o1777);
+    expect(closeDirectory(root)).toContain(root);
+    expect(statSync(root).mode & 0o7777).toBe(0o1777);
+  });
+});

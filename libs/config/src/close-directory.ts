@@ -1,0 +1,26 @@
+import { chmodSync, mkdirSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+
+const OF_OTHERS = 0o077;
+/** Of directories that are meant for everybody, such as /tmp. */
+const STICKY = 0o1000;
+
+/**
+ * Makes a directory if it is missing, and closes it to all but its owner. Where it stays open, as on a volume that belongs to somebody else,
+ * this gives a warning for people. Throws when it can't be made.
+ */
+export function closeDirectory(directory: string): string | undefined {
+  const path = resolve(directory);
+  mkdirSync(path, { recursive: true });
+  const { mode } = statSync(path);
+  if ((mode & OF_OTHERS) === 0) return undefined;
+  const isOpen = `other users of this host can look into ${path}`;
+  if ((mode & STICKY) !== 0 || dirname(path) === path)
+    return `${isOpen}, which they share: choose a directory below it`;
+  try {
+    chmodSync(path, mode & 0o7700);
+    return undefined;
+  } catch (error) {
+    return `${isOpen}, and it can't be closed (${(error as NodeJS.ErrnoException).code}): choose a directory that this user owns`;
+  }
+}
