@@ -32,6 +32,8 @@ const LOST_AFTER_MS = 60_000;
     cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0, apps: earlier });
     for (const id of ['w1', 'w2']) await cluster.startAgent(id, KEEP);
     await cluster.workersOnline(2);
+    const withSecret = cluster.client.submit({ exec: { command: 'true', secrets: { PASSWORD: 'db' } } });
+    await expect(withSecret).rejects.toMatchObject({ facts: { reason: 'FEATURE_LEVEL_TOO_LOW' } });
     const done = join(cluster.directory, 'done');
     const running = await startLongJobs(done);
     const ran = join(cluster.directory, 'ran');

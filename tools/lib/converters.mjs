@@ -24,6 +24,7 @@ const ALWAYS_THERE = {
   JobSpec: ['queue'],
   ExecTask: ['command', 'args'],
   ExecLimits: [],
+  HandlerTask: ['handler', 'payload'],
   HttpTask: ['url', 'method'],
   RetryPolicy: ['maxAttempts', 'maxMs', 'notRetriedExitCodes', 'notRetriedErrors'],
   PlacementOptions: [],

@@ -40,10 +40,11 @@ const LIMITS = {
 };
 const EXEC = {
   ...{ command: 'tar', args: ['-c'], env: { A: '1' }, cwd: '/tmp', stdin: Buffer.from('in'), user: 'me' },
-  limits: LIMITS,
+  ...{ limits: LIMITS, secrets: { B: 'file' }, secretEnv: ['A'], secretStdin: true },
 };
 const HTTP = {
   ...{ url: 'http://h/', method: 'POST', headers: { accept: 'text/plain' }, body: Buffer.from('{}') },
+  ...{ secrets: { authorization: 'file' }, secretHeaders: ['accept'], secretBody: true },
   ...{
     expectedStatuses: [
       { from: 200, to: 299 },
@@ -97,6 +98,7 @@ describe('an exported file', () => {
     ['a request', { ...OPTIONS, http: HTTP }],
     ['a request by its address alone', { http: { url: 'https://h/p?q=1#f' } }],
     ['a handler', { handler: { handler: 'resize', payload: Buffer.from('{"n": 1}') } }],
+    ['a secret payload', { handler: { handler: 'charge', payload: Buffer.from('1'), secretPayload: true } }],
     ['bytes that are no text', { handler: { handler: 'resize', payload: Buffer.from([0xff, 0, 0x80]) } }],
     ['a line for the shell', { exec: { command: 'sh', args: ['-c', 'a\n  b # c\n'] } }],
     ['a shell with more', { exec: { command: 'sh', args: ['-c', 'echo $1', 'sh', '027'] } }],

@@ -14,12 +14,21 @@ export function isKnown({ exec, onFailure }: JobSpec): boolean {
 export function taskFields({ exec, http, handler }: JobSpec): Fields {
   if (exec !== undefined) return { exec: execForm(exec) };
   if (http !== undefined) return { http: httpForm(http) };
-  return { handler: handler?.handler, ...contentOf('payload', handler?.payload) };
+  return {
+    handler: handler?.handler,
+    ...contentOf('payload', handler?.payload),
+    ...filled({ secretPayload: handler?.secretPayload }),
+  };
 }
 
 /** A line for the shell, a list of words, or a mapping. */
-function execForm({ command, args = [], env, cwd, stdin, user, limits }: ExecTaskSpec): unknown {
-  const others = { ...filled({ env, cwd, user }), ...contentOf('stdin', stdin), ...limitFields(limits) };
+function execForm(exec: ExecTaskSpec): unknown {
+  const { command, args = [], env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin } = exec;
+  const others = {
+    ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
+    ...contentOf('stdin', stdin),
+    ...limitFields(limits),
+  };
   if (Object.keys(others).length > 0) return { command, ...(args.length === 0 ? {} : { args }), ...others };
   const [flag, line, ...more] = args;
   return command === 'sh' && flag === '-c' && line !== undefined && more.length === 0 ? line : [command, ...args];
@@ -55,10 +64,10 @@ function sizeText(bytes: number): string {
 
 /** A URL, or a mapping. */
 function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], ...others }: HttpTaskSpec): unknown {
-  const { requestTimeoutMs, maxRedirects } = others;
+  const { requestTimeoutMs, maxRedirects, secrets, secretHeaders, secretBody } = others;
   const fields = {
     ...(method === 'GET' ? {} : { method }),
-    ...filled({ headers }),
+    ...filled({ headers, secrets, secretHeaders, secretBody }),
     ...contentOf('body', body),
     ...(expectedStatuses.length === 0 ? {} : { expectStatus: expectedStatuses.map(statusText) }),
     ...(requestTimeoutMs === undefined ? {} : { requestTimeout: formatDuration(requestTimeoutMs) }),
@@ -81,7 +90,7 @@ function contentOf(key: string, bytes: Uint8Array | undefined): Fields {
 function filled(fields: Fields): Fields {
   return Object.fromEntries(
     Object.entries(fields).filter(
-      ([, value]) => value !== undefined && Object.keys(value as object | string).length > 0,
+      ([, value]) => value === true || (value !== undefined && Object.keys(value as object | string).length > 0),
     ),
   );
 }

@@ -5,11 +5,12 @@ import { Option, type Command } from 'commander';
 import { refuseExecFlags } from './exec-options.js';
 import { checked, Unfit } from './flags.js';
 import { jobOptions, readFlagFile, type JobFlags } from './job-options.js';
+import { refuseSecretPayload, secretFiles, type SecretFlags } from './secret-options.js';
 import type { CliSession } from './session.js';
 import { readStdin } from './stdin.js';
 
 /** Flags of a request, as commander gives them. */
-export interface HttpFlags {
+export interface HttpFlags extends SecretFlags {
   readonly http?: string;
   readonly method?: string;
   readonly header?: Readonly<Record<string, string>>;
@@ -28,6 +29,7 @@ const maxRedirects = option.integer({ summary: '', min: 0, max: REDIRECTS_MAX, u
 const OTHERS = {
   ...{ method: '--method', header: '--header', body: '--body', bodyFile: '--body-file' },
   ...{ expectStatus: '--expect-status', requestTimeout: '--request-timeout', maxRedirects: '--max-redirects' },
+  ...{ secretHeader: '--secret-header', secretBody: '--secret-body' },
 } as const;
 
 /** Adds the flags of {@link HttpFlags}. */
@@ -68,8 +70,12 @@ export async function httpSpec(
   }
   if (words.length > 0) throw conflict('--http', 'takes no command');
   refuseExecFlags(flags, '--http');
+  refuseSecretPayload(flags);
   const fields = await httpFields(session, flags);
-  return { ...jobOptions(flags), http: { url: flags.http, method: methodFor(fields), ...fields } };
+  return {
+    ...jobOptions(flags),
+    http: { url: flags.http, method: methodFor(fields), ...fields, ...secretFiles(flags) },
+  };
 }
 
 /** Where nobody says it. */
@@ -92,7 +98,11 @@ export async function httpFields(session: CliSession, flags: HttpFlags): Promise
     ...(url === undefined ? {} : { url }),
     ...(name === undefined ? {} : { method: name }),
     ...(headers === undefined ? {} : { headers }),
+    ...(flags.secretHeader === undefined
+      ? {}
+      : { headers: { ...headers, ...flags.secretHeader }, secretHeaders: Object.keys(flags.secretHeader) }),
     ...(body === undefined ? {} : { body }),
+    ...(flags.secretBody ? { secretBody: true } : {}),
     ...(expectStatus === undefined ? {} : { expectedStatuses: expectStatus }),
     ...(timeoutMs === undefined ? {} : { requestTimeoutMs: timeoutMs }),
     ...(redirects === undefined ? {} : { maxRedirects: redirects }),

@@ -6,6 +6,7 @@ import type { FilePlace } from './file-place.js';
 import {
   bytesOf,
   duration,
+  flag,
   isFields,
   isNumber,
   malformed,
@@ -19,9 +20,13 @@ import type { Fields } from './job-file-fields.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from './limit-options.js';
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
-const EXEC_KEYS: readonly string[] = ['command', 'args', 'env', 'cwd', 'stdin', 'user', ...LIMIT_KEYS];
+const EXEC_KEYS: readonly string[] = [
+  ...['command', 'args', 'env', 'cwd', 'stdin', 'user', ...LIMIT_KEYS],
+  ...['secrets', 'secretEnv', 'secretStdin'],
+];
 const HTTP_KEYS: readonly string[] = [
   ...['url', 'method', 'headers', 'body', 'expectStatus', 'requestTimeout', 'maxRedirects'],
+  ...['secrets', 'secretHeaders', 'secretBody'],
 ];
 
 /** A shell line, a list of words, or a mapping. @throws CliError `fileMalformed` */
@@ -57,6 +62,18 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
     ...(stdin === undefined ? {} : { stdin: bytesOf(stdin, at.at('stdin')) }),
     ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
     ...(Object.keys(limits).length === 0 ? {} : { limits }),
+    ...secretFields(exec, at, 'secretEnv', 'secretStdin'),
+  };
+}
+
+/** What a command or a request says of secrets: its files, and under these keys which values are secret, and whether its content is. */
+function secretFields(task: Fields, at: FilePlace, namesKey: string, contentKey: string): Fields {
+  const { secrets, [namesKey]: names, [contentKey]: content } = task;
+  if (names !== undefined && !Array.isArray(names)) throw malformed(at.at(namesKey), 'needs a list of names');
+  return {
+    ...(secrets === undefined ? {} : { secrets: textMap(secrets, at.at('secrets')) }),
+    ...(names === undefined ? {} : { [namesKey]: textsOf(names, at.at(namesKey)) }),
+    ...(content === undefined ? {} : { [contentKey]: flag(content, at.at(contentKey)) }),
   };
 }
 
@@ -104,6 +121,7 @@ export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
     ...(expectStatus === undefined ? {} : { expectedStatuses: statusesOf(expectStatus, at.at('expectStatus')) }),
     ...(requestTimeout === undefined ? {} : { requestTimeoutMs: duration(requestTimeout, at.at('requestTimeout')) }),
     ...(maxRedirects === undefined ? {} : { maxRedirects: wholeNumber(maxRedirects, at.at('maxRedirects')) }),
+    ...secretFields(http, at, 'secretHeaders', 'secretBody'),
   };
 }
 

@@ -4,6 +4,7 @@ import { SUBMIT_MAX_JOBS } from '@synod/wire';
 import { FilePlace } from './file-place.js';
 import {
   duration,
+  flag,
   integer,
   isFields,
   isNumber,
@@ -27,7 +28,7 @@ import type { QueueOfFile } from './job-file-queues.js';
 /** A first word of this form is a file of jobs, not a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
 
-const JOB_KEYS: readonly string[] = ['exec', 'http', 'handler', 'payload', ...keysOf('JobSpec')];
+const JOB_KEYS: readonly string[] = ['exec', 'http', 'handler', 'payload', 'secretPayload', ...keysOf('JobSpec')];
 
 /** Keys of a document that is more than jobs. */
 const WHOLE_KEYS = ['queues', 'schedules', 'jobs'] as const;
@@ -111,13 +112,15 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
 }
 
 function parseTask(job: Fields, place: FilePlace): JobSpec {
-  const { exec, http, handler, payload } = job;
+  const { exec, http, handler, payload, secretPayload } = job;
   needsOne(job, ['exec', 'http', 'handler'], place);
   if (handler !== undefined) {
     const name = scalar(handler, place.at('handler'));
-    if (payload === undefined) return { handler: { handler: name } };
-    return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')) } };
+    const mark = secretPayload === undefined ? {} : { secretPayload: flag(secretPayload, place.at('secretPayload')) };
+    if (payload === undefined) return { handler: { handler: name, ...mark } };
+    return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')), ...mark } };
   }
+  if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
   return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
 }
 

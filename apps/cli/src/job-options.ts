@@ -17,6 +17,7 @@ import { Option, type Command } from 'commander';
 import { CliError, EXIT } from './failure.js';
 import { checked, keyValue } from './flags.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
+import type { SecretFlags } from './secret-options.js';
 import { anyDelay, timeFlag } from './timing.js';
 import { plainName } from './wire-names.js';
 
@@ -31,7 +32,7 @@ export interface PlacementOptionFlags {
  * Flags that `run` and `submit` share, as commander gives them. Those of {@link jobOptions} that nobody else reads have no line here: each is
  * the value of the field whose name it has.
  */
-export interface JobFlags extends LimitFlags, PlacementOptionFlags {
+export interface JobFlags extends LimitFlags, PlacementOptionFlags, SecretFlags {
   readonly env?: Record<string, string>;
   readonly cwd?: string;
   readonly user?: string;
@@ -69,7 +70,10 @@ export function addJobFlags(command: Command): Command {
   add('--worker-label <key=value>', 'label that its worker must have; may be repeated', keyValue('--worker-label'));
   add('--env <key=value>', 'variable of its environment; may be repeated', keyValue('--env'));
   add('--cwd <dir>', "working directory on the worker (default: a directory of the attempt's own)");
-  add('--user <name>', "user to run it as (default: the agent's own; another one needs an agent that runs as root)");
+  add(
+    '--user <name>',
+    "user to run it as (default: the agent's --job-user; another one needs an agent that runs as root)",
+  );
   add('--timeout <duration>', 'time it may run, such as 30s or 5m (default: no limit)', checked('--timeout', timeout));
   add(
     '--lost-after <duration>',

@@ -4,7 +4,8 @@ import { execFields } from './exec-options.js';
 import { httpFields, methodFor, type HttpFlags } from './http-options.js';
 import { plainOptions, retryFields, retryPolicy, type JobFlags } from './job-options.js';
 import { noTiming, rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
-import { isMapping } from './schedule-parts.js';
+import { isMapping, SECRET_NAMES } from './schedule-parts.js';
+import { handlerSecrets, secretFiles } from './secret-options.js';
 import type { CliSession } from './session.js';
 import { plainName } from './wire-names.js';
 
@@ -41,6 +42,7 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
     handler: {
       ...(handler === undefined ? {} : { handler }),
       ...(payload === undefined ? {} : { payload: Buffer.from(payload) }),
+      ...(flags.secretPayload ? { secretPayload: true } : {}),
     },
   };
   return { flags, options: plainOptions(flags), retry: retryFields(flags), tasks };
@@ -65,7 +67,7 @@ function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offse
   return cron === undefined ? { every: before.everyMs, offset: before.offsetMs ?? 0, ...given } : given;
 }
 
-function editedJob(before: JobSpec, { options, retry, tasks }: Edits): JobSpec {
+function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): JobSpec {
   const { exec, http, handler, retry: retryBefore, placementOptions, ...kept } = before;
   const policy = retryPolicy({ ...retryBefore, ...retry });
   // Options go with a policy: those of another would be refused.
@@ -73,11 +75,11 @@ function editedJob(before: JobSpec, { options, retry, tasks }: Edits): JobSpec {
   return {
     ...(merged({ ...kept, ...(isPlacedAnew ? {} : filled({ placementOptions })) }, options) as JobOptions),
     ...filled({ retry: policy }),
-    ...editedTask(filled({ exec, http, handler }), tasks),
+    ...editedTask(filled({ exec, http, handler }), tasks, flags),
   } as JobSpec;
 }
 
-function editedTask(before: Fields, tasks: Edits['tasks']): Fields {
+function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlags): Fields {
   const named = KINDS.filter((kind) => tasks[kind][TASKS[kind][0]] !== undefined);
   if (named.length > 1) throw conflict(`${named.map((kind) => TASKS[kind][1]).join(' and ')} exclude each other`);
   const kind = named[0] ?? KINDS.find((it) => before[it] !== undefined) ?? 'exec';
@@ -87,17 +89,19 @@ function editedTask(before: Fields, tasks: Edits['tasks']): Fields {
     throw conflict(`${what} goes with ${TASKS[stray][1]}, which this schedule doesn't have: give that, too`);
   }
   const isSame = before[kind] !== undefined;
-  const task = isSame ? merged(before[kind], tasks[kind]) : tasks[kind];
+  const given = { ...tasks[kind], ...(kind === 'handler' ? handlerSecrets(flags) : secretFiles(flags)) };
+  const task = isSame ? merged(before[kind], given) : given;
   return { [kind]: kind === 'http' && !isSame ? { method: methodFor(tasks.http), ...(task as Fields) } : task };
 }
 
-/** Mappings key by key, anything else as a whole. What follows a failure is a job of its own. */
+/** Mappings key by key, anything else as a whole. What follows a failure is a job of its own. What was secret stays so. */
 function merged(before: unknown, given: unknown): unknown {
   if (!isMapping(before) || !isMapping(given)) return given;
-  const parts = Object.entries(given).map(([key, value]) => [
-    key,
-    key === 'onFailure' ? value : merged(before[key], value),
-  ]);
+  const parts = Object.entries(given).map(([key, value]) => {
+    const had = before[key];
+    if (SECRET_NAMES.has(key) && Array.isArray(had)) return [key, [...new Set([had, value].flat())]] as const;
+    return [key, key === 'onFailure' ? value : merged(had, value)] as const;
+  });
   return { ...before, ...Object.fromEntries(parts) };
 }
 

@@ -15,7 +15,16 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   ...{ catchUp: ['--catch-up', '--window'], catchUpWindowMs: ['--catch-up', '--window'] },
   ...{ placementOptions: ['--placement'], policy: ['--limits-policy'], expectedStatuses: ['--expect-status'] },
   ...{ retry: ['--retries'], notRetriedExitCodes: ['--final-exit'] },
+  ...{ secretEnv: ['--env', '--secret-env'], secretHeaders: ['--header', '--secret-header'] },
+  ...{ secretBody: ['--body', '--secret-body'], secretPayload: ['--payload', '--secret-payload'] },
+  ...{ body: ['--body', '--secret-body'], payload: ['--payload', '--secret-payload'] },
 };
+
+/** Lists of names whose values are secret, each with the mapping that has the values. */
+export const SECRET_NAMES: ReadonlyMap<string, string> = new Map([
+  ['secretEnv', 'env'],
+  ['secretHeaders', 'headers'],
+]);
 
 export function isMapping(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
@@ -26,11 +35,21 @@ export function withoutFlags(spec: ScheduleSpec, command: Command, flags: Readon
   const isSaid = (path: string, key: string) => (FLAGS[key] ?? [flagName(command, path)]).some((it) => flags.has(it));
   const left = (fields: Fields, path: string): Fields =>
     Object.fromEntries(
-      Object.entries(fields)
+      Object.entries(withoutSecretValues(fields, (key) => isSaid(`${path}${key}`, key)))
         .filter(([key]) => !isSaid(`${path}${key}`, key))
         .map(([key, value]) => [key, MESSAGES.has(key) && isMapping(value) ? left(value, `${path}${key}.`) : value]),
     );
   return left(spec as unknown as Fields, '') as unknown as ScheduleSpec;
+}
+
+/** Secret variables and headers go together with the list of their names. */
+function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
+  for (const [list, mapping] of SECRET_NAMES) {
+    const [names, values] = [task[list], task[mapping]];
+    if (!Array.isArray(names) || !isMapping(values) || !goes(list)) continue;
+    return { ...task, [mapping]: Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name))) };
+  }
+  return task;
 }
 
 /**

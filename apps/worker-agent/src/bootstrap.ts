@@ -1,7 +1,8 @@
 import { availableParallelism, freemem, hostname, loadavg } from 'node:os';
 import { VERSION } from '@synod/base';
 import type { Logger } from '@synod/base';
-import { rpcSecurity } from '@synod/config';
+import { closeDirectory, rpcSecurity } from '@synod/config';
+import { SECRETS_LABELS } from '@synod/jobs';
 import { createLogger, systemClock, systemRandom, systemTimers, type RunningApp } from '@synod/observability';
 import {
   callOnOwnConnection,
@@ -29,6 +30,7 @@ import { AgentSessionOwner } from './agent/session-owner.js';
 import { AttemptSpool } from './agent/spool-records.js';
 import type { WorkerRules } from './agent/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './agent/worker-agent.js';
+import { workerRules } from './agent/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
 import { dataDirectory, makeDataDirectory, type DataDirectory } from './shared/data-directory.js';
 import type { ReportTarget } from './shared/guard-protocol.js';
@@ -53,6 +55,9 @@ export async function bootstrap(
   checkOwnIdentity(security, 'agent', options.id);
   followCertificate(security, log);
   const directory = dataDirectory(options.data);
+  const rules = await workerRules(options, security, log);
+  const problem = closeDirectory(directory.root);
+  if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
   makeDataDirectory(directory);
   const lock = lockDirectory(directory.root);
   try {
@@ -69,6 +74,7 @@ export async function bootstrap(
       incarnation,
       guardEntry,
       spool,
+      rules,
       close: async () => {
         await store.close();
         lock.release();
@@ -90,6 +96,7 @@ interface Given {
   readonly incarnation: number;
   readonly guardEntry: string;
   readonly spool: AttemptSpool;
+  readonly rules: WorkerRules;
   readonly close: () => Promise<void>;
 }
 
@@ -100,7 +107,7 @@ const timers = systemTimers;
 function assemble(given: Given): AgentProcess {
   const { options, security, log, directory, incarnation, guardEntry, spool, close } = given;
   const worker = { workerId: options.id, incarnation };
-  const { labels = {}, capacity } = options;
+  const { labels, capacity } = offerOf(options);
   const facts = { labels, capacity, version: VERSION, host: hostname() };
   const target = (): ReportTarget => ({ addresses: coordinators.all, security: { ...security }, worker: facts });
   const files = new AttemptFiles(directory);
@@ -111,7 +118,7 @@ function assemble(given: Given): AgentProcess {
     onChange: (problem) => agent.hostChanged(problem),
   });
   const agent: WorkerAgent = new WorkerAgent(
-    { workerId: options.id, capacity: options.capacity, rules: rulesOf(options) },
+    { workerId: options.id, capacity: options.capacity, rules: given.rules },
     {
       ...{ clock, log, files, spool, guard: guardPort(() => guard) },
       health,
@@ -212,9 +219,8 @@ function loadOf(agent: WorkerAgent): WireWorkerLoadInput {
   return { running: agent.running, loadPerProcessor, freeMemoryBytes: freemem() };
 }
 
-function rulesOf({ allowCommands, httpPrivateRedirects, httpForbidPrivate }: AgentOptions): WorkerRules {
-  const http = { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate };
-  return { http, ...(allowCommands === undefined ? {} : { allowCommands }) };
+function offerOf({ labels, secrets, capacity }: AgentOptions) {
+  return { labels: { ...labels, ...(secrets === undefined ? {} : SECRETS_LABELS) }, capacity };
 }
 
 function knownCoordinators(options: AgentOptions, security: RpcSecurity): CoordinatorAddresses {

@@ -91,6 +91,26 @@ const DEFINITIONS = {
     default: false,
     group: 'Work',
   }),
+  secrets: option.string({
+    summary: 'Directory with the secrets that jobs may name, a file for each; their values stay on this host',
+    valueName: 'dir',
+    group: 'Secrets and users',
+  }),
+  jobUser: option.string({
+    summary:
+      'User of jobs that name none. By default the agent’s own; nobody where it is root and has a TLS key, a cluster key, --secrets or --allow-users',
+    valueName: 'name',
+    group: 'Secrets and users',
+  }),
+  allowUsers: option.list({
+    summary: 'Jobs may name only these users, and the one of --job-user; others fail. By default any, root too',
+    group: 'Secrets and users',
+  }),
+  workDir: option.string({
+    summary: 'Where jobs that run as another user than the agent have their working directories; by default /var/tmp',
+    valueName: 'dir',
+    group: 'Secrets and users',
+  }),
   outputBytes: option.size({
     summary:
       'Output kept of each stream of an attempt; the oldest part of a longer one is dropped. Times of its parts take an eighth more',

@@ -1,5 +1,6 @@
 import { RpcSetupError, toRpcError } from '@synod/rpc';
 import type { StatusName } from '@synod/wire';
+import { NEEDS_SECRETS_LABEL } from '@synod/wire';
 import { clientError, SynodClientError, type SynodClientErrorCode } from './errors.js';
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
@@ -31,6 +32,10 @@ export function toClientError(error: unknown): SynodClientError {
   if (error instanceof RpcSetupError) return clientError('invalidArgument', error.message, { cause: error });
   const { facts, message } = toRpcError(error);
   const { reason, violations, retryAfterMs } = facts;
+  if (violations?.some(({ field }) => field.endsWith(`worker_labels["${NEEDS_SECRETS_LABEL}"]`))) {
+    const tooOld = 'this coordinator is too old to know of secrets, and has taken nothing: upgrade the cluster';
+    return clientError('failedPrecondition', tooOld, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
+  }
   return clientError(codeOf(facts.status, reason, message), message, {
     reason,
     violations,

@@ -56,10 +56,16 @@ export interface ExecTaskSpec {
   /** Working directory; by default a directory of the attempt's own. */
   readonly cwd?: string;
   readonly stdin?: Uint8Array;
-  /** User to run as; by default the agent's own. */
+  /** User to run as; by default the agent's `--job-user`. */
   readonly user?: string;
   /** By default the agent's own. */
   readonly limits?: ExecLimits;
+  /** Variables whose values the agent reads from files in its `--secrets` directory, as in `{ PGPASSWORD: 'db-password' }`. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** Names in `env` whose values are secret: whoever reads the job gets `[synod:secret]` in their place. */
+  readonly secretEnv?: readonly string[];
+  /** `stdin` is secret, in the same way. */
+  readonly secretStdin?: boolean;
 }
 
 /** Limits of a process. */
@@ -100,6 +106,12 @@ export interface HttpTaskSpec {
   readonly requestTimeoutMs?: number;
   /** Redirects that are followed, up to 20; default none: an answer that redirects is an answer like any other. */
   readonly maxRedirects?: number;
+  /** Headers whose values the agent reads from files in its `--secrets` directory, as in `{ Authorization: 'hook-token' }`. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** Names in `headers` whose values are secret: whoever reads the job gets `[synod:secret]` in their place. */
+  readonly secretHeaders?: readonly string[];
+  /** `body` is secret, in the same way. */
+  readonly secretBody?: boolean;
 }
 
 /** Inclusive. */
@@ -115,6 +127,8 @@ export interface HandlerTaskSpec {
   readonly payload?: Uint8Array;
   /** Instead of `payload`: anything that JSON can say, sent as JSON. A job that was read has `payload` only. */
   readonly json?: unknown;
+  /** The payload is for the handler alone: whoever reads the job gets `[synod:secret]` in its place. */
+  readonly secretPayload?: boolean;
 }
 
 export type Backoff = 'fixed' | 'linear' | 'exponential';

@@ -4,6 +4,7 @@ import { ARGUMENT_MAX_BYTES, ARGUMENTS_MAX, ENV_MAX, PATH_MAX_BYTES, PAYLOAD_MAX
 import { base64, inside, messageReader, text } from './reader.js';
 import type { Rule } from './reader.js';
 import { USER_RULE } from './rules.js';
+import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
 import type { Violations } from './violations.js';
 
 const ANY_TEXT = { maxCharacters: Number.MAX_SAFE_INTEGER };
@@ -23,9 +24,11 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   args: readArguments,
   env: (value, violations, prefix, field) => violations.map(prefix, field, value, ENV_MAX, envProblem),
   cwd: path(text(ANY_TEXT)),
-  stdin: base64(PAYLOAD_MAX_BYTES),
+  stdin: unmasked(base64(PAYLOAD_MAX_BYTES)),
   user: text(USER_RULE),
   limits: inside(readExecLimits),
+  secrets: secretFiles(secretVariableProblem),
+  secretEnv: secretNames(secretVariableProblem),
 });
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
@@ -33,6 +36,7 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
   if (task.cwd !== '' && !task.cwd.startsWith('/')) {
     violations.add(prefix, 'cwd', 'is relative: give an absolute path, or none for a directory of the attempt');
   }
+  checkNamedValues({ field: 'env', values: task.env, marked: task.secretEnv, files: task.secrets }, prefix, violations);
   return task;
 }
 
@@ -63,6 +67,10 @@ function envProblem(name: string, value: string): string | undefined {
     return `is longer than ${ARGUMENT_MAX_BYTES} bytes: use stdin or a file`;
   }
   return undefined;
+}
+
+function secretVariableProblem(name: string): string | undefined {
+  return /^[A-Za-z_]\w*$/.test(name) ? envProblem(name, '') : 'needs the name of a variable: letters, digits and "_"';
 }
 
 /** Whether a text takes more bytes in UTF-8; counted only where its length leaves a doubt. */

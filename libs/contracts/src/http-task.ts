@@ -11,6 +11,7 @@ import {
   URL_MAX_CHARACTERS,
 } from '@synod/wire';
 import { base64, integer, messageReader } from './reader.js';
+import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
 
@@ -43,17 +44,21 @@ const readFields = messageReader<HttpTask>('HttpTask', {
   method: readMethod,
   url: readUrl,
   headers: readHeaders,
-  body: base64(PAYLOAD_MAX_BYTES),
+  body: unmasked(base64(PAYLOAD_MAX_BYTES)),
   expectedStatuses: readStatuses,
   requestTimeoutMs: integer({ min: 1, max: TIMEOUT_MAX_MS, fallback: REQUEST_TIMEOUT_DEFAULT_MS, unit: 'ms' }),
   maxRedirects: integer({ min: 0, max: REDIRECTS_MAX }),
+  secrets: secretFiles(headerNameProblem),
+  secretHeaders: secretNames(headerNameProblem),
 });
 
 export function readHttpTask(wire: object, prefix: string, violations: Violations): HttpTask {
   const task = readFields(wire, prefix, violations);
-  if (task.body !== '' && BODILESS.includes(task.method)) {
+  if ((task.body !== '' || task.secretBody) && BODILESS.includes(task.method)) {
     violations.add(prefix, 'body', `can't go with ${task.method}: leave it out, or use POST`);
   }
+  const { headers: values, secretHeaders: marked, secrets: files } = task;
+  checkNamedValues({ field: 'headers', values, marked, files }, prefix, violations);
   return task;
 }
 
@@ -95,13 +100,18 @@ function readHeaders(
     const lower = name.toLowerCase();
     if (seen.has(lower)) return 'is there twice: names of headers differ by more than case';
     seen.add(lower);
-    if (!HEADER_NAME.test(name)) return 'has a name that no header can have';
-    if (RESERVED_HEADERS.has(lower)) return 'is set by the worker: leave it out';
+    const problem = headerNameProblem(name);
+    if (problem !== undefined) return problem;
     if (name.length > HTTP_HEADER_MAX_CHARACTERS || text.length > HTTP_HEADER_MAX_CHARACTERS) {
       return `is longer than ${HTTP_HEADER_MAX_CHARACTERS} characters`;
     }
     return HEADER_VALUE.test(text) ? undefined : 'has a value with control characters or beyond Latin-1';
   });
+}
+
+function headerNameProblem(name: string): string | undefined {
+  if (!HEADER_NAME.test(name)) return 'has a name that no header can have';
+  return RESERVED_HEADERS.has(name.toLowerCase()) ? 'is set by the worker: leave it out' : undefined;
 }
 
 function readStatuses(value: unknown, violations: Violations, prefix: string, field: string): readonly StatusRange[] {

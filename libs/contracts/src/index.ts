@@ -75,6 +75,7 @@ export {
 } from './schedules.js';
 export type { BackfillQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
+export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 export type { SpecDefaults } from './job-spec.js';
 export { specBytes, specBytesBound } from './spec-bytes.js';

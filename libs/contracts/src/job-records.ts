@@ -1,5 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, Task } from '@synod/jobs';
+import { withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
@@ -9,7 +10,7 @@ import { jobSpecToWire } from './job-spec.js';
 export function jobToWire(record: JobRecord): WireJobInput {
   const wire: WireJobInput = {
     jobId: record.jobId,
-    spec: jobSpecToWire(record.spec),
+    spec: jobSpecToWire(withoutSecrets(record.spec)),
     state: jobStates.toWire[record.state],
     revision: record.revision,
     submittedAtMs: record.submittedAtMs,

@@ -1,4 +1,5 @@
 import type { HandlerTask, JobSpec, Task } from '@synod/jobs';
+import { namesSecrets, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
 import { writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import { executionModes } from './enums.js';
@@ -14,6 +15,7 @@ import {
   LOST_AFTER_MIN_MS,
   LOST_ATTEMPTS_DEFAULT,
   LOST_ATTEMPTS_MAX,
+  NEEDS_SECRETS_LABEL,
   ON_FAILURE_ENV_MAX,
   ON_FAILURE_HEADERS_MAX,
   ON_FAILURE_LABELS_MAX,
@@ -26,6 +28,7 @@ import { isPlacementOpen, readPlacement } from './placement.js';
 import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, word } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
 import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } from './rules.js';
+import { unmasked } from './secrets.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { pathOf, Violations } from './violations.js';
 
@@ -54,7 +57,8 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
   {
     queue: text(QUEUE_RULE, DEFAULT_QUEUE),
     labels,
-    workerLabels: labels,
+    workerLabels: (value, violations, prefix, field) =>
+      labels(without(NEEDS_SECRETS_LABEL, value), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: word(executionModes, 'oneLiveHolder'),
     // 0 is replaced by the default of its queue.
@@ -77,7 +81,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
 const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
   kind: () => 'handler',
   handler: text(HANDLER_RULE),
-  payload: base64(PAYLOAD_MAX_BYTES),
+  payload: unmasked(base64(PAYLOAD_MAX_BYTES)),
 });
 
 /** The same into violations of a larger request; the result counts only if there are none. */
@@ -94,6 +98,7 @@ export function readJobSpec(
   const spec: Writable<JobSpec> = Object.assign(fields, readPlacement(wire, prefix, violations), { task, lostAfterMs });
   const onFailure = wire.onFailure ? readOnFailure(wire.onFailure, prefix, violations, defaults) : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
+  if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
   checkTogether(spec, prefix, violations);
   if (!violations.any && specBytesBound(spec) > SPEC_MAX_BYTES) {
     const sizeBytes = specBytes(spec);
@@ -164,12 +169,19 @@ function checkRoom(violations: Violations, prefix: string, field: string, map: o
     violations.add(prefix, field, `has ${count} entries: at most ${most} here, as one more says which job failed`);
 }
 
+function without<Labels>(name: string, given: Labels): Labels {
+  if (typeof given !== 'object' || given === null || !(name in given)) return given;
+  return Object.fromEntries(Object.entries(given).filter(([key]) => key !== name)) as Labels;
+}
+
+/** With its secrets, as workers need it: what readers get goes through `withoutSecrets` first. */
 export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   const { task, onFailure } = spec;
   const wire = writeJobSpec(spec);
   if (task.kind === 'exec') wire.exec = writeExecTask(task);
   else if (task.kind === 'handler') wire.handler = writeHandlerTask(task);
   else wire.http = writeHttpTask(task);
+  if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
   if (isPlacementOpen(spec)) wire.placement = undefined;
   if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
   return wire;

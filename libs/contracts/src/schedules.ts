@@ -9,6 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
+import { withoutSecrets } from '@synod/jobs';
 import { WORDS, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
 import type {
   GivenTiming,
@@ -230,7 +231,7 @@ export function scheduleToWire(
     waitingJobIds: jobs?.waiting,
   });
   const given = { ...spec, timing: timing && givenTiming(timing), job: undefined };
-  wire.spec = { ...writeScheduleSpec(given), job: jobSpecToWire(spec.job) };
+  wire.spec = { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(spec.job)) };
   return wire;
 }
 

@@ -1,4 +1,5 @@
 import type { Command } from './commands.js';
+import { usesSecrets } from './secrets.js';
 
 /** What begins when a level is chosen through the log, and not before: new behaviour starts on all replicas at the same slot. */
 export interface FeatureLevel {
@@ -22,7 +23,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 7,
     starts:
-      'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from',
+      'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from; jobs have secrets',
   },
 ];
 
@@ -47,10 +48,15 @@ export const WORKER_LOSS_LEVEL = 7;
 /** The level from which a submission may say where its jobs come from. */
 export const JOB_SOURCE_LEVEL = 7;
 
+/** The level from which a job may name secrets, and mark values as secret. */
+const SECRETS_LEVEL = 7;
+
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
 export function neededFeatureLevel(command: Command): number {
   if (command.type === 'release') return MEMBERS_CHANGE_LEVEL;
   if ('source' in command && command.source !== undefined) return JOB_SOURCE_LEVEL;
+  if (command.type === 'submitJobs' && command.specs.some(usesSecrets)) return SECRETS_LEVEL;
+  if (command.type === 'setSchedule' && usesSecrets(command.spec.job)) return SECRETS_LEVEL;
   return command.type === 'retryJob' && command.ended !== undefined ? SETTLED_JOBS_LEAVE_LEVEL : FIRST_FEATURE_LEVEL;
 }
 

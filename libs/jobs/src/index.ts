@@ -129,5 +129,18 @@ export type {
 } from './state-machine-port.js';
 export type { NodeRecord, WorkerDescription, WorkerRecord, WorkerScheduling, WorkerState } from './worker.js';
 export { matchesFilter } from './job-filter.js';
+export { SECRET_COLUMN } from './record/cells.js';
+export {
+  jobWithoutSecrets,
+  lacksSecrets,
+  namesSecrets,
+  SECRET_MASK,
+  SECRET_MASK_BASE64,
+  SECRETS_LABEL,
+  SECRETS_LABELS,
+  secretValues,
+  usesSecrets,
+  withoutSecrets,
+} from './secrets.js';
 export { workerFits } from './worker-fit.js';
 export type { WorkerNeeds } from './worker-fit.js';

@@ -1,5 +1,18 @@
 import { placementOptions, placementPolicy } from './placement.js';
-import { added, count, flag, integer, labels, only, optional, orUndefined, text, texts, word } from './record/cells.js';
+import {
+  added,
+  count,
+  flag,
+  integer,
+  labels,
+  only,
+  optional,
+  orUndefined,
+  secretMark,
+  text,
+  texts,
+  word,
+} from './record/cells.js';
 import { choice, list, record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
 
@@ -53,10 +66,15 @@ const execTask = record({
   /** Working directory; empty means the attempt's own directory. */
   cwd: text,
   stdin: base64,
-  /** User to run as; empty means the agent's own. */
+  /** User to run as; empty: the agent decides. */
   user: text,
   /** What the process may use; absent means the agent's own limits. */
   limits: optional(execLimits),
+  /** Variables, each with the name of the agent's file that has its value. This and the next two: from feature level 7. */
+  secrets: added(labels),
+  /** Names in `env` whose values no reader gets; sorted, at least one. */
+  secretEnv: added(secretMark(texts)),
+  secretStdin: added(secretMark(only(true))),
 });
 /** A process: started by the guard as the leader of a process group of its own. */
 export type ExecTask = ValueOf<typeof execTask>;
@@ -78,6 +96,11 @@ const httpTask = record({
   requestTimeoutMs: count,
   /** Redirects that are followed; 0: an answer that redirects is an answer like any other. */
   maxRedirects: count,
+  /** Headers, each with the name of the agent's file that has its value. This and the next two: from feature level 7. */
+  secrets: added(labels),
+  /** Names in `headers` whose values no reader gets; sorted, at least one. */
+  secretHeaders: added(secretMark(texts)),
+  secretBody: added(secretMark(only(true))),
 });
 /** A request over HTTP, made by the worker's guard. It fails unless the status is one of those expected. */
 export type HttpTask = ValueOf<typeof httpTask>;
@@ -86,6 +109,8 @@ const handlerTask = record({
   kind: only('handler'),
   handler: text,
   payload: base64,
+  /** There, and true, when no reader gets the payload. From feature level 7. */
+  secretPayload: added(secretMark(only(true))),
 });
 /** A function that a handler worker registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;

@@ -146,3 +146,12 @@ export const VIOLATIONS_MAX = 20;
 
 /** People are told of a worker that was lost for so long. After that it counts as gone for good. */
 export const LOSS_IS_NEWS_MS = 24 * 3_600_000;
+
+/** Files of secrets that a task names, and variables or headers that it marks as secret: of each. */
+export const SECRETS_MAX = 64;
+
+/**
+ * A worker label that clients add to a job with secrets. Coordinators that know of secrets drop it. Older ones refuse its name, where they would
+ * ignore the fields, show the values, and run the job without its files.
+ */
+export const NEEDS_SECRETS_LABEL = '!secrets';

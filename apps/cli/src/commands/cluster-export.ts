@@ -6,6 +6,7 @@ import { exportedFile } from '../exported-file.js';
 import { isKnown } from '../exported-tasks.js';
 import { withExamples } from '../flags.js';
 import { writeOut } from '../io.js';
+import { hiddenParts } from '../output/secret-text.js';
 import type { CliSession } from '../session.js';
 import { writeWhole } from '../whole-file.js';
 
@@ -17,7 +18,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .summary('write queues and schedules as a job file')
     .description(
       'Writes schedules, and what is set of queues, as YAML that `synod submit` takes: to review it, or to move it to another cluster. ' +
-        'What the file can’t hold is said on stderr; a schedule that is left out for that makes the exit status 1. It has the commands and environments of jobs, with their secrets. Jobs are in a backup only.',
+        'What the file can’t hold is said on stderr; a schedule that is left out for that makes the exit status 1. It has the commands and environments of jobs, without the values that are marked as secret. Jobs are in a backup only.',
     )
     .argument('[file]', 'the file; default: the standard output');
   withExamples(command, [
@@ -50,6 +51,11 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       await session.show(shown, () => `${file} holds ${schedules.length} schedules, and what is set of queues\n`);
     }
     for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
+    for (const { scheduleId, spec } of schedules) {
+      const hidden = hiddenParts(spec.job).join(', ');
+      if (hidden !== '')
+        session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
+    }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });

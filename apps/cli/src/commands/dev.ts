@@ -23,6 +23,8 @@ interface DevFlags {
   readonly zookeeper: string;
   readonly taskStore?: string;
   readonly recordCache?: string;
+  readonly secrets?: string;
+  readonly jobUser?: string;
   readonly capacity?: number;
   readonly restart?: boolean;
 }
@@ -68,6 +70,8 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--zookeeper <servers>', 'ZooKeeper, for --node-store zookeeper', '127.0.0.1:2181')
     .option('--task-store <url>', 'Redis or Valkey that gets the records of all finished jobs')
     .option('--record-cache <url>', 'memcached before it: memcached://host:port,…')
+    .option('--secrets <dir>', 'directory with the secrets that jobs may name, a file for each')
+    .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
     .option('--restart', 'start a process that has ended again, after a pause that grows');
   withExamples(command, [
     ['synod dev', 'three coordinators and two agents, state in .synod'],
@@ -89,11 +93,17 @@ async function runDev(
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
   const { taskStore, recordCache } = flags;
-  const ofCoordinators = Object.entries({ 'task-store': taskStore, 'record-cache': recordCache }).flatMap(
-    ([name, url]) => (url === undefined ? [] : [`--${name}`, url]),
-  );
+  const ofCoordinators = handedOn({ 'task-store': taskStore, 'record-cache': recordCache });
+  const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), 'job-user': flags.jobUser });
   const cluster = new DevCluster(
-    { ...flags, ofCoordinators, data: resolve(flags.data), capacity: flags.capacity, restart: flags.restart === true },
+    {
+      ...flags,
+      ofCoordinators,
+      ofAgents,
+      data: resolve(flags.data),
+      capacity: flags.capacity,
+      restart: flags.restart === true,
+    },
     { ...modules, env: session.io.env, note: (line) => session.note(line) },
   );
   session.io.beService();
@@ -120,6 +130,10 @@ async function runDev(
     stopListening();
     dropReader();
   }
+}
+
+function handedOn(values: Readonly<Record<string, string | undefined>>): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 }
 
 function banner(cluster: DevCluster, data: string): string {

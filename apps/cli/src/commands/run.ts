@@ -8,6 +8,7 @@ import { addHttpFlags, httpSpec, type HttpFlags } from '../http-options.js';
 import { writeOut } from '../io.js';
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options.js';
 import { tellOutcome } from '../outcome.js';
+import { addSecretFlags } from '../secret-options.js';
 import type { CliSession } from '../session.js';
 import { SilenceLimit } from '../silence.js';
 import { readStdin } from '../stdin.js';
@@ -35,6 +36,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     .argument('[command...]', 'the command and its arguments, behind --')
     .option('--stdin', 'passes the standard input to the command (read to its end first)');
   addJobFlags(addHttpFlags(command));
+  addSecretFlags(command, session.io.env);
   withExamples(command, [
     ["synod run -- sh -c 'echo hello; exit 3'", 'prints hello and exits with 3'],
     ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'ends it after 30 seconds'],

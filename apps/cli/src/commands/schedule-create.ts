@@ -6,6 +6,7 @@ import { httpSpec } from '../http-options.js';
 import { jobOptions } from '../job-options.js';
 import type { DefinitionFlags } from '../schedule-edits.js';
 import { doubtfulBounds, noTiming, rulesOf, timingOf } from '../schedule-options.js';
+import { addSecretFlags, handlerSecrets } from '../secret-options.js';
 import type { CliSession } from '../session.js';
 import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
 
@@ -20,6 +21,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
     .usage('[options] <id> -- <command> [arguments…]  |  <id> --http <url>  |  <id> --handler <name>')
     .option('--paused', 'make it paused');
   addDefinitionFlags(command, 'only if it is at this revision; 0: only if it does not exist');
+  addSecretFlags(command, session.io.env);
   withExamples(command, [
     [
       'synod schedule create backup --cron "30 2 * * *" --time-zone Europe/Berlin -- /usr/local/bin/backup',
@@ -54,7 +56,7 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   if (request !== undefined) return request;
   const { handler, payload } = flags;
   if (handler === undefined) return execSpec(words, flags, undefined);
-  return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? '') } };
+  return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
 }
 
 /** Undefined: there is none. */

@@ -185,3 +185,49 @@ describe('create once more', () => {
     expect(io.stderr.text).toBe('synod: y was there, and goes on: synod schedule pause y\n');
   });
 });
+
+describe('secrets of a schedule', () => {
+  it('join those that are there, and go with their values', async () => {
+    await run('create', 'x', ...NIGHTLY, '--env', 'A=1', '--secret-env', 'B=2', '--secret', 'C=c', '--', 'true');
+    await run('edit', 'x', '--secret-env', 'SYNOD_ADDRESS', '--secret', 'D=d');
+    expect(specOf()?.job?.exec).toMatchObject({
+      env: { A: '1', B: '2', SYNOD_ADDRESS: cluster.address },
+      secretEnv: ['B', 'SYNOD_ADDRESS'],
+      secrets: { C: 'c', D: 'd' },
+    });
+    await run('edit', 'x', '--unset', 'secret-env,secret');
+    const { env, secretEnv, secrets } = specOf()?.job?.exec ?? {};
+    expect([env, secretEnv, secrets]).toEqual([{ A: '1' }, [], {}]);
+  });
+
+  it('stay secret when they get another value', async () => {
+    await run(
+      'create',
+      'x',
+      ...NIGHTLY,
+      '--http',
+      'http://localhost/',
+      '--secret-header',
+      'A: 1',
+      '--body',
+      '1',
+      '--secret-body',
+    );
+    await run('edit', 'x', '--header', 'A: 2', '--body', '2', '--secret', 'B=b');
+    expect(specOf()?.job?.http).toMatchObject({
+      headers: { A: '2' },
+      secretHeaders: ['A'],
+      secretBody: true,
+      secrets: { B: 'b' },
+    });
+  });
+
+  it.each([
+    '--handler h --secret A=a',
+    '--secret-payload -- true',
+    '--secret-body -- true',
+    '--secret-env UNSET -- true',
+  ])('are refused where they would do nothing: %s', async (flags) => {
+    expect(await run('create', 'x', ...NIGHTLY, ...flags.split(' '))).toBe(2);
+  });
+});

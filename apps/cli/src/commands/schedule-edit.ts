@@ -5,6 +5,7 @@ import { withExamples, words as listed } from '../flags.js';
 import { edited, editsOf, type DefinitionFlags } from '../schedule-edits.js';
 import { doubtfulBounds } from '../schedule-options.js';
 import { withoutFlags } from '../schedule-parts.js';
+import { addSecretFlags } from '../secret-options.js';
 import type { CliSession } from '../session.js';
 import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
 
@@ -19,6 +20,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
     .usage('[options] <id> [-- <command> [arguments…]]')
     .option('--unset <flags>', 'take away what these flags had said, such as timeout,until', listed);
   addDefinitionFlags(command, 'only if it is still at this revision');
+  addSecretFlags(command, session.io.env);
   withExamples(command, [
     ['synod schedule edit backup --cron "30 4 * * *"', 'at another time, in the same zone'],
     ['synod schedule edit backup --retries 3 --unset timeout', 'three more tries, and as long as it takes'],

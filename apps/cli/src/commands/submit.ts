@@ -7,6 +7,7 @@ import { addHttpFlags, httpSpec, type HttpFlags } from '../http-options.js';
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options.js';
 import { tellEnd } from '../outcome.js';
 import { FILE_NAME } from '../job-file.js';
+import { addSecretFlags, handlerSecrets } from '../secret-options.js';
 import type { CliSession } from '../session.js';
 import { readStdin } from '../stdin.js';
 import { jobEnd } from '../waiting.js';
@@ -42,6 +43,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .option('-f, --file <file>', 'submit the jobs of this file, or of the standard input with -')
     .option('--wait', 'wait for the end');
   addJobFlags(addHttpFlags(command));
+  addSecretFlags(command, session.io.env);
   withExamples(command, [
     ["synod submit -- sh -c 'echo hello'", 'prints the id of the job'],
     ['synod submit --memory 512m --ulimit nofile=1024 --umask 027 -- ./build.sh', 'a command that is held to limits'],
@@ -94,7 +96,7 @@ async function specOf(session: CliSession, words: readonly string[], flags: Subm
       : payloadFile === '-'
         ? await readStdin(session.io)
         : readFlagFile('--payload-file', payloadFile);
-  return { ...jobOptions(flags), handler: { handler, payload: bytes } };
+  return { ...jobOptions(flags), handler: { handler, payload: bytes, ...handlerSecrets(flags) } };
 }
 
 function conflict(option: string, what: string): UsageError {

@@ -34,7 +34,11 @@ export function withChanges(
     ...{ ...fresh.job, ...options, ...ownQueue, ...ownFailure },
     labels: { ...before.spec.job.labels, ...fresh.job.labels },
     workerLabels: { ...before.spec.job.workerLabels, ...fresh.job.workerLabels },
-    exec: { ...limitsOf(before.spec.job), ...('exec' in fresh.job ? fresh.job.exec : undefined) },
+    exec: {
+      ...limitsOf(before.spec.job),
+      ...('exec' in fresh.job ? fresh.job.exec : undefined),
+      ...secretsOf(before.spec.job, fresh.job),
+    },
   } as JobSpec;
   const dst = 'cron' in before.spec.timing ? before.spec.timing.dst : undefined;
   const spec = { ...fresh, ...rules, timing: { ...fresh.timing, ...(dst === undefined ? {} : { dst }) }, job };
@@ -59,6 +63,15 @@ function isMail(job: JobSpec): boolean {
 function limitsOf(job: JobSpec): object {
   const { limits, cwd } = ('exec' in job ? job.exec : undefined) ?? {};
   return { ...(limits === undefined ? {} : { limits }), ...(cwd === undefined ? {} : { cwd }) };
+}
+
+/** Secrets stay: a variable of the crontab gives a marked one its value, and yields to a file. */
+function secretsOf({ exec }: JobSpec, fresh: JobSpec): object {
+  const { env = {}, secrets, secretEnv, secretStdin } = exec ?? {};
+  if (!secrets && !secretEnv && !secretStdin) return {};
+  const marked = Object.entries(env).filter(([name]) => secretEnv?.includes(name));
+  const others = Object.entries(fresh.exec?.env ?? {}).filter(([name]) => !Object.hasOwn(secrets ?? {}, name));
+  return { env: Object.fromEntries([...marked, ...others]), secrets, secretEnv, secretStdin };
 }
 
 function textOf(key: string, value: unknown): string {

@@ -26,6 +26,8 @@ export interface DevOptions {
   readonly zookeeper: string;
   /** Options of the coordinators that `dev` hands on. */
   readonly ofCoordinators: readonly string[];
+  /** The same of the agents. */
+  readonly ofAgents?: readonly string[];
   /** Attempts at the same time of each agent; undefined leaves it to the agent. */
   readonly capacity: number | undefined;
 }
@@ -64,7 +66,13 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
       const id = `w${i}`;
       const find = ['--coordinators', coordinators, '--registry', local(basePort)];
       const args = ['--id', id, '--data', join(data, id), ...find, '--stop-timeout', AGENT_STOP_TIMEOUT, ...capacity];
-      return { role: 'worker-agent' as const, id, app: 'worker-agent', args: [...args, ...outside], address: '' };
+      return {
+        role: 'worker-agent' as const,
+        id,
+        app: 'worker-agent',
+        args: [...args, ...outside, ...(options.ofAgents ?? [])],
+        address: '',
+      };
     }),
   ];
 }

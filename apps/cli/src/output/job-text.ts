@@ -3,6 +3,7 @@ import type { Attempt, Job, JobSpec } from '@synod/client';
 import { paintState, type Paint } from './colours.js';
 import { lastWords } from './last-words.js';
 import { printable } from './printable.js';
+import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
 /** A task in one line: the command as it would be typed, the request, or the handler's name. */
@@ -38,6 +39,7 @@ export function jobText(job: Job, paint: Paint): string {
       paintState(paint, job.state) + (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : ''),
     ],
     ['task', taskText(spec)],
+    ...secretLines(spec),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],

@@ -1,5 +1,6 @@
 import type { FiringDecision, Schedule, ScheduleTiming } from '@synod/client';
 import { sourceLines, taskText } from './job-text.js';
+import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
 /** When a schedule is due, in one line. */
@@ -26,6 +27,7 @@ export function scheduleText(schedule: Schedule): string {
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing)],
     ['task', taskText(spec.job)],
+    ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],
     ['next', localTime(schedule.nextNominalMs)],
     ['overlap', spec.overlap ?? 'skip'],

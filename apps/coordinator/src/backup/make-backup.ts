@@ -5,6 +5,8 @@ import type { WireFetchHistoryResponseInput } from '@synod/wire';
 import type { SnapshotSource } from '../replica/snapshot-source.js';
 import type { HistoryQuery } from '../state/history-server.js';
 import { BACKUP_FORMAT_VERSION, BackupEncoder } from './backup-file.js';
+import type { BackupPart } from './backup-file.js';
+import { plainPart } from './plain-parts.js';
 
 export interface BackupModules {
   readonly clusterId: string;
@@ -36,20 +38,21 @@ export async function* makeBackup(modules: BackupModules, passphrase: string): A
     throw unavailable('NO_IMAGE', 'This coordinator has no image of its state yet: try again in a moment.');
   try {
     const encoder = await BackupEncoder.create(passphrase);
+    const encode = (part: BackupPart) => encoder.part(passphrase === '' ? plainPart(part) : part);
     yield encoder.start;
     const { info } = snapshot;
     const { stateHash, records, chunks } = info;
     const of = { clusterId, formerClusterIds, groupId };
     const made = { formatVersion: BACKUP_FORMAT_VERSION, ...of, madeAtMs: clock.wallMs(), version };
-    yield await encoder.part({ kind: 'header', header: { ...made, slot: info.slot, stateHash, records } });
+    yield await encode({ kind: 'header', header: { ...made, slot: info.slot, stateHash, records } });
     for (let index = 0; index < chunks; index += 1) {
-      yield await encoder.part({ kind: 'state', data: (await snapshot.chunk(index)).data });
+      yield await encode({ kind: 'state', data: (await snapshot.chunk(index)).data });
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
     const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot) };
     for await (const { blocks = [] } of modules.history(query)) {
       for (const { slot: at, part = 0, records: data } of blocks ?? []) {
-        if (data instanceof Uint8Array) yield await encoder.part({ kind: 'history', slot: Number(at), part, data });
+        if (data instanceof Uint8Array) yield await encode({ kind: 'history', slot: Number(at), part, data });
       }
     }
     yield await encoder.end();

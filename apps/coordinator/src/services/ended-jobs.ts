@@ -1,5 +1,7 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, RetryJob } from '@synod/jobs';
+import { lacksSecrets } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
 import { expectReply } from './service-context.js';
 
 // Jobs leave the state machine when they have ended: what is asked of them then is answered from history.
@@ -21,6 +23,13 @@ export async function cancelJob({ propose, findJob }: EndedJobModules, command: 
 export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
+  if (ended !== undefined && lacksSecrets(ended.spec)) {
+    const why = 'it comes from the task store, or from a backup without a passphrase';
+    throw failedPrecondition(
+      'SECRETS_NOT_KEPT',
+      `Job ${ended.jobId} no longer has its secret values, as ${why}: submit it anew.`,
+    );
+  }
   const last = ended === undefined ? reply : await propose({ ...command, ended });
   return expectReply(last, 'jobChanged').revision;
 }

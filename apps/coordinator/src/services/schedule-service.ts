@@ -8,11 +8,10 @@ import {
   previewScheduleFromWire,
   scheduleIdFromWire,
   scheduleToWire,
-  setScheduleFromWire,
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { BackfillQuery, PreviewQuery } from '@synod/contracts';
-import { CronError, formatTiming, KeptTimes, previewTimes } from '@synod/cron';
+import { CronError, KeptTimes, previewTimes } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
@@ -20,8 +19,9 @@ import type { CallContext, Handlers } from '@synod/rpc';
 import type { NominalTimes } from '@synod/base';
 import type { services, WireScheduleInput } from '@synod/wire';
 import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
-import { expectReply, patienceMs, readableBy } from './service-context.js';
+import { expectReply, patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
+import { setSchedule } from './set-schedule.js';
 
 interface Modules extends ScheduleServiceModules {
   readonly times: KeptTimes;
@@ -44,10 +44,9 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
     expectReply(await propose(command, call), 'scheduleChanged');
   return {
     setSchedule: unary(async (request, call) => {
-      const query = setScheduleFromWire(request);
-      timesOfRequest(query.when);
-      const command = readableBy(view, query.command(formatTiming(query.when.timing)));
-      const { revision, change: what } = await change(command, call);
+      const readPoint = () => reads.pass(patienceMs(call.remainingMs));
+      const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
+      const { revision, change: what } = expectReply(reply, 'scheduleChanged');
       return { revision, change: what };
     }),
     getSchedule: unary(async (request, call) => {

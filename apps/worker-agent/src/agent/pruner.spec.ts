@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Logger, Timers } from '@synod/base';
 import { attemptDirectory, dataDirectory, writeJsonFile } from '../shared/data-directory.js';
+import { lendWorkDirectory } from '../shared/work-directory.js';
 import { AttemptFiles } from './attempt-files.js';
 import { Pruner } from './pruner.js';
 
@@ -46,6 +47,14 @@ describe('pruning attempts', () => {
     await pruner.prune();
     return files.keys().sort();
   }
+
+  test('a working directory outside counts, and goes with its attempt', async () => {
+    attempt('a.1', 1, 0);
+    const work = lendWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), statSync(root), root);
+    writeFileSync(join(work, 'file'), Buffer.alloc(100_000));
+    expect(await left(10, 50_000)).toEqual([]);
+    expect(existsSync(work)).toBe(false);
+  });
 
   test('those that ended first go first, by count', async () => {
     attempt('c.1', 30, 0);

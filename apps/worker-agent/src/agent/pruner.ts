@@ -4,6 +4,7 @@ import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { attemptDirectory, type DataDirectory } from '../shared/data-directory.js';
 import { heldFrom } from '../shared/output-holds.js';
 import { hostClock, messageOf } from '../shared/platform.js';
+import { outsideDirectory } from '../shared/work-directory.js';
 import type { AttemptFiles } from './attempt-files.js';
 
 export interface PrunerOptions {
@@ -70,15 +71,20 @@ export class Pruner {
       const files = attemptDirectory(this.modules.directory, key);
       // One that never started has no file of its end; its directory's age counts.
       const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
-      ended.push({ key, endedAtMs: mtimeMs, bytes: await bytesIn(files.root) });
+      const outside = outsideDirectory(files);
+      const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);
+      ended.push({ key, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) });
     }
     ended.sort((a, b) => b.endedAtMs - a.endedAtMs);
     let bytes = 0;
     for (const [index, it] of ended.entries()) {
       bytes += it.bytes;
       if (index < this.options.maxCount && bytes <= this.options.maxBytes) continue;
-      const { root } = attemptDirectory(this.modules.directory, it.key);
-      if (heldFrom(root, hostClock.wallMs()) === undefined) await rm(root, { recursive: true, force: true });
+      const files = attemptDirectory(this.modules.directory, it.key);
+      if (heldFrom(files.root, hostClock.wallMs()) !== undefined) continue;
+      for (const path of [outsideDirectory(files), files.root]) {
+        if (path !== undefined) await rm(path, { recursive: true, force: true });
+      }
     }
   }
 }

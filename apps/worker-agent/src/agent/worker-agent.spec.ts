@@ -4,7 +4,7 @@ import type { AgentMessage, AttemptEnding, AttemptProcess } from '../shared/guar
 import type { AttemptFiles } from './attempt-files.js';
 import { endReport, NO_TAILS } from '../shared/attempt-report.js';
 import type { AttemptSpool, SpoolRecord } from './spool-records.js';
-import { tokenText } from './start-order.js';
+import { NO_RULES, tokenText } from './start-order.js';
 import { WorkerAgent } from './worker-agent.js';
 
 const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: () => log };
@@ -322,5 +322,25 @@ describe('the worker agent', () => {
     bench.agent.outbox.acknowledged(batch?.sequence ?? 0);
     await bench.agent.untilAcknowledged();
     expect(bench.ordered).toEqual(['job1.1']);
+  });
+});
+
+describe('a job that names secrets', () => {
+  const named = spec({ task: { ...spec().task, secrets: { PW: 'db' } } as JobSpec['task'] });
+
+  test.each([
+    ['fails on an agent that has none', undefined, 'failed'],
+    ['is not given to an older guard that connects later', '/secrets', 'lost'],
+  ])('%s', async (_, secrets, outcome) => {
+    const bench = new Bench();
+    const { options, modules } = bench.agent;
+    const guard = { ...modules.guard, supports: (feature: string) => feature !== 'secrets' };
+    const agent = new WorkerAgent({ ...options, rules: { ...NO_RULES, secrets } }, { ...modules, guard });
+    bench.connected = false;
+    agent.assigned([{ ref: ref('a', 1), spec: { ...named, mode: 'atLeastOnce' } }]);
+    bench.connected = true;
+    await agent.guardWelcomed([]);
+    expect(bench.sent.filter(({ type }) => type === 'start')).toEqual([]);
+    expect(bench.spooled.get('a.1')?.report?.end?.outcome).toBe(outcome);
   });
 });

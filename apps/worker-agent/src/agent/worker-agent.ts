@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken, JobSpec } from '@synod/jobs';
+import { namesSecrets } from '@synod/jobs';
 import { ReportOutbox, WorkerLease } from '@synod/rpc';
 import type {
   AgentMessage,
@@ -17,7 +18,7 @@ import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from './host-health.js';
 import type { Orphan } from './orphans.js';
 import type { AttemptSpool, SpoolRecord } from './spool-records.js';
-import { NO_RULES, refFromProcess, startOrder, tokenText, type WorkerRules } from './start-order.js';
+import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
 
 export interface WorkerAgentOptions {
   readonly workerId: string;
@@ -62,6 +63,8 @@ export interface Assignment {
 
 /** An attempt is started only if its lease lasts this long at least, or it would be killed as soon as it runs. */
 const MIN_LEASE_LEFT_MS = 500;
+
+const OLD_GUARD = 'its guard is of an older release';
 
 const CANCELLED: StopOrder = { outcome: 'cancelled', message: 'cancelled', immediate: false };
 const TERMINATED: StopOrder = { outcome: 'cancelled', message: 'cancelled without grace', immediate: true };
@@ -165,9 +168,10 @@ export class WorkerAgent {
       const held = heldAttempt(ref, spec === undefined ? 0 : leaseOf(spec), 'waiting', spec);
       if (this.#held.has(held.key)) continue;
       this.#held.add(held);
+      const refusal = spec && refusalOf(spec, this.options.rules ?? NO_RULES);
       if (spec === undefined) this.#endWithoutGuard(held, 'lost', 'this agent is too old to understand the job');
-      else if (spec.task.kind === 'handler') this.#endWithoutGuard(held, 'failed', 'this worker calls no handlers');
-      else if (this.#lacks(spec)) this.#endWithoutGuard(held, 'lost', 'its guard is of an older release');
+      else if (refusal !== undefined) this.#endWithoutGuard(held, 'failed', refusal);
+      else if (this.#lacks(spec)) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
       else if (this.#givesBack(held)) this.#endWithoutGuard(held, 'lost', DRAINED.message);
       else this.#waiting.add(held);
     }
@@ -222,6 +226,10 @@ export class WorkerAgent {
   /** A guard, the same or a new one, says what it has. What it hasn't, though it was given to one, lost its guard. */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
+    // What was assigned while there was no guard to ask.
+    const beyond = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
+    for (const held of beyond) this.#waiting.delete(held);
+    for (const held of beyond) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
     for (const snapshot of snapshots) this.#reconcile(snapshot);
     const orphans = this.#held.withGuard().filter((it) => !known.has(it.key));
     this.modules.guard.send({ type: 'heard', heardAtMs: this.#lease.heardAtMs });
@@ -294,6 +302,7 @@ export class WorkerAgent {
   #lacks({ task }: JobSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;
+    if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (task.kind === 'http') return !guard.supports('http');
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
   }

@@ -26,6 +26,8 @@ export interface StartedProcess {
   readonly pid: number;
   /** All that it starts, if the host keeps that together. */
   readonly contained?: Containment | undefined;
+  /** To be called when its processes have gone. Never throws. */
+  readonly tidy?: (() => void) | undefined;
   readonly child: {
     once(event: 'exit', listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
   };
@@ -64,7 +66,7 @@ export function localHost(modules: {
     launch: (order, files) => launch(order, files, modules),
     identity: processIdentity,
     signals: hostSignals(),
-    keepOutput: (process, files) => keepOutput(process, files.root, modules.limits, modules),
+    keepOutput: (process, files) => keepOutput(process, files.root, modules.limits, modules, process.hidden),
     writeFile: writeJsonFile,
   };
 }

@@ -154,6 +154,7 @@ export class GuardedAttempt implements GuardedWork {
     await processes.gone;
     if (processes.everybody) await launched.contained?.end();
     else launched.contained?.release();
+    launched.tidy?.();
     for (const output of outputs) output.finish();
     await Promise.all(outputs.map((output) => output.closed));
     const finishedAtMs = this.modules.clock.wallMs();

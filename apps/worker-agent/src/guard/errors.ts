@@ -5,6 +5,8 @@ export type GuardFacts =
   /** Another guard serves this data directory. */
   | { readonly code: 'guardRunning'; readonly directory: string; readonly pid: number }
   | { readonly code: 'cgroupUnusable'; readonly path: string }
+  | { readonly code: 'secretUnusable'; readonly secret: string }
+  | { readonly code: 'variableUnusable'; readonly variable: string }
   | { readonly code: 'userUnknown'; readonly user: string }
   | { readonly code: 'userForbidden'; readonly user: string };
 

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chownSync, closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -8,12 +8,15 @@ import type { AttemptDirectory } from '../shared/data-directory.js';
 import type { StartOrder } from '../shared/guard-protocol.js';
 import { errnoOf, messageOf } from '../shared/platform.js';
 import { familyVariable } from '../shared/process-family.js';
+import { lendWorkDirectory, takeBackWorkDirectory } from '../shared/work-directory.js';
 import type { FifoPool, PipeEnds } from './fifo-pool.js';
 import type { Cgroups, Containment } from './cgroups.js';
 import { cgroupLimits } from './cgroups.js';
 import { commandLine, type CommandLine, type Setting } from './command-line.js';
+import { confined, type Invocation } from './confinement.js';
 import { isShortage } from './errors.js';
 import { findExecutable, isAllowed, missingInterpreter } from './executable.js';
+import { readSecrets } from './secrets.js';
 import { findUser, type HostUser } from './user.js';
 
 /** A process that runs. */
@@ -24,6 +27,9 @@ export interface Launched {
   readonly stdout: Readable;
   readonly stderr: Readable;
   readonly contained: Containment | undefined;
+  /** Values that its output must not show. */
+  readonly hidden: readonly Buffer[];
+  readonly tidy: (() => void) | undefined;
 }
 
 /** A command that could not be started: with the exit status that a shell would give, or `lost` when the host is to blame. */
@@ -48,7 +54,7 @@ export interface LaunchModules {
 
 /** Starts the command of an order as the leader of a session and process group of its own. */
 export async function launch(
-  order: StartOrder,
+  given: StartOrder,
   files: AttemptDirectory,
   { fifos, cgroups, openFiles, log }: LaunchModules,
 ): Promise<Launched | LaunchRefused> {
@@ -57,11 +63,12 @@ export async function launch(
   let launched: Launched | undefined;
   let contained: Containment | undefined;
   try {
+    const { values, hidden } = await readSecrets(given);
+    const order = { ...given, env: { ...given.env, ...values } };
     const user = order.user === '' ? undefined : await findUser(order.user);
     // Only root becomes another; anybody else is asked for as himself only.
     const becomes = process.getuid?.() === 0 ? user : undefined;
-    makeDirectories(files, becomes);
-    const cwd = order.cwd === '' ? files.work : order.cwd;
+    const cwd = makeDirectories(order, files, becomes);
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
     const env = attemptEnvironment(process.env, order, user, files);
@@ -77,8 +84,8 @@ export async function launch(
     for (let stream = 0; stream < 2; stream++) outputs.push(openOutput(await fifos.take(), handedOver));
     if (becomes !== undefined) for (const fd of handedOver) fchownSync(fd, becomes.uid, becomes.gid);
     const child = spawn(line.command, line.args, {
-      cwd,
-      env,
+      cwd: line.cwd,
+      env: line.env,
       stdio: [openStdin(order, files, handedOver, becomes), ...outputs.map((it) => it.stdio)],
       detached: true,
       ...(becomes === undefined || line.becomesUser ? {} : { uid: becomes.uid, gid: becomes.gid }),
@@ -89,22 +96,18 @@ export async function launch(
     // Later errors (a signal that could not be sent) are of no interest: exits are what counts.
     child.on('error', () => undefined);
     const stdout = outputs[0]?.reader ?? (child.stdout as Readable);
-    launched = {
-      kind: 'launched',
-      child,
-      pid: child.pid,
-      stdout,
-      stderr: outputs[1]?.reader ?? (child.stderr as Readable),
-      contained,
-    };
+    const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
+    const tidy = becomes && (() => takeBackWorkDirectory(files));
+    launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy };
     return launched;
   } catch (error) {
-    return refusedBy(error, order.command);
+    return refusedBy(error, given.command);
   } finally {
     for (const fd of handedOver) closeSync(fd);
     if (launched === undefined) {
       for (const output of outputs) output.reader?.destroy();
       void contained?.end();
+      takeBackWorkDirectory(files);
     }
   }
 }
@@ -145,14 +148,16 @@ function lineOf(
   env: NodeJS.ProcessEnv,
   cwd: string,
   setting: Pick<Setting, 'user' | 'cgroup' | 'openFiles'>,
-): CommandLine | LaunchRefused {
+): (CommandLine & Invocation) | LaunchRefused {
   const { command, args, limits } = order;
-  const line = commandLine(command, args, { ...setting, limits, path: process.env.PATH });
+  const asGiven = { command, args, env, cwd };
+  const inner = order.confined && setting.user !== undefined ? confined(asGiven, Object.keys(order.env)) : asGiven;
+  const line = commandLine(inner.command, inner.args, { ...setting, limits, path: process.env.PATH });
   if ('missing' in line) return notExecutable(`this host has no ${line.missing}, which limits need`);
   const found = findExecutable(command, env.PATH, cwd);
   if (found === undefined) return refusedBy(Object.assign(new Error(command), { code: whyNot(command, cwd) }), command);
   const interpreter = missingInterpreter(found);
-  if (interpreter === undefined) return line;
+  if (interpreter === undefined) return { ...inner, ...line };
   const message = `cannot execute ${command}: its first line asks for ${JSON.stringify(interpreter)}, which is not there`;
   const why = interpreter.endsWith('\r') ? '; the file has the line ends of Windows' : '';
   return { kind: 'refused', outcome: 'failed', exitCode: NOT_FOUND, message: `${message}${why}` };
@@ -179,12 +184,7 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
 }
 
 /** Of the agent's environment these are not for jobs. */
-const AGENT_SECRETS: ReadonlySet<string> = new Set([
-  'SYNOD_CONSUL_TOKEN',
-  'SYNOD_TASK_STORE',
-  'SYNOD_TOKEN',
-  'SYNOD_ZOOKEEPER_AUTH',
-]);
+const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH)$/;
 
 /** The agent's environment, the user's, the task's, and what no task may change. */
 function attemptEnvironment(
@@ -194,7 +194,7 @@ function attemptEnvironment(
   files: AttemptDirectory,
 ): NodeJS.ProcessEnv {
   return {
-    ...Object.fromEntries(Object.entries(base).filter(([name]) => !AGENT_SECRETS.has(name))),
+    ...Object.fromEntries(Object.entries(base).filter(([name]) => !AGENT_SECRETS.test(name))),
     ...(user === undefined ? {} : { HOME: user.home, USER: user.name, LOGNAME: user.name }),
     ...order.env,
     SYNOD_JOB_ID: order.jobId,
@@ -205,10 +205,21 @@ function attemptEnvironment(
   };
 }
 
-function makeDirectories(files: AttemptDirectory, user: HostUser | undefined): void {
-  mkdirSync(files.root, { recursive: true, mode: 0o711 });
+/** Gives the working directory. */
+function makeDirectories(
+  { cwd, workDirectory }: StartOrder,
+  files: AttemptDirectory,
+  user: HostUser | undefined,
+): string {
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
-  if (user !== undefined) chownSync(files.work, user.uid, user.gid);
+  if (cwd !== '') return cwd;
+  if (user === undefined || user.uid === 0) return files.work;
+  try {
+    return lendWorkDirectory(files, user, workDirectory);
+  } catch (cause) {
+    // As it is, it would be taken for a command that isn't there.
+    throw isShortage(cause) ? cause : new Error(`no working directory could be made: ${messageOf(cause)}`, { cause });
+  }
 }
 
 function refuseCwd(cwd: string): LaunchRefused | undefined {

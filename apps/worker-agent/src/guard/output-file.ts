@@ -7,6 +7,7 @@ import { heldFrom } from '../shared/output-holds.js';
 import { messageOf } from '../shared/platform.js';
 import { segmentPath } from '../shared/segments.js';
 import { ArrivalIndex, type Arrived } from './arrival-index.js';
+import { Masker } from './masker.js';
 import { leaveToCat } from './pipe-heir.js';
 
 export interface OutputLimits {
@@ -72,6 +73,7 @@ export class OutputFile {
     readonly modules: OutputModules,
     /** The other output stream of the attempt. */
     readonly other: () => Pick<OutputFile, 'arrivedBytes'>,
+    readonly masker: Masker,
   ) {
     this.base = join(root, name);
     this.#openedAtMs = modules.clock.monotonicMs();
@@ -80,6 +82,7 @@ export class OutputFile {
     // An error of the pipe is its end as well: 'close' follows.
     source.on('error', () => undefined);
     source.on('close', () => {
+      this.#keep(masker.end());
       this.#atEnd = true;
       this.#idle?.();
       this.#pump();
@@ -117,7 +120,11 @@ export class OutputFile {
 
   #take(chunk: Buffer): void {
     if (this.#drained !== undefined) this.#drain(this.#drained, chunk.length);
-    if (this.#failed) return;
+    this.#keep(this.masker.push(chunk));
+  }
+
+  #keep(chunk: Buffer): void {
+    if (this.#failed || chunk.length === 0) return;
     const otherPosition = this.other().arrivedBytes;
     this.#queue.push({ data: chunk, atMs: this.modules.clock.wallMs(), otherPosition });
     this.#arrivedBytes += chunk.length;
@@ -211,14 +218,31 @@ export class OutputFile {
   }
 }
 
-/** Keeps both output streams of an attempt in its directory. */
+/** Keeps both output streams of an attempt in its directory, with masks in place of the `hidden` values. */
 export function keepOutput(
   sources: Readonly<Record<'stdout' | 'stderr', Readable>>,
   root: string,
   limits: OutputLimits,
   modules: OutputModules,
+  hidden: readonly Buffer[] = [],
 ): readonly OutputFile[] {
-  const stdout: OutputFile = new OutputFile(sources.stdout, root, 'stdout', limits, modules, () => stderr);
-  const stderr: OutputFile = new OutputFile(sources.stderr, root, 'stderr', limits, modules, () => stdout);
+  const stdout: OutputFile = new OutputFile(
+    sources.stdout,
+    root,
+    'stdout',
+    limits,
+    modules,
+    () => stderr,
+    new Masker(hidden),
+  );
+  const stderr: OutputFile = new OutputFile(
+    sources.stderr,
+    root,
+    'stderr',
+    limits,
+    modules,
+    () => stdout,
+    new Masker(hidden),
+  );
   return [stdout, stderr];
 }

@@ -29,13 +29,10 @@ export function dataDirectory(path: string): DataDirectory {
   };
 }
 
-/**
- * Makes what is missing. Attempts may run as other users, who must be able to pass through to their own directory but see
- * nothing else; the spool and the guard's socket are the agent's alone.
- */
+/** Makes what is missing. All of it is the agent's alone: attempts of other users work elsewhere (`work-directory.ts`). */
 export function makeDataDirectory(directory: DataDirectory): void {
-  mkdirSync(directory.root, { recursive: true, mode: 0o711 });
-  mkdirSync(directory.attempts, { recursive: true, mode: 0o711 });
+  mkdirSync(directory.root, { recursive: true, mode: 0o700 });
+  mkdirSync(directory.attempts, { recursive: true, mode: 0o700 });
   mkdirSync(directory.guard, { recursive: true, mode: 0o700 });
   mkdirSync(directory.spool, { recursive: true, mode: 0o700 });
 }

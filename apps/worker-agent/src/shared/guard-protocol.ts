@@ -10,7 +10,7 @@ export const GUARD_PROTOCOL_VERSION = 1;
 export const MAX_LINE_BYTES = 16 * 1024 * 1024;
 
 /** What a guard of this release can do beyond its protocol's first version; said in `welcome`. */
-export const GUARD_FEATURES = ['http', 'limits'] as const;
+export const GUARD_FEATURES = ['http', 'limits', 'secrets'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Where requests may lead. */
@@ -64,6 +64,14 @@ export interface StartOrder {
   readonly limits?: ExecLimits;
   /** Absolute paths; the command must be one of them. Absent: any may run. */
   readonly allowCommands?: readonly string[];
+  /** Its user must get at nothing by the rights of the guard, which starts it. */
+  readonly confined?: boolean;
+  /** Where attempts of other users than the guard's have their own directories; absent: a temporary directory of the host. */
+  readonly workDirectory?: string;
+  /** Variables, or headers of a request, each with the path of the file that has its value; only for guards with the feature `secrets`. */
+  readonly secretFiles?: Readonly<Record<string, string>>;
+  /** Base64: values that are masked in its output or its answer, as those of the files are. */
+  readonly hidden?: readonly string[];
   /** Instead of a process; only for guards with the feature `http`. */
   readonly request?: RequestOrder;
 }

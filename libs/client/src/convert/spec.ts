@@ -1,4 +1,4 @@
-import { readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
+import { NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { checked, invalid, required, within } from './checks.js';
@@ -21,7 +21,14 @@ export function givenSpec(spec: JobSpec): GivenJobSpec {
   const tasks =
     Number(given.exec !== undefined) + Number(given.handler !== undefined) + Number(given.http !== undefined);
   if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http` and `handler`');
-  return given;
+  return usesSecrets(given) ? { ...given, workerLabels: { ...given.workerLabels, [NEEDS_SECRETS_LABEL]: '' } } : given;
+}
+
+function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
+  if (handler) return handler.secretPayload === true;
+  const marked = exec?.secretEnv ?? http?.secretHeaders ?? [];
+  const files = Object.keys((exec ?? http)?.secrets ?? {});
+  return marked.length + files.length > 0 || (exec?.secretStdin ?? http?.secretBody) === true;
 }
 
 /** What only this library knows: JSON as a payload, and a placement that follows from its key. Most specs have none of it, and no copy. */

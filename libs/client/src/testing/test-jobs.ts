@@ -1,10 +1,11 @@
 import type { LogReading } from '@synod/rpc';
 import {
+  NEEDS_SECRETS_LABEL,
   readGetJobLogsResponse,
   services,
-  type WireGetJobLogsResponseInput,
   type WireAttemptInput,
   type WireAttemptReportInput,
+  type WireGetJobLogsResponseInput,
   type WireJobInput,
   type WireJobSpec,
 } from '@synod/wire';
@@ -56,6 +57,7 @@ export class TestJobs {
     const jobIds = specsToWire(specs).map((given) => {
       const { SubmitJob } = methods();
       const { spec } = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given }));
+      delete spec?.workerLabels[NEEDS_SECRETS_LABEL];
       return this.add(spec as WireJobSpec);
     });
     if (key !== undefined) this.keys.set(key, jobIds);

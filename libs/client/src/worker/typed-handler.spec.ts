@@ -42,6 +42,13 @@ describe('a typed handler', () => {
     });
   });
 
+  it('quotes nothing of a secret payload that it refuses', () => {
+    const spec = { handler: { handler: 'work', secretPayload: true } };
+    expect(() => typedHandler(order, jest.fn())({ ...context('hunter2'), spec })).toThrow(
+      /^the secret payload is no JSON$/,
+    );
+  });
+
   it.each([
     ['{', /^the payload is no JSON: /],
     [Buffer.from([0xff, 0xfe]), /^the payload is no JSON: /],

@@ -23,27 +23,31 @@ export function typedHandler<Payload>(
   run: (context: TypedContext<Payload>) => HandlerResult,
 ): Handler {
   return (context) =>
-    whenThere(schema['~standard'].validate(readPayload(context.payload)), (verdict) =>
-      run(new CheckedContext(context, payloadOf(verdict))),
+    whenThere(schema['~standard'].validate(readPayload(context)), (verdict) =>
+      run(new CheckedContext(context, payloadOf(verdict, context))),
     );
 }
 
-function readPayload(payload: Uint8Array): unknown {
+function readPayload(context: HandlerContext): unknown {
+  const { payload } = context;
   if (payload.length === 0) return undefined;
   try {
     return JSON.parse(decoder.decode(payload)) as unknown;
   } catch (error) {
-    throw invalidPayload(`the payload is no JSON: ${error instanceof Error ? error.message : String(error)}`);
+    throw invalidPayload(context, 'is no JSON', error instanceof Error ? error.message : String(error));
   }
 }
 
-function payloadOf<Payload>(verdict: PayloadVerdict<Payload>): Payload {
+function payloadOf<Payload>(verdict: PayloadVerdict<Payload>, context: HandlerContext): Payload {
   if (verdict.issues === undefined) return verdict.value;
-  throw invalidPayload(`the payload is not what the handler takes: ${issuesText(verdict.issues)}`);
+  throw invalidPayload(context, 'is not what the handler takes', issuesText(verdict.issues));
 }
 
-function invalidPayload(message: string): Error {
-  const error = new Error(message);
+/** Parsers and schemas quote what they refuse, so of a secret payload there are no details. */
+function invalidPayload({ spec }: HandlerContext, what: string, details: string): Error {
+  const error = new Error(
+    spec.handler?.secretPayload ? `the secret payload ${what}` : `the payload ${what}: ${details}`,
+  );
   error.name = INVALID_PAYLOAD;
   return error;
 }

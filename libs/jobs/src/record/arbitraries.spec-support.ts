@@ -30,6 +30,7 @@ export function notedCells(cells: typeof Cells): typeof Cells {
   note(cells.labels, fc.dictionary(anyText, anyText, { maxKeys: 3, noNullPrototype: true }));
   return {
     ...cells,
+    secretMark: (shape) => note(cells.secretMark(shape), anyOf(shape)),
     word: (...words) => note(cells.word(...words), fc.constantFrom(...words)),
     only: (value) => note(cells.only(value), fc.constant(value)),
     orUndefined: (shape) => note(cells.orUndefined(shape), fc.option(anyOf(shape), { nil: undefined })),

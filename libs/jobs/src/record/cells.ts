@@ -162,3 +162,22 @@ export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
     },
   };
 }
+
+/**
+ * Stands in the JSON of columns exactly when one of them marks a value as secret, so that stored records need not be decoded to know it. No text
+ * can imitate it: its quotes would be escaped, and the values of `labels` are no lists.
+ */
+export const SECRET_COLUMN = '{"secret":[';
+
+/** A field that says what else in its record is secret. */
+export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
+  return {
+    ...shape,
+    write: (values) => ({ secret: [shape.write(values)] }),
+    read(column, count) {
+      const inner = (column as { readonly secret?: unknown } | null | undefined)?.secret;
+      if (!Array.isArray(inner)) throw damaged('has something else in place of the mark of a secret');
+      return shape.read(inner[0], count);
+    },
+  };
+}

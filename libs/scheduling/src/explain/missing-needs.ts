@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
-import { workerFits } from '@synod/jobs';
+import { SECRETS_LABEL, workerFits } from '@synod/jobs';
 
 /** What none of these workers has that the job needs; or that some have one and some the other. */
 export function missingNeeds(
@@ -12,6 +12,13 @@ export function missingNeeds(
   const missing = Object.entries(workerLabels).filter(
     ([label, value]) => !able.some(({ labels }) => Object.hasOwn(labels, label) && labels[label] === value),
   );
+  if (missing.some(([label]) => label === SECRETS_LABEL)) {
+    return {
+      message:
+        'the job names secrets, and no online agent has any: each is without --secrets, or too old to know of them',
+      remedy: `start a worker agent${flagsOf(workerLabels)}`,
+    };
+  }
   const wanted = (missing.length > 0 ? missing : Object.entries(workerLabels)).map(
     ([label, value]) => `${label}=${value}`,
   );
@@ -23,8 +30,13 @@ export function missingNeeds(
 
 /** As an agent's own flag takes them. */
 export function flagsOf(labels: Readonly<Record<string, string>>): string {
-  const pairs = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
-  return pairs.length === 0 ? '' : ` with --labels ${pairs.join(',')}`;
+  const { [SECRETS_LABEL]: secrets, ...others } = labels;
+  const pairs = Object.entries(others).map(([label, value]) => `${label}=${value}`);
+  const flags = [
+    ...(secrets === undefined ? [] : ['--secrets DIR']),
+    ...(pairs.length === 0 ? [] : [`--labels ${pairs.join(',')}`]),
+  ];
+  return flags.length === 0 ? '' : ` with ${flags.join(' ')}`;
 }
 
 function missingTask(task: Task, flags: string): { readonly message: string; readonly remedy: string } {

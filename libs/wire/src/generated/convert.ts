@@ -234,6 +234,9 @@ export interface ReadExecTask {
   readonly stdin?: Uint8Array;
   readonly user?: string;
   readonly limits?: ReadExecLimits;
+  readonly secrets?: Readonly<Record<string, string>>;
+  readonly secretEnv?: readonly (string)[];
+  readonly secretStdin?: boolean;
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -243,6 +246,9 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (wire.stdin.length > 0) read.stdin = wire.stdin;
   if (wire.user) read.user = wire.user;
   if (wire.limits) read.limits = readExecLimits(wire.limits);
+  if (isFilled(wire.secrets)) read.secrets = wire.secrets;
+  if (wire.secretEnv.length > 0) read.secretEnv = wire.secretEnv;
+  if (wire.secretStdin) read.secretStdin = wire.secretStdin;
   return read;
 }
 
@@ -284,13 +290,13 @@ export function readUlimit(wire: WireUlimit): ReadUlimit {
 export interface ReadHandlerTask {
   readonly handler: string;
   readonly payload: Uint8Array;
+  readonly secretPayload?: boolean;
 }
 
 export function readHandlerTask(wire: WireHandlerTask): ReadHandlerTask {
-  return {
-    handler: wire.handler,
-    payload: wire.payload,
-  };
+  const read: Writable<ReadHandlerTask> = { handler: wire.handler, payload: wire.payload };
+  if (wire.secretPayload) read.secretPayload = wire.secretPayload;
+  return read;
 }
 
 export interface ReadHttpTask {
@@ -301,6 +307,9 @@ export interface ReadHttpTask {
   readonly expectedStatuses?: readonly (ReadStatusRange)[];
   readonly requestTimeoutMs?: number;
   readonly maxRedirects?: number;
+  readonly secrets?: Readonly<Record<string, string>>;
+  readonly secretHeaders?: readonly (string)[];
+  readonly secretBody?: boolean;
 }
 
 export function readHttpTask(wire: WireHttpTask): ReadHttpTask {
@@ -310,6 +319,9 @@ export function readHttpTask(wire: WireHttpTask): ReadHttpTask {
   if (wire.expectedStatuses.length > 0) read.expectedStatuses = wire.expectedStatuses.map(readStatusRange);
   if (wire.requestTimeoutMs) read.requestTimeoutMs = wire.requestTimeoutMs;
   if (wire.maxRedirects) read.maxRedirects = wire.maxRedirects;
+  if (isFilled(wire.secrets)) read.secrets = wire.secrets;
+  if (wire.secretHeaders.length > 0) read.secretHeaders = wire.secretHeaders;
+  if (wire.secretBody) read.secretBody = wire.secretBody;
   return read;
 }
 
@@ -1173,6 +1185,9 @@ export interface GivenExecTask {
   readonly stdin?: Uint8Array | string | undefined;
   readonly user?: string | undefined;
   readonly limits?: GivenExecLimits | null | undefined;
+  readonly secrets?: Readonly<Record<string, string>> | undefined;
+  readonly secretEnv?: readonly (string)[] | undefined;
+  readonly secretStdin?: boolean | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -1184,6 +1199,9 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     stdin: bytes(given.stdin),
     user: given.user,
     limits: given.limits && writeExecLimits(given.limits),
+    secrets: given.secrets,
+    secretEnv: given.secretEnv,
+    secretStdin: given.secretStdin,
   };
 }
 
@@ -1227,12 +1245,14 @@ export function writeUlimit(given: GivenUlimit): WireUlimitInput {
 export interface GivenHandlerTask {
   readonly handler?: string | undefined;
   readonly payload?: Uint8Array | string | undefined;
+  readonly secretPayload?: boolean | undefined;
 }
 
 export function writeHandlerTask(given: GivenHandlerTask): WireHandlerTaskInput {
   return {
     handler: given.handler,
     payload: bytes(given.payload),
+    secretPayload: given.secretPayload,
   };
 }
 
@@ -1245,6 +1265,9 @@ export interface GivenHttpTask {
   readonly expectedStatuses?: readonly (GivenStatusRange)[] | undefined;
   readonly requestTimeoutMs?: number | undefined;
   readonly maxRedirects?: number | undefined;
+  readonly secrets?: Readonly<Record<string, string>> | undefined;
+  readonly secretHeaders?: readonly (string)[] | undefined;
+  readonly secretBody?: boolean | undefined;
 }
 
 export function writeHttpTask(given: GivenHttpTask): WireHttpTaskInput {
@@ -1256,6 +1279,9 @@ export function writeHttpTask(given: GivenHttpTask): WireHttpTaskInput {
     expectedStatuses: given.expectedStatuses?.map(writeStatusRange),
     requestTimeoutMs: given.requestTimeoutMs,
     maxRedirects: given.maxRedirects,
+    secrets: given.secrets,
+    secretHeaders: given.secretHeaders,
+    secretBody: given.secretBody,
   };
 }
 

@@ -856,6 +856,20 @@ const schema: unknown = {
                 "limits": {
                   "type": "ExecLimits",
                   "id": 7
+                },
+                "secrets": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 8
+                },
+                "secretEnv": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 9
+                },
+                "secretStdin": {
+                  "type": "bool",
+                  "id": 10
                 }
               }
             },
@@ -952,6 +966,20 @@ const schema: unknown = {
                 "maxRedirects": {
                   "type": "uint32",
                   "id": 7
+                },
+                "secrets": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 8
+                },
+                "secretHeaders": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 9
+                },
+                "secretBody": {
+                  "type": "bool",
+                  "id": 10
                 }
               }
             },
@@ -976,6 +1004,10 @@ const schema: unknown = {
                 "payload": {
                   "type": "bytes",
                   "id": 2
+                },
+                "secretPayload": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },

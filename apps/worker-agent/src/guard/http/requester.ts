@@ -4,7 +4,9 @@ import { RESULT_MAX_BYTES } from '@synod/contracts';
 import { attemptDirectory, type DataDirectory } from '../../shared/data-directory.js';
 import type { RequestOrder, StartOrder } from '../../shared/guard-protocol.js';
 import { messageOf } from '../../shared/platform.js';
+import { masked, Masker } from '../masker.js';
 import type { RequestOutcome, Requester } from '../request-attempt.js';
+import { readSecrets, type AttemptSecrets } from '../secrets.js';
 import { exchange, type Answer } from './exchange.js';
 import { encodeResult } from './result.js';
 
@@ -18,16 +20,20 @@ const OF_BODY = /^content-/;
 export function httpRequester(modules: { readonly timers: Timers; readonly directory: DataDirectory }): Requester {
   return {
     prepare({ key }) {
-      mkdirSync(attemptDirectory(modules.directory, key).root, { recursive: true, mode: 0o711 });
+      mkdirSync(attemptDirectory(modules.directory, key).root, { recursive: true, mode: 0o700 });
     },
     async send(order, signal) {
       const limit = new AbortController();
       const { requestTimeoutMs } = order.request;
       const cancel = modules.timers.after(requestTimeoutMs, () => limit.abort());
+      let secrets: AttemptSecrets | undefined;
       try {
-        return await follow(order, AbortSignal.any([signal, limit.signal]));
+        secrets = await readSecrets(order);
+        return await follow(order, secrets, AbortSignal.any([signal, limit.signal]));
       } catch (error) {
-        const message = limit.signal.aborted ? `no complete answer in ${requestTimeoutMs} ms` : reasonOf(error);
+        const message = limit.signal.aborted
+          ? `no complete answer in ${requestTimeoutMs} ms`
+          : maskedText(reasonOf(error), secrets?.hidden ?? []);
         return { outcome: limit.signal.aborted ? 'timedOut' : 'failed', message, result: '' };
       } finally {
         cancel();
@@ -38,6 +44,7 @@ export function httpRequester(modules: { readonly timers: Timers; readonly direc
 
 async function follow(
   order: StartOrder & { readonly request: RequestOrder },
+  { values, hidden }: AttemptSecrets,
   signal: AbortSignal,
 ): Promise<RequestOutcome> {
   const { request } = order;
@@ -45,7 +52,11 @@ async function follow(
   let url = new URL(request.url);
   let { method } = request;
   let body = Buffer.from(request.body, 'base64');
-  let headers: Record<string, string> = { 'user-agent': 'synod', ...lowerCased(request.headers) };
+  let headers: Record<string, string> = {
+    'user-agent': 'synod',
+    ...lowerCased(request.headers),
+    ...lowerCased(values),
+  };
   let mayReachPrivate = (_address: string): boolean => !rules.forbidPrivate;
   for (let redirects = 0; ; redirects += 1) {
     const sent = { ...headers, ...identityOf(order) };
@@ -55,12 +66,12 @@ async function follow(
       throw new Error(`redirected to ${url.href.slice(0, 500)}: ${reasonOf(error)}`, { cause: error });
     });
     const target = redirects < request.maxRedirects ? targetOf(answer, url) : undefined;
-    if (target === undefined) return outcomeOf(request, answer, url);
+    if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
     const isOwn = target.origin === url.origin;
     // A service may redirect to itself. Its name alone is no proof: it may lead elsewhere the next time.
     mayReachPrivate = (address) =>
       !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
-    if (!isOwn) headers = without(headers, OF_ORIGIN);
+    if (!isOwn) headers = withoutValues(without(headers, OF_ORIGIN), hidden);
     // As browsers do: a form that was sent is answered by a page.
     const becomesGet = answer.status === 303 ? method !== 'HEAD' : answer.status < 303 && method === 'POST';
     if (becomesGet) {
@@ -88,12 +99,28 @@ function targetOf({ status, headers }: Answer, from: URL): URL | undefined {
   return target;
 }
 
-function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: URL): RequestOutcome {
-  const result = encodeResult(answer, url.href).toString('base64');
+function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: string): RequestOutcome {
+  const result = encodeResult(answer, url).toString('base64');
   const isExpected = expectedStatuses.some(({ from, to }) => answer.status >= from && answer.status <= to);
   if (isExpected) return { outcome: 'succeeded', message: '', result };
   const expected = expectedStatuses.map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`)).join(', ');
   return { outcome: 'failed', message: `HTTP status ${answer.status}; expected: ${expected}`, result };
+}
+
+/** A service may repeat what it was sent. A body that was cut may end within a secret: that part is left out. */
+function maskedAnswer(answer: Answer, hidden: readonly Buffer[]): Answer {
+  const headers = Object.entries(answer.headers).map(([name, value]) => [name, maskedText(value, hidden)] as const);
+  const body = answer.truncated ? new Masker(hidden).push(answer.body) : masked(answer.body, hidden);
+  return { ...answer, headers: Object.fromEntries(headers), body };
+}
+
+function maskedText(text: string, hidden: readonly Buffer[]): string {
+  return masked(Buffer.from(text), hidden).toString();
+}
+
+function withoutValues(headers: Readonly<Record<string, string>>, hidden: readonly Buffer[]): Record<string, string> {
+  const secrets = new Set(hidden.map(String));
+  return Object.fromEntries(Object.entries(headers).filter(([, value]) => !secrets.has(value)));
 }
 
 function identityOf({ jobId, attempt, fencingToken }: StartOrder): Record<string, string> {

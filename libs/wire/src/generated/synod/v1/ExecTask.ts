@@ -10,6 +10,9 @@ export interface ExecTask {
   'stdin'?: (Buffer | Uint8Array | string) | undefined;
   'user'?: (string) | undefined;
   'limits'?: (_synod_v1_ExecLimits | null) | undefined;
+  'secrets'?: ({[key: string]: string}) | undefined;
+  'secretEnv'?: readonly (string)[] | undefined;
+  'secretStdin'?: (boolean) | undefined;
 }
 
 export interface ExecTask__Output {
@@ -20,4 +23,7 @@ export interface ExecTask__Output {
   'stdin': (Buffer);
   'user': (string);
   'limits': (_synod_v1_ExecLimits__Output | null);
+  'secrets': ({[key: string]: string});
+  'secretEnv': (string)[];
+  'secretStdin': (boolean);
 }

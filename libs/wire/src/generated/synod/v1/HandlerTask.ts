@@ -4,9 +4,11 @@
 export interface HandlerTask {
   'handler'?: (string) | undefined;
   'payload'?: (Buffer | Uint8Array | string) | undefined;
+  'secretPayload'?: (boolean) | undefined;
 }
 
 export interface HandlerTask__Output {
   'handler': (string);
   'payload': (Buffer);
+  'secretPayload': (boolean);
 }

@@ -10,6 +10,9 @@ export interface HttpTask {
   'expectedStatuses'?: readonly (_synod_v1_StatusRange)[] | undefined;
   'requestTimeoutMs'?: (number) | undefined;
   'maxRedirects'?: (number) | undefined;
+  'secrets'?: ({[key: string]: string}) | undefined;
+  'secretHeaders'?: readonly (string)[] | undefined;
+  'secretBody'?: (boolean) | undefined;
 }
 
 export interface HttpTask__Output {
@@ -20,4 +23,7 @@ export interface HttpTask__Output {
   'expectedStatuses': (_synod_v1_StatusRange__Output)[];
   'requestTimeoutMs': (number);
   'maxRedirects': (number);
+  'secrets': ({[key: string]: string});
+  'secretHeaders': (string)[];
+  'secretBody': (boolean);
 }

@@ -1,0 +1,20 @@
+import { decodeJobRecords, encodeJobRecords } from '@synod/contracts';
+import { jobWithoutSecrets, SECRET_COLUMN } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import type { BackupPart } from './backup-file.js';
+
+/**
+ * A part as a backup without a passphrase may hold it. Finished jobs go without their secret values. What is still to run would be of no use
+ * without them: then this throws `BACKUP_KEY_NEEDED`.
+ */
+export function plainPart(part: BackupPart): BackupPart {
+  if (part.kind === 'header') return part;
+  const { data } = part;
+  if (!Buffer.from(data.buffer, data.byteOffset, data.byteLength).includes(SECRET_COLUMN)) return part;
+  if (part.kind === 'history')
+    return { ...part, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
+  throw failedPrecondition(
+    'BACKUP_KEY_NEEDED',
+    'Jobs or schedules have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
+  );
+}

@@ -1,0 +1,77 @@
+import { SECRET_MASK, SECRET_MASK_BASE64 } from '@synod/jobs';
+import type { Base64 } from '@synod/jobs';
+import { SECRETS_MAX } from '@synod/wire';
+import type { Rule } from './reader.js';
+import { shown } from './violations.js';
+import type { Violations } from './violations.js';
+
+// What tasks say of secrets, validated. No violation quotes a value: it may be a secret in the wrong place.
+
+type Texts = Readonly<Record<string, string>>;
+
+/** One element of a path, and no hidden file. */
+const FILE_NAME = /^\w[\w.-]{0,254}$/;
+const NO_FILE_NAME = 'must name a file in the --secrets directory of agents: letters, digits, "_", "." or "-"';
+const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
+
+/** Variables or headers with the names of their files; undefined when there are none. */
+export const secretFiles =
+  (nameProblem: (name: string) => string | undefined): Rule<Texts | undefined> =>
+  (value, violations, prefix, field) => {
+    const problem = (name: string, file: string) =>
+      nameProblem(name) ?? (FILE_NAME.test(file) ? undefined : NO_FILE_NAME);
+    const files = violations.map(prefix, field, value, SECRETS_MAX, problem);
+    return Object.keys(files).length === 0 ? undefined : files;
+  };
+
+/** Names of what is marked, sorted and once each; undefined when there are none. */
+export const secretNames =
+  (nameProblem: (name: string) => string | undefined): Rule<readonly string[] | undefined> =>
+  (value, violations, prefix, field) => {
+    const given = violations.list(prefix, field, value, SECRETS_MAX);
+    if (given.length === 0) return undefined;
+    const names = given.filter((name, at): name is string => {
+      const problem = typeof name === 'string' ? nameProblem(name) : 'must be text';
+      if (problem !== undefined) violations.add(prefix, `${field}[${at}]`, problem);
+      return problem === undefined;
+    });
+    return [...new Set(names)].sort();
+  };
+
+/** Variables or headers of a task. */
+interface NamedValues {
+  readonly field: 'env' | 'headers';
+  readonly values: Texts;
+  readonly marked: readonly string[] | undefined;
+  readonly files: Texts | undefined;
+}
+
+/** A mask is refused with or without its mark, which an older client drops. */
+export function checkNamedValues(
+  { field, values, marked, files }: NamedValues,
+  prefix: string,
+  violations: Violations,
+): void {
+  for (const name in values) {
+    if (values[name] === SECRET_MASK) violations.add(prefix, `${field}[${shown(name)}]`, IS_MASK);
+  }
+  if (marked?.some((name) => !Object.hasOwn(values, name))) {
+    violations.add(prefix, `secret_${field}`, `has a name that is not in ${field}: write it as it stands there`);
+  }
+  if (files === undefined) return;
+  const folded = (name: string): string => (field === 'headers' ? name.toLowerCase() : name);
+  const taken = new Set(Object.keys(values).map(folded));
+  for (const name of Object.keys(files)) {
+    if (taken.has(folded(name))) violations.add(prefix, `secrets[${shown(name)}]`, `is in ${field} too: keep one`);
+    taken.add(folded(name));
+  }
+}
+
+/** Stdin, body or payload that is no mask. */
+export const unmasked =
+  (rule: Rule<Base64>): Rule<Base64> =>
+  (value, violations, prefix, field) => {
+    const content = rule(value, violations, prefix, field);
+    if (content === SECRET_MASK_BASE64) violations.add(prefix, field, IS_MASK);
+    return content;
+  };

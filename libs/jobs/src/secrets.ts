@@ -1,0 +1,85 @@
+import type { Base64, JobRecord, JobSpec, Task } from './job.js';
+
+/** What readers get in place of a secret value. */
+export const SECRET_MASK = '[synod:secret]';
+export const SECRET_MASK_BASE64: Base64 = 'W3N5bm9kOnNlY3JldF0=';
+
+/**
+ * Agents with a directory of secrets have this label, and jobs that name a secret need it. So an older agent, which would run such a job
+ * without its secrets, is never given one.
+ */
+export const SECRETS_LABEL = 'synod.secrets';
+export const SECRETS_LABELS = { [SECRETS_LABEL]: 'true' } as const;
+
+/**
+ * The spec as readers may see it: each value that is marked as secret is {@link SECRET_MASK}, in what follows a failure too. Marks and names of
+ * files stay. A spec without such values is returned as it is.
+ */
+export function withoutSecrets(spec: JobSpec): JobSpec {
+  if (!someTask(spec, hasMarks)) return spec;
+  const { task, onFailure } = spec;
+  return { ...spec, task: maskedTask(task), ...(onFailure && { onFailure: withoutSecrets(onFailure) }) };
+}
+
+/** The same of a whole job. */
+export function jobWithoutSecrets(job: JobRecord): JobRecord {
+  const spec = withoutSecrets(job.spec);
+  return spec === job.spec ? job : { ...job, spec };
+}
+
+/** Whether the spec has marked values, or names files of secrets. */
+export function usesSecrets(spec: JobSpec): boolean {
+  return someTask(spec, hasMarks) || someTask(spec, namesSecrets);
+}
+
+/** Whether it came through {@link withoutSecrets}, and lost values there: it must not run. */
+export function lacksSecrets(spec: JobSpec): boolean {
+  return someTask(spec, (task) => {
+    const { texts, content } = secretValues(task);
+    return texts.includes(SECRET_MASK) || content === SECRET_MASK_BASE64;
+  });
+}
+
+/** Whether it needs files of its agent. */
+export function namesSecrets(task: Task): boolean {
+  return task.kind !== 'handler' && task.secrets !== undefined;
+}
+
+/** What is marked: values of variables or headers, and stdin, body or payload, which is empty when it isn't. */
+export function secretValues(task: Task): { readonly texts: readonly string[]; readonly content: Base64 } {
+  if (task.kind === 'handler') return { texts: [], content: task.secretPayload ? task.payload : '' };
+  return task.kind === 'exec'
+    ? { texts: valuesOf(task.env, task.secretEnv), content: task.secretStdin ? task.stdin : '' }
+    : { texts: valuesOf(task.headers, task.secretHeaders), content: task.secretBody ? task.body : '' };
+}
+
+function someTask({ task, onFailure }: JobSpec, holds: (task: Task) => boolean): boolean {
+  return holds(task) || (onFailure !== undefined && holds(onFailure.task));
+}
+
+function hasMarks(task: Task): boolean {
+  if (task.kind === 'handler') return task.secretPayload !== undefined;
+  if (task.kind === 'exec') return task.secretEnv !== undefined || task.secretStdin !== undefined;
+  return task.secretHeaders !== undefined || task.secretBody !== undefined;
+}
+
+function maskedTask(task: Task): Task {
+  if (task.kind === 'handler') return task.secretPayload ? { ...task, payload: SECRET_MASK_BASE64 } : task;
+  return task.kind === 'exec'
+    ? { ...task, env: masked(task.env, task.secretEnv), stdin: task.secretStdin ? SECRET_MASK_BASE64 : task.stdin }
+    : {
+        ...task,
+        headers: masked(task.headers, task.secretHeaders),
+        body: task.secretBody ? SECRET_MASK_BASE64 : task.body,
+      };
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+function valuesOf(values: Texts, names: readonly string[] = []): readonly string[] {
+  return names.map((name) => values[name] ?? '');
+}
+
+function masked(values: Texts, names: readonly string[] = []): Texts {
+  return { ...values, ...Object.fromEntries(names.map((name) => [name, SECRET_MASK])) };
+}
