@@ -19,6 +19,7 @@ const servers: Server[] = [];
 
 beforeAll(async () => {
   folder = temporaryFolder();
+  Object.assign(process.env, { SYNOD_TOKEN: 'a', SYNOD_JOIN_TOKEN: 'b', SYNOD_BACKUP_KEY: 'c', INHERITED: 'd' });
   guard = await startGuard(bundleEntry('guard/main.ts', folder, 'guard.cjs'), temporaryFolder(), {
     orphanGraceMs: 60_000,
   });
@@ -76,6 +77,10 @@ describe('secrets of an attempt', () => {
     const ended = await run('true', { secretFiles: { PW: file() } });
     expect(ended).toMatchObject({ outcome: 'failed', exitCode: 126, startedAtMs: null });
     expect(ended.message).toContain(why);
+  });
+
+  test('are never those in the environment of its agent', async () => {
+    expect((await run('echo $SYNOD_TOKEN $SYNOD_JOIN_TOKEN $SYNOD_BACKUP_KEY $INHERITED', {})).stdout).toBe('d\n');
   });
 
   test('go as headers to the origin of the request alone, and are masked in the answer', async () => {
