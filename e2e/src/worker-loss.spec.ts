@@ -183,8 +183,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       const [fastMoved, slowMoved] = [await jobs.at('w1', fast), await jobs.at('w1', slow)];
       expect(fastMoved.length).toBeGreaterThan(0);
       expect(slowMoved.length).toBeGreaterThan(0);
-      const cutAtMs = Date.now();
       cutOff('w1');
+      const cutAtMs = Date.now();
       expect(await jobs.movedAfterMs(fastMoved, cutAtMs)).toBeLessThan(SHORTEST_MS + 2_000);
       expect(await jobs.movedAfterMs(slowMoved, cutAtMs)).toBeLessThan(DEFAULT_MS + 2_000);
       const moved = [...fastMoved, ...slowMoved];
@@ -200,9 +200,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       const moved = await jobs.at('w1', names);
       expect(moved.length).toBeGreaterThan(0);
       const leader = await cluster.leader();
-      const cutAtMs = Date.now();
       cutOff('w1');
       isolate(network, leader, network.hosts);
+      // Each link is cut by a program of its own: only now is the leader alone.
+      const cutAtMs = Date.now();
       expect(await jobs.movedAfterMs(moved, cutAtMs)).toBeLessThan(SHORTEST_MS + 4_000);
       expect(jobs.server.overlaps(names)).toEqual([]);
       network.healAll();

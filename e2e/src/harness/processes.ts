@@ -42,7 +42,7 @@ export class AppProcess {
     const main = apps === undefined ? appMain(app) : join(apps, app, 'main.cjs');
     const [command = '', ...rest] = [...wrapper, process.execPath, main, ...args];
     this.child = spawn(command, rest, {
-      env: process.env,
+      env: ownEnv(),
       ...(apps === undefined ? {} : { cwd: join(apps, app) }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -124,7 +124,7 @@ export function runToEnd(
 ): Promise<Finished> {
   const child = spawn(command, args, {
     cwd: options.cwd ?? ROOT,
-    env: { ...process.env, ...options.env },
+    env: { ...(command === process.execPath ? ownEnv() : process.env), ...options.env },
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   endWithThis(child);
@@ -140,4 +140,9 @@ export function runToEnd(
       settle({ status, signal, stdout, stderr });
     });
   });
+}
+
+/** Our programs call nothing outside. With further authorities to trust, Node reads all that it knows at each start. */
+function ownEnv(): NodeJS.ProcessEnv {
+  return { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 }
