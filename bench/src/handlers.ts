@@ -1,10 +1,11 @@
 import { SynodWorker } from '@synod/client';
 
-/** A process of its own that serves a handler which does nothing: `node handlers.cjs ADDRESSES CAPACITY`. */
+/** A process of its own that serves a handler which does nothing: `node handlers.cjs ADDRESSES CAPACITY [CREDENTIALS as JSON]`. */
 async function main(): Promise<void> {
-  const [addresses = '', capacity = '1000'] = process.argv.slice(2);
+  const [addresses = '', capacity = '1000', credentials = '{}'] = process.argv.slice(2);
   const worker = new SynodWorker({
     addresses: addresses.split(','),
+    ...(JSON.parse(credentials) as object),
     workerId: 'bench-handlers',
     capacity: Number(capacity),
     handlers: { noop: () => Promise.resolve(undefined) },

@@ -44,6 +44,10 @@ export class Program {
 }
 
 /** A process of its own that serves the handler `noop`. */
-export function startHandlers(addresses: readonly string[], capacity: number): Promise<Program> {
-  return Program.start('handlers', [addresses.join(','), String(capacity)]);
+export function startHandlers(
+  addresses: readonly string[],
+  capacity: number,
+  credentials: object = {},
+): Promise<Program> {
+  return Program.start('handlers', [addresses.join(','), String(capacity), JSON.stringify(credentials)]);
 }

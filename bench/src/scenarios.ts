@@ -5,7 +5,7 @@ import { measureDisaster } from './disaster.js';
 import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
 import { measureLarge } from './large.js';
-import { measureLife } from './life/life.js';
+import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureOutput } from './output.js';
 import { measureSustained } from './life/sustained.js';
 import { measureLog } from './log/log.js';
@@ -45,6 +45,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'the whole life of jobs, in batches and one by one; with --beside, of two builds in turn',
     byDefault: true,
     measure: measureLife,
+  },
+  secured: {
+    summary: 'the same with TLS and tokens, in turn with an open cluster',
+    byDefault: false,
+    measure: measureSecured,
+  },
+  redis: {
+    summary: 'the same with Redis as task store, in turn with a cluster without',
+    byDefault: false,
+    measure: measureWithRedis,
   },
   sustained: {
     summary: 'a million jobs, 10,000 at a time, beside a burst of 10,000: rate and memory as it goes on',

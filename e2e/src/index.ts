@@ -18,3 +18,4 @@ export type { AppName, Finished } from './harness/processes.js';
 export { SteadyLoad } from './harness/steady-load.js';
 export type { Acknowledgement } from './harness/steady-load.js';
 export { until } from './harness/until.js';
+export { Authority } from './harness/authority.js';

@@ -70,13 +70,20 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     const inUse = join(folder, 'first');
     const security = files('ann', inUse);
     const running = (cluster = await LocalCluster.start({
-      ...{ coordinators: 3, agents: 1, security },
+      ...{ coordinators: 3, agents: 1, security, needsTokens: true },
       argsOf: (id) => {
         const { tlsCertFile, tlsKeyFile, tlsCaFile } = files(id, inUse);
         return ['--tls-cert', tlsCertFile, '--tls-key', tlsKeyFile, '--tls-ca', tlsCaFile];
       },
     }));
-    load = new SteadyLoad({ addresses: running.addresses, clients: 1, intervalMs: 250, spec: SPEC, security });
+    load = new SteadyLoad({
+      addresses: running.addresses,
+      clients: 1,
+      intervalMs: 250,
+      spec: SPEC,
+      security,
+      token: running.token,
+    });
     load.start();
     const expiry = async () => (await running.status()).members.map((it) => it.certificateExpiresAtMs);
     const before = await expiry();

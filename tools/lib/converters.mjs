@@ -5,16 +5,14 @@ import protobuf from 'protobufjs';
 /** What the client library reads, with all messages inside. */
 const READ =
   `Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
-  GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse`.split(
-    /\s+/,
-  );
+  GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
+  GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);
 
 /** What the client library asks for, and what coordinators and agents say; likewise. */
 const WRITTEN =
   `JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
-  TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node`.split(
-    /\s+/,
-  );
+  TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
+  CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
 
 /**
  * Messages that users also write: read back, they have only what differs from nothing, and these fields always. All other messages have all

@@ -1,4 +1,4 @@
-import type { JobSpec, Queue, QueueSettings, RateLimit, Schedule, ScheduleTiming } from '@synod/client';
+import type { JobSpec, Queue, QueueSettings, RateLimit, Schedule, ScheduleSpec, ScheduleTiming } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { messageShape, type FieldShape } from '@synod/wire';
 import { taskFields } from './exported-tasks.js';
@@ -6,13 +6,17 @@ import type { Fields } from './job-file-fields.js';
 import { yamlText } from './output/json.js';
 import { plainName } from './wire-names.js';
 
+interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
+  readonly spec: ScheduleSpec;
+}
+
 /**
  * Queues and schedules as a job file: `parseJobFile` makes the same of it. Queues of which nothing is set are left out. Undefined: JSON can't hold
  * all of it, as there are bytes that are no text.
  */
 export function exportedFile(
-  queues: readonly Queue[],
-  schedules: readonly Schedule[],
+  queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],
+  schedules: readonly ExportedSchedule[],
   format: 'yaml' | 'json' = 'yaml',
 ): string | undefined {
   const ofQueues = queues
@@ -46,7 +50,7 @@ function rateText({ tokens, perMs, burst = 0 }: RateLimit): string {
   return `${tokens}/${formatDuration(perMs)}${burst === 0 || burst === tokens ? '' : `/${burst}`}`;
 }
 
-function scheduleFields({ spec, ...schedule }: Schedule): Fields {
+function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
   const { timing, job, overlap, catchUp, ...rules } = spec;
   return {
     ...timingFields(timing),

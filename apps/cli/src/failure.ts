@@ -32,6 +32,9 @@ export type CliErrorCode =
   | 'childFailed'
   | 'notReady'
   | 'jobUnknown'
+  | 'contextUnknown'
+  | 'recordUnknown'
+  | 'tokenUnknown'
   | 'waitedTooLong';
 
 /** What the command line itself finds wrong. The message is one line that says what to do. */

@@ -10,6 +10,8 @@ export interface CliIo {
   readonly stdout: Sink;
   readonly stderr: Sink;
   readonly stdin: AsyncIterable<Uint8Array | string>;
+  /** Asks for a line that isn't shown as it is typed. Absent where standard input is no terminal. */
+  readonly askHidden?: ((prompt: string) => Promise<string>) | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** How long a command may take before people are told what it waits for. */
   readonly quietMs: number;

@@ -1,3 +1,4 @@
+import { createInterface } from 'node:readline';
 import { outliveTerminal } from '@synod/observability';
 import { EXIT } from './failure.js';
 import type { CliIo } from './io.js';
@@ -22,6 +23,7 @@ export function processIo(): CliIo {
     stdout: process.stdout,
     stderr: process.stderr,
     stdin: process.stdin,
+    askHidden: process.stdin.isTTY ? askHidden : undefined,
     env: process.env,
     quietMs: 2_000,
     onInterrupt(listener) {
@@ -45,4 +47,18 @@ export function processIo(): CliIo {
       return () => listeners.delete(listener);
     },
   };
+}
+
+function askHidden(prompt: string): Promise<string> {
+  // Without an output, what is typed is not shown.
+  const lines = createInterface({ input: process.stdin, terminal: true });
+  process.stderr.write(prompt);
+  return new Promise<string>((resolve) => {
+    lines.once('line', resolve);
+    lines.once('close', () => resolve(''));
+    lines.once('SIGINT', () => process.exit(EXIT.interrupted));
+  }).finally(() => {
+    lines.close();
+    process.stderr.write('\n');
+  });
 }

@@ -8,9 +8,11 @@ import {
   resolveFlags,
   rpcSecurity,
   SECURITY_OPTIONS,
+  UsageError,
   type ResolvedOptions,
   type UsageCommand,
 } from '@synod/config';
+import { CONTEXT_NAME, Contexts } from './contexts.js';
 import type { CliIo } from './io.js';
 import { writeOut } from './io.js';
 import { painter, type Paint } from './output/colours.js';
@@ -28,6 +30,14 @@ export const GLOBAL_OPTIONS = {
     default: ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'],
     group: 'Connection',
   }),
+  context: option.string({
+    summary: 'A cluster that `synod login` has saved; default: the current one',
+    ...{ ...CONTEXT_NAME, valueName: 'name', group: 'Connection' },
+  }),
+  token: option.string({
+    summary: 'For a cluster that needs one. Others on this host see flags: prefer the variable, or `synod login`',
+    ...{ valueName: 'word', secret: true, group: 'Security' },
+  }),
   output: option.choice({
     summary: 'Tables for people, JSON or YAML for programs',
     choices: OUTPUT_FORMATS,
@@ -38,7 +48,7 @@ export const GLOBAL_OPTIONS = {
   ...CONFIG_OPTIONS,
 };
 
-const KEYS_OF_FILE = Object.entries(GLOBAL_OPTIONS).map(([key, definition]) => optionName(key, definition));
+export const KEYS_OF_FILE = Object.entries(GLOBAL_OPTIONS).map(([key, definition]) => optionName(key, definition));
 
 /** No coordinator answers at all: a person should not wait longer to be told. */
 const CONNECT_DEADLINE_MS = 3_000;
@@ -61,15 +71,36 @@ export class CliSession {
     private readonly root: UsageCommand,
   ) {}
 
-  private get globals(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
+  get globals(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
     return (this.resolved ??= this.resolve());
   }
 
   private resolve(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
     const { env } = this.io;
     const { config } = resolveFlags(this.root, CONFIG_OPTIONS, { env });
-    if (config === undefined) return resolveFlags(this.root, GLOBAL_OPTIONS, { env });
-    return resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: readConfigFile(config, KEYS_OF_FILE) });
+    const ofConfig = config === undefined ? [] : readConfigFile(config, KEYS_OF_FILE);
+    const plain = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map(ofConfig) });
+    const name = plain.context ?? this.contexts.current();
+    if (name === undefined) return plain;
+    const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
+    const merged = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map([...saved, ...ofConfig]) });
+    // A token is shown to no other cluster than the one that it was saved for.
+    const known = [saved.get('address')?.value].flat();
+    if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
+    if (plain.context === undefined) return plain;
+    const message = `the context ${name} is for ${known.join(',')}, not ${merged.address.join(',')}: leave out --address and SYNOD_ADDRESS, or --context`;
+    throw new UsageError({ code: 'invalidCombination', option: '--context' }, message);
+  }
+
+  get contexts(): Contexts {
+    return new Contexts(this.io.env);
+  }
+
+  /** From now on the cluster is called with this token. */
+  useToken(token: string): void {
+    this.resolved = { ...this.globals, token };
+    this.opened?.close();
+    this.opened = undefined;
   }
 
   /** Whether the output is for programs. */
@@ -106,6 +137,7 @@ export class CliSession {
     this.opened ??= new SynodClient({
       addresses: this.globals.address,
       security: this.security,
+      token: this.globals.token ?? '',
       submitter: whoAndWhere(),
       connectDeadlineMs: CONNECT_DEADLINE_MS,
       onUnavailable: (notice) => this.tellOutage(notice),

@@ -51,6 +51,7 @@ export async function bootstrap(
     ...{ keptLogs: keptLogs(options), logStoreUrl: options.taskStoreLogs ? options.taskStore : undefined },
     ...{ history: { maxRecords: options.historyJobs, keptForMs: options.historyFor } },
     ...{
+      access: options.access,
       joining: joining(options),
       restore: options.restore,
       backupKey: backupPassphrase(options),

@@ -10,6 +10,7 @@ import {
 import { formatAddress } from '@synod/base';
 import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
+import { ACCESS_OPTIONS } from './access/access-options.js';
 import { BACKUP_OPTIONS } from './backup/backup-options.js';
 import { DEFAULT_TRIM_OPTIONS } from './replica/trim-policy.js';
 import type { TrimOptions } from './replica/trim-policy.js';
@@ -149,6 +150,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     ...CONSUL_OPTIONS,
     ...ZOOKEEPER_OPTIONS,
     ...PEER_OPTIONS,
+    ...ACCESS_OPTIONS,
     ...LOG_OPTIONS,
   },
 });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClient } from '@synod/client';
-import { LocalCluster, ROOT } from '@synod/e2e';
+import { Authority, LocalCluster, ROOT } from '@synod/e2e';
 import { cpuSeconds, ownMemoryMib } from '../process-costs.js';
 import { startHandlers } from '../programs.js';
 import type { Program } from '../programs.js';
@@ -18,6 +18,10 @@ export interface Build {
   readonly name: string;
   /** A built checkout of Synod. */
   readonly checkout: string;
+  /** With TLS and tokens. */
+  readonly secured?: boolean;
+  /** The URL of a Redis that gets its finished jobs. */
+  readonly taskStore?: string;
 }
 
 export const THIS_BUILD: Build = { name: 'this build', checkout: ROOT };
@@ -37,16 +41,29 @@ export class BuildCluster {
     readonly client: SynodClient,
     private readonly cluster: LocalCluster,
     private readonly handlers: Program,
+    private readonly authority: Authority | undefined,
   ) {}
 
-  static async start({ name, checkout }: Build): Promise<BuildCluster> {
+  static async start({ name, checkout, secured, taskStore }: Build): Promise<BuildCluster> {
     const apps = appsOf(checkout);
-    const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, apps });
+    const authority = secured ? await Authority.create() : undefined;
+    for (let at = 1; at <= COORDINATORS; at += 1) await authority?.issue('coordinator', `c${String(at)}`);
+    const security = (await authority?.issue('client', 'bench')) ?? {};
+    const cluster = await LocalCluster.start({
+      ...{ coordinators: COORDINATORS, agents: 0, apps, security, needsTokens: secured === true },
+      coordinatorArgs: taskStore === undefined ? [] : ['--task-store', taskStore],
+      argsOf: (id) => authority?.flagsOf(id) ?? [],
+    });
+    const credentials = async (role: 'worker' | 'submitter') => ({
+      security,
+      token: secured ? (await cluster.client.access.createToken({ role })).token : '',
+    });
     const leader = await cluster.leader();
     const followers = cluster.coordinatorIds().filter((id) => id !== leader);
     const [handlersAt = '', clientAt = ''] = followers.map((id) => cluster.addressOf(id));
-    const handlers = await startHandlers([handlersAt], HANDLER_CAPACITY);
-    return new BuildCluster(name, new SynodClient({ addresses: [clientAt] }), cluster, handlers);
+    const handlers = await startHandlers([handlersAt], HANDLER_CAPACITY, await credentials('worker'));
+    const client = new SynodClient({ addresses: [clientAt], ...(await credentials('submitter')) });
+    return new BuildCluster(name, client, cluster, handlers, authority);
   }
 
   /** Resident memory of each coordinator, by its id. */
@@ -74,6 +91,7 @@ export class BuildCluster {
     this.client.close();
     await this.handlers.stop();
     await this.cluster.stop();
+    this.authority?.remove();
   }
 }
 

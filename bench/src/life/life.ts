@@ -1,8 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { RealServer, redisKind } from '@synod/conformance';
 import { comparedRows, takeTurns } from '../comparison.js';
 import type { Figures } from '../comparison.js';
 import type { Row } from '../report.js';
-import { BuildCluster, buildsBeside, COORDINATORS } from './build-cluster.js';
+import { BuildCluster, buildsBeside, COORDINATORS, THIS_BUILD } from './build-cluster.js';
 import { measureLatency } from './latency.js';
 import { runJobs } from './run-jobs.js';
 
@@ -27,10 +28,13 @@ const IDLE_CPU = 'CPU of a coordinator';
  * that flush before they answer. A round counts from the first submission to the last end, as the event stream tells it. With another
  * build beside this one, each has a cluster of its own, and one idles while the other is measured.
  */
-export async function measureLife({ rounds, jobs = 10_000, warmUp, beside }: LifeOptions): Promise<Row[]> {
+export async function measureLife(
+  { rounds, jobs = 10_000, warmUp, beside }: LifeOptions,
+  compared = buildsBeside(beside),
+): Promise<Row[]> {
   const builds: BuildCluster[] = [];
   try {
-    for (const build of buildsBeside(beside)) builds.push(await BuildCluster.start(build));
+    for (const build of compared) builds.push(await BuildCluster.start(build));
     for (const build of builds) {
       if (warmUp > 0) await runJobs(build.client, warmUp, WARM_UP_BATCH);
       await build.quiet();
@@ -46,6 +50,28 @@ export async function measureLife({ rounds, jobs = 10_000, warmUp, beside }: Lif
     return [...rows, ...(await measureLatency(builds, rounds)), ...(await measureIdle(builds))];
   } finally {
     await Promise.all(builds.map((build) => build.stop()));
+  }
+}
+
+/** What TLS and tokens cost. */
+export function measureSecured(options: LifeOptions): Promise<Row[]> {
+  return measureLife(options, [
+    { ...THIS_BUILD, name: 'open' },
+    { ...THIS_BUILD, name: 'TLS and tokens', secured: true },
+  ]);
+}
+
+/** What it costs to bring each finished job to a Redis on the same machine. */
+export async function measureWithRedis(options: LifeOptions): Promise<Row[]> {
+  const redis = await RealServer.start(redisKind());
+  try {
+    const taskStore = `redis://127.0.0.1:${String(redis.port)}`;
+    return await measureLife(options, [
+      { ...THIS_BUILD, name: 'alone' },
+      { ...THIS_BUILD, name: 'with Redis', taskStore },
+    ]);
+  } finally {
+    await redis.dispose();
   }
 }
 

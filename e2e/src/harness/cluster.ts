@@ -25,6 +25,8 @@ export interface ClusterOptions {
   readonly argsOf?: (id: string) => readonly string[];
   /** Of the clients of the test. */
   readonly security?: ClientSecurity;
+  /** The coordinators' flags make them demand tokens: the clients of the test get an admin's. */
+  readonly needsTokens?: boolean;
   /** A command in front of each coordinator, such as a tracer. */
   readonly coordinatorWrapper?: (id: string, directory: string) => readonly string[];
   /** Where the processes run; default: loopback. The cluster closes it. */
@@ -44,7 +46,9 @@ const ASK_DEADLINE_MS = 10_000;
 export class LocalCluster {
   readonly processes = new Map<string, AppProcess>();
   readonly addresses: readonly string[];
-  readonly client: SynodClient;
+  client: SynodClient;
+  /** What its clients show; empty: none. */
+  token = '';
   /** Folder of the built apps that the next process is started from; undefined: this repository's. */
   apps: string | undefined;
   private readonly ownClients = new Map<string, SynodClient>();
@@ -86,6 +90,7 @@ export class LocalCluster {
   /** Resolves when a leader serves all that the members support, and all agents are there. */
   async startAll(): Promise<void> {
     await Promise.all(this.coordinatorIds().map((id) => this.startCoordinator(id)));
+    if (this.options.needsTokens) this.useToken((await this.client.access.bootstrapToken(this.dataOf('c1'))).token);
     await until('the feature level that all members support', async () => {
       const { leaderId, members } = await this.status();
       const leader = members.find(({ id }) => id === leaderId);
@@ -93,6 +98,13 @@ export class LocalCluster {
     });
     await Promise.all(this.agentIds().map((id) => this.startAgent(id)));
     await this.workersOnline(this.options.agents);
+  }
+
+  useToken(token: string): void {
+    for (const client of [this.client, ...this.ownClients.values()]) client.close();
+    this.ownClients.clear();
+    this.token = token;
+    this.client = new SynodClient({ addresses: this.addresses, ...this.secured });
   }
 
   /** Those of the first start. */
@@ -259,7 +271,7 @@ export class LocalCluster {
   ): Promise<Finished> {
     return runToEnd(process.execPath, [appMain('cli'), ...args], {
       ...options,
-      env: { SYNOD_ADDRESS: this.addresses.join(','), ...options.env },
+      env: { SYNOD_ADDRESS: this.addresses.join(','), SYNOD_TOKEN: this.token, ...options.env },
     });
   }
 
@@ -285,9 +297,8 @@ export class LocalCluster {
     if (!this.kept) rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  private get secured(): { readonly security?: ClientSecurity } {
-    const { security } = this.options;
-    return security === undefined ? {} : { security };
+  private get secured(): { readonly security: ClientSecurity; readonly token: string } {
+    return { security: this.options.security ?? {}, token: this.token };
   }
 
   private memberAddresses(): string[] {

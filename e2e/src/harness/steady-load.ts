@@ -17,6 +17,7 @@ export interface SteadyLoadOptions {
   readonly intervalMs: number;
   readonly spec: JobSpec;
   readonly security?: ClientSecurity;
+  readonly token?: string;
 }
 
 /**
@@ -37,8 +38,8 @@ export class SteadyLoad {
   private sent = 0;
 
   constructor(private readonly options: SteadyLoadOptions) {
-    const { addresses, security } = options;
-    const settings = { addresses, ...(security === undefined ? {} : { security }) };
+    const { addresses, security, token } = options;
+    const settings = { addresses, token, ...(security === undefined ? {} : { security }) };
     this.clients = Array.from({ length: options.clients }, () => new SynodClient(settings));
   }
 

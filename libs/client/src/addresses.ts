@@ -13,3 +13,8 @@ export function addressesOr(
     .filter((address) => address !== '');
   return named.length > 0 ? named : DEFAULT_ADDRESSES;
 }
+
+/** The token given, else that of `SYNOD_TOKEN`. */
+export function tokenOr(given: string | undefined): string | undefined {
+  return given ?? process.env['SYNOD_TOKEN'];
+}

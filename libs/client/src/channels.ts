@@ -1,6 +1,7 @@
 import { callOnOwnConnection, connect } from '@synod/rpc';
 import {
   services,
+  type AccessServiceClient,
   type ClusterServiceClient,
   type JobServiceClient,
   type PlacementServiceClient,
@@ -26,6 +27,7 @@ export interface ClientSecurity {
 /** The services of one coordinator. */
 export interface Coordinator {
   readonly address: string;
+  readonly access: AccessServiceClient;
   readonly jobs: JobServiceClient;
   readonly queues: QueueServiceClient;
   readonly workers: WorkerServiceClient;
@@ -46,7 +48,7 @@ export class Channels {
 
   constructor(
     readonly addresses: readonly string[],
-    private readonly security: ClientSecurity,
+    private readonly security: ClientSecurity & { readonly token?: string | undefined },
   ) {
     if (addresses.length === 0)
       throw clientError('invalidArgument', 'give the address of one coordinator at least, such as 127.0.0.1:7401');
@@ -87,6 +89,7 @@ export class Channels {
     try {
       return {
         address,
+        access: connect(services.AccessService, address, security),
         jobs: connect(services.JobService, address, security),
         queues: connect(services.QueueService, address, security),
         workers: connect(services.WorkerService, address, security),
@@ -111,8 +114,8 @@ export class Channels {
 
   close(): void {
     this.closed = true;
-    for (const { jobs, queues, workers, cluster, placement, schedules } of this.coordinators.values())
-      for (const client of [jobs, queues, workers, cluster, placement, schedules]) client.close();
+    for (const { address: _, ...clients } of this.coordinators.values())
+      for (const client of Object.values(clients)) client.close();
     this.coordinators.clear();
   }
 }

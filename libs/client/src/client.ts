@@ -13,7 +13,8 @@ import {
   writeSimulatePlacementRequest,
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
-import { addressesOr } from './addresses.js';
+import { AccessClient } from './access.js';
+import { addressesOr, tokenOr } from './addresses.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
 import type { ClusterRelease, ClusterStatus, Invitation, LeadershipTransfer, MemberRemoval } from './cluster-types.js';
@@ -60,6 +61,8 @@ export interface SynodClientOptions {
    */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
+  /** For a cluster that needs one. Default: that of the environment variable `SYNOD_TOKEN`; empty: none. */
+  readonly token?: string | undefined;
   /** Whole time for one call with all its retries; default 30,000. */
   readonly deadlineMs?: number;
   /** How long to look for a first coordinator; default: as long as `deadlineMs`. */
@@ -116,6 +119,8 @@ export class SynodClient {
   private readonly waits: JobWaits;
   /** What is set of queues, and what is in them. */
   readonly queues: QueuesClient;
+  /** Tokens, and who did what. */
+  readonly access: AccessClient;
   private readonly submittedBy: string;
 
   constructor(options?: SynodClientOptions);
@@ -124,7 +129,7 @@ export class SynodClient {
   constructor(options: SynodClientOptions = {}, { time = systemTime, channels }: SynodClientModules = {}) {
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.calls = new Calls(
-      channels ?? new Channels(addressesOr(options.addresses), options.security ?? {}),
+      channels ?? new Channels(addressesOr(options.addresses), { ...options.security, token: tokenOr(options.token) }),
       { deadlineMs, connectDeadlineMs: options.connectDeadlineMs ?? deadlineMs, onUnavailable: options.onUnavailable },
       time,
     );
@@ -132,6 +137,7 @@ export class SynodClient {
     this.waits = new JobWaits(this.calls);
     this.schedules = new Schedules(this.calls, this.submittedBy);
     this.queues = new QueuesClient(this.calls);
+    this.access = new AccessClient(this.calls);
   }
 
   /** Resolves when a quorum of coordinators has the job on disk. */

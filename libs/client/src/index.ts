@@ -96,3 +96,17 @@ export type { SynodWorkerOptions } from './worker/worker.js';
 export type { Queue, QueuesClient, QueueSettings, RateLimit } from './queues.js';
 export type { JobChange } from './client.js';
 export type { Backoff, Explanation, Hindrance, RetryPolicy } from './types.js';
+export type { AccessClient } from './access.js';
+export type {
+  AccessMode,
+  AccessReport,
+  AccessToken,
+  AuditFilter,
+  AuditRecord,
+  AuditSubject,
+  Caller,
+  NewToken,
+  RefusedCaller,
+  TokenRequest,
+  TokenRole,
+} from './access-types.js';

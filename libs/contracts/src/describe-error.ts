@@ -133,6 +133,46 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'heldUntil':
       return describeHold(refusal);
     default:
+      return describeAccess(refusal);
+  }
+}
+
+type AccessCode = 'tokenInvalid' | 'wrongQueue' | 'workerIdTaken' | 'tokenUnknown' | 'tooManyTokens';
+
+function describeAccess(refusal: Extract<CommandRefusal, { readonly code: AccessCode }>): StatusDescription {
+  switch (refusal.code) {
+    case 'tokenInvalid':
+      return status(
+        'UNAUTHENTICATED',
+        'TOKEN_INVALID',
+        'This needs a valid token, and the request had none when its turn came: ask an admin for one.',
+      );
+    case 'wrongQueue':
+      return status(
+        'PERMISSION_DENIED',
+        'WRONG_QUEUE',
+        `This token is not for the queue ${refusal.queue}: \`synod whoami\` names its queues.`,
+        { metadata: { queue: refusal.queue } },
+      );
+    case 'workerIdTaken':
+      return status(
+        'PERMISSION_DENIED',
+        'OTHER_NAME',
+        `${refusal.workerId} is an agent, or a worker with another token: choose another worker id.`,
+      );
+    case 'tokenUnknown':
+      return status(
+        'NOT_FOUND',
+        'TOKEN_UNKNOWN',
+        `There is no token ${refusal.tokenId}; \`synod token list\` shows them.`,
+      );
+    case 'tooManyTokens':
+      return tooMany(
+        'TOO_MANY_TOKENS',
+        refusal.limit,
+        `There are ${refusal.limit} valid tokens, the limit: revoke some.`,
+      );
+    default:
       return unreachable(refusal);
   }
 }

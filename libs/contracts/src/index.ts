@@ -137,3 +137,13 @@ export {
   resumeQueueFromWire,
   setQueueFromWire,
 } from './queues.js';
+export {
+  accessModeFromWire,
+  accessModes,
+  auditRecordToWire,
+  createTokenFromWire,
+  listAuditFromWire,
+  tokenIdFromWire,
+  tokenToWire,
+} from './access.js';
+export type { AuditQuery, TokenRequest } from './access.js';

@@ -10,6 +10,7 @@ import type {
 import { NO_QUEUE_SETTINGS } from '@synod/jobs';
 import { writeQueue } from '@synod/wire';
 import type {
+  GivenQueueSettings,
   WirePauseQueueRequest,
   WireQueueInput,
   WireQueueSettings,
@@ -114,13 +115,16 @@ export function redriveQueueFromWire(request: WireRedriveQueueRequest): RedriveQ
 
 export function queueToWire(record: QueueRecord): WireQueueInput {
   const { counts, settings } = record;
-  const { placement } = settings;
   return writeQueue({
     ...record,
-    settings: { ...settings, placement: placement?.policy, placementOptions: placement?.options },
+    settings: givenSettings(settings),
     waiting: counts.waiting,
     ready: counts.ready,
     running: counts.assigned + counts.running,
     deadLetters: counts.failed + counts.expired,
   });
+}
+
+export function givenSettings({ placement, ...settings }: QueueSettings): GivenQueueSettings {
+  return { ...settings, placement: placement?.policy, placementOptions: placement?.options };
 }

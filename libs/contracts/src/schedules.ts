@@ -17,6 +17,7 @@ import type {
   WirePreviewScheduleRequest,
   WireScheduleInput,
   WireScheduleSpec,
+  WireScheduleSpecInput,
   WireSetScheduleRequest,
   WireTimingInput,
   WireTriggerScheduleRequest,
@@ -229,9 +230,13 @@ export function scheduleToWire(
     activeJobIds: jobs?.active,
     waitingJobIds: jobs?.waiting,
   });
-  const given = { ...spec, timing: timing && givenTiming(timing), job: undefined };
-  wire.spec = { ...writeScheduleSpec(given), job: jobSpecToWire(spec.job) };
+  wire.spec = scheduleSpecToWire(spec, timing);
   return wire;
+}
+
+export function scheduleSpecToWire(spec: ScheduleSpec, timing: TimingFields | undefined): WireScheduleSpecInput {
+  const given = { ...spec, timing: timing && givenTiming(timing), job: undefined };
+  return { ...writeScheduleSpec(given), job: jobSpecToWire(spec.job) };
 }
 
 export function timingToWire(timing: TimingFields): WireTimingInput {

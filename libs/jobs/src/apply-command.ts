@@ -1,7 +1,10 @@
 import { unreachable } from '@synod/base';
+import { checkCaller } from './access/check-caller.js';
+import { recordDeed } from './access/record-deed.js';
 import type { CommandEnvelope } from './commands.js';
 import type { EntryContext } from './entry-context.js';
 import { neededFeatureLevel } from './feature-levels.js';
+import { createToken, revokeToken, setAccess } from './handlers/access.js';
 import { advanceTime } from './handlers/advance-time.js';
 import { assignJobs } from './handlers/assign-jobs.js';
 import { cancelJob } from './handlers/cancel-job.js';
@@ -23,7 +26,7 @@ import { submitJobs } from './handlers/submit-jobs.js';
 import type { JobsState } from './state/jobs-state.js';
 import type { StoredReply } from './replies.js';
 
-/** One handler for each command. Whether the command was applied before has been decided by its client session. */
+/** Whether the command was applied before has been decided by its client session. */
 export function applyCommand(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
   const needed = neededFeatureLevel(body);
@@ -31,6 +34,14 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
     return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level: state.featureLevel } };
   }
   if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
+  const refusal = checkCaller(state, body, envelope.caller);
+  if (refusal !== undefined) return { type: 'refused', refusal };
+  return recordDeed(state, envelope, () => handle(state, entry, envelope));
+}
+
+/** One handler for each command. */
+function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
+  const { body } = envelope;
   switch (body.type) {
     case 'submitJobs':
       return submitJobs(state, entry, body, envelope);
@@ -84,6 +95,14 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
       return backfillSchedule(state, entry, body);
     case 'fireSchedules':
       return fireSchedules(state, entry, body);
+    case 'setAccess':
+      return setAccess(state, body);
+    case 'createToken':
+      return createToken(state, body, envelope);
+    case 'revokeToken':
+      return revokeToken(state, body);
+    case 'noteRequest':
+      return { type: 'requestNoted' };
     default:
       return unreachable(body);
   }

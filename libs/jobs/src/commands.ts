@@ -1,3 +1,4 @@
+import { accessMode, commandCaller, newToken } from './access/tokens.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from './job.js';
 import { queueSettings } from './queue.js';
 import { count, flag, integer, only, optional, orUndefined, text, word } from './record/cells.js';
@@ -250,6 +251,23 @@ const release = record({
 /** A group that was made from a backup goes on. */
 export type Release = ValueOf<typeof release>;
 
+const setAccess = record({
+  type: only('setAccess'),
+  mode: accessMode,
+  /** For what the group was founded with: it never undoes what somebody has set since. */
+  unlessSet: flag,
+});
+export type SetAccess = ValueOf<typeof setAccess>;
+
+const createToken = record({ type: only('createToken'), token: newToken });
+export type CreateToken = ValueOf<typeof createToken>;
+
+const revokeToken = record({ type: only('revokeToken'), tokenId: text });
+export type RevokeToken = ValueOf<typeof revokeToken>;
+
+/** For the audit alone: somebody asks for something that is no command, such as a backup. */
+const noteRequest = record({ type: only('noteRequest'), request: text, target: text });
+
 export const COMMANDS = {
   ...{ submitJobs, cancelJob, retryJob, changeJob },
   ...{ setQueue, pauseQueue, resetQueue, redriveQueue },
@@ -257,6 +275,7 @@ export const COMMANDS = {
   ...{ assignJobs, reportAttempts, loseAttempts },
   ...{ registerNode, deregisterNode, setFeatureLevel, advanceTime, release },
   ...{ setSchedule, deleteSchedule, pauseSchedule, triggerSchedule, backfillSchedule, fireSchedules },
+  ...{ setAccess, createToken, revokeToken, noteRequest },
 };
 
 export const command = choice('type', COMMANDS);
@@ -291,6 +310,8 @@ export const unstampedEnvelope = record({
   traceContext: text,
   origin: commandOrigin,
   body: command,
+  /** From feature level 7. */
+  caller: optional(commandCaller),
 });
 
 /** Envelope in which every command travels and lies in the log. */

@@ -22,7 +22,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 7,
     starts:
-      'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from',
+      'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from; tokens and the audit',
   },
 ];
 
@@ -47,8 +47,14 @@ export const WORKER_LOSS_LEVEL = 7;
 /** The level from which a submission may say where its jobs come from. */
 export const JOB_SOURCE_LEVEL = 7;
 
+/** The level from which there are tokens, and commands say who asked for them. */
+export const ACCESS_LEVEL = 7;
+
+const OF_ACCESS: ReadonlySet<Command['type']> = new Set(['setAccess', 'createToken', 'revokeToken', 'noteRequest']);
+
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
 export function neededFeatureLevel(command: Command): number {
+  if (OF_ACCESS.has(command.type)) return ACCESS_LEVEL;
   if (command.type === 'release') return MEMBERS_CHANGE_LEVEL;
   if ('source' in command && command.source !== undefined) return JOB_SOURCE_LEVEL;
   return command.type === 'retryJob' && command.ended !== undefined ? SETTLED_JOBS_LEAVE_LEVEL : FIRST_FEATURE_LEVEL;

@@ -45,6 +45,7 @@ export type {
 export type { JobEvent } from './events.js';
 export {
   FEATURE_LEVELS,
+  ACCESS_LEVEL,
   FIRST_FEATURE_LEVEL,
   MAX_FEATURE_LEVEL,
   MEMBERS_CHANGE_LEVEL,
@@ -131,3 +132,7 @@ export type { NodeRecord, WorkerDescription, WorkerRecord, WorkerScheduling, Wor
 export { matchesFilter } from './job-filter.js';
 export { workerFits } from './worker-fit.js';
 export type { WorkerNeeds } from './worker-fit.js';
+export type { AccessView } from './access/access-view.js';
+export type { AuditRecord, AuditSubject } from './access/audit.js';
+export { coversQueue, tokenState } from './access/tokens.js';
+export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './access/tokens.js';

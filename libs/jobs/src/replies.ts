@@ -52,6 +52,12 @@ const commandRefusal = choice('code', {
   held: record({ code: only('held') }),
   /** Workers may still run what nobody here knows of. */
   heldUntil: record({ code: only('heldUntil'), untilMs: count }),
+  /** The caller has no token, or one that has ended. */
+  tokenInvalid: record({ code: only('tokenInvalid') }),
+  wrongQueue: record({ code: only('wrongQueue'), queue: text }),
+  workerIdTaken: record({ code: only('workerIdTaken'), workerId: text }),
+  tokenUnknown: record({ code: only('tokenUnknown'), tokenId: text }),
+  tooManyTokens: record({ code: only('tooManyTokens'), limit: count }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -93,6 +99,8 @@ export const storedReply = choice('type', {
   schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
   /** `failedJobs`: those that may run at most once and may have started; `schedules`: those that go on from now. */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
+  accessChanged: record({ type: only('accessChanged'), changed: flag }),
+  requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });
 export type StoredReply = ValueOf<typeof storedReply>;

@@ -1,3 +1,4 @@
+import type { AccessView } from './access/access-view.js';
 import type { AttemptRef, CommandEnvelope } from './commands.js';
 import type { CommandReply } from './replies.js';
 import type { StateChange, StateRecord } from './image.js';
@@ -56,6 +57,7 @@ export interface JobsView {
   readonly members: GroupMembers | undefined;
   /** There while the group, made from a backup, starts nothing. */
   readonly hold: Hold | undefined;
+  readonly access: AccessView;
   /** When something is due next, in applied time: then `advanceTime` is to be proposed. Undefined: nothing waits for time. */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { accessView } from './access/access-view.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from './commands.js';
 import type { CommandReply, StoredReply } from './replies.js';
@@ -83,6 +84,8 @@ export function restoreJobsStateMachine(
 }
 
 class StateMachine implements CheckedJobsStateMachine {
+  readonly access = accessView(() => this.state);
+
   constructor(
     private readonly options: JobsOptions,
     private state: JobsState,

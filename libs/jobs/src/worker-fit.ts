@@ -1,4 +1,5 @@
 import { unreachable } from '@synod/base';
+import { coversQueue } from './access/tokens.js';
 import type { ReadyClass } from './state-machine-port.js';
 import type { WorkerDescription } from './worker.js';
 
@@ -6,18 +7,21 @@ import type { WorkerDescription } from './worker.js';
 export interface WorkerNeeds {
   readonly task: ReadyClass['task'];
   readonly workerLabels: Readonly<Record<string, string>>;
+  /** Absent: any will do. */
+  readonly queue?: string;
 }
 
 /**
- * Whether a worker can run jobs with these needs at all, full or not: it runs such tasks and has all labels. The one rule for
- * the planner, which proposes, and for the state machine, which checks.
+ * Whether a worker can run jobs with these needs at all, full or not: it runs such tasks, has all labels and may serve the queue.
+ * The one rule for the planner, which proposes, and for the state machine, which checks.
  */
 export function workerFits(
-  worker: Pick<WorkerDescription, 'runsExec' | 'runsHttp' | 'handlers' | 'labels'>,
+  worker: Pick<WorkerDescription, 'runsExec' | 'runsHttp' | 'handlers' | 'labels' | 'token'>,
   needs: WorkerNeeds,
 ): boolean {
   const { task, workerLabels } = needs;
   if (!runsTask(worker, task)) return false;
+  if (worker.token !== undefined && needs.queue !== undefined && !coversQueue(worker.token, needs.queue)) return false;
   for (const label in workerLabels) {
     if (!Object.hasOwn(worker.labels, label) || worker.labels[label] !== workerLabels[label]) return false;
   }

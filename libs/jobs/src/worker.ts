@@ -1,4 +1,4 @@
-import { count, flag, labels, optional, text, texts, word } from './record/cells.js';
+import { added, count, flag, labels, optional, text, texts, word } from './record/cells.js';
 import { record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
 
@@ -17,6 +17,8 @@ export const workerDescription = record({
   host: text,
   /** Whether it makes requests for http tasks; absent means no. */
   runsHttp: optional(flag),
+  /** The token that it has shown; it gets jobs of its queues alone. Set by the coordinator, from feature level 7. */
+  token: added(record({ tokenId: text, queues: texts })),
 });
 /** What a worker says of itself when it opens an agent session. */
 export type WorkerDescription = ValueOf<typeof workerDescription>;

@@ -7,14 +7,14 @@ import { usesTls } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { tlsFilesOf } from './tls-files.js';
 
-/** What a call has to pass before its handler sees it: throws the status that refuses it. */
-export type Guard = (call: CallContext) => void;
+/** What a call has to pass before its handler sees it: throws the status that refuses it, at once or later. */
+export type Guard = (call: CallContext) => void | Promise<void>;
 
 /**
  * Lets processes of these roles in. A server that can say who it is, by its certificate or by a cluster key, wants the same of its callers; any other
  * takes callers without either, as there is nothing to know them by. A certificate of another role is refused by both.
  */
-export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): Guard {
+export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (call: CallContext) => void {
   const key = clusterKeyIn(security);
   // As it is now: a renewed certificate that names a role, where the old one didn't, may come before those of the others.
   const isNamed = usesTls(security) && tlsFilesOf(security).material.own?.identity !== undefined;

@@ -35,6 +35,12 @@ export class CallContext {
     return this.#controller.signal;
   }
 
+  /** Calls back when the call is over, answered or not. Cheaper than {@link signal}. */
+  onEnd(listener: () => void): void {
+    if (this.#call.cancelled) listener();
+    else this.#call.once('cancelled', listener);
+  }
+
   get cancelled(): boolean {
     return this.#call.cancelled;
   }

@@ -8,6 +8,7 @@ import type {
   ServiceError,
 } from '@grpc/grpc-js';
 import { parseAddress } from './address.js';
+import { withToken } from './bearer.js';
 import { clusterKeyIn } from './cluster-key.js';
 import { quietGrpc } from './grpc-logging.js';
 import type { ServiceConstructor } from './handlers.js';
@@ -76,8 +77,8 @@ export function connect<C extends Client>(
     ...(options.keepalive === false ? NO_KEEPALIVE : {}),
   };
   const key = clusterKeyIn(security);
-  const interceptors = key === undefined ? {} : { interceptors: [key.interceptor] };
-  return new service(address, channelCredentials(address, security), { ...channelOptions, ...interceptors });
+  const interceptors = [...(key ? [key.interceptor] : []), ...(security.token ? [withToken(security.token)] : [])];
+  return new service(address, channelCredentials(address, security), { ...channelOptions, interceptors });
 }
 
 const OWN_CONNECTION: ChannelOptions = { 'grpc.use_local_subchannel_pool': 1 };

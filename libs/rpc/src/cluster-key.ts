@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { InterceptingCall } from '@grpc/grpc-js';
 import type { Interceptor, Metadata } from '@grpc/grpc-js';
+import { withHeader } from './bearer.js';
 import { RpcSetupError } from './rpc-error.js';
 import type { RpcSecurity } from './security.js';
 
@@ -65,13 +65,7 @@ function keyOf(lines: readonly string[]): ClusterKey {
       const digest = digestOf(given);
       return digests.some((it) => timingSafeEqual(it, digest));
     },
-    interceptor: (options, nextCall) =>
-      new InterceptingCall(nextCall(options), {
-        start: (metadata, listener, next) => {
-          metadata.set(HEADER, shown);
-          next(metadata, listener);
-        },
-      }),
+    interceptor: withHeader(HEADER, shown),
   };
 }
 

@@ -42,3 +42,6 @@ export type { LogReading, PushStream } from './worker/log-pusher.js';
 export { ReportOutbox } from './worker/reports.js';
 export { WorkerSession } from './worker/session.js';
 export type { SessionOwner } from './worker/session.js';
+export { bootstrapFile, tokenIn } from './bearer.js';
+export { clusterKeyIn } from './cluster-key.js';
+export { onHandshakeRefused } from './handshakes.js';

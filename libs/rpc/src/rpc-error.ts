@@ -94,6 +94,7 @@ export type RpcSetupFacts =
   | { readonly code: 'tlsForAnother'; readonly path: string }
   /** Missing, too short, or open to others of the host. */
   | { readonly code: 'clusterKeyUnusable'; readonly path: string }
+  | { readonly code: 'tokenMalformed' }
   | { readonly code: 'serverStopped' };
 
 /** A server or channel that could not be made: a matter of configuration. The message says what to change. */

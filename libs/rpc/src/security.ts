@@ -24,6 +24,8 @@ export interface RpcSecurity {
   readonly clusterKeyFile?: string | undefined;
   /** Takes callers, and calls servers, that don't say who they are, though this process does. */
   readonly allowUnidentified?: boolean | undefined;
+  /** What a person or program shows with each call. */
+  readonly token?: string | undefined;
 }
 
 /** Credentials of a server at this address. Throws `insecureAddress`, `tls…`. */

@@ -20,6 +20,13 @@ export interface MethodSettings {
   readonly logger: Logger | undefined;
   /** Asked before the handler. */
   readonly guard: Guard | undefined;
+  readonly failed: ((call: CallContext, status: StatusDescription) => void) | undefined;
+}
+
+function statusOf(error: unknown, method: string, call: CallContext, settings: MethodSettings) {
+  const described = describeFailure(error, method, settings);
+  settings.failed?.(call, described);
+  return toGrpcStatus(described);
 }
 
 /** The status of a failed call. What nobody can describe is INTERNAL: logged with its cause, told with an id only. */
@@ -59,11 +66,15 @@ function run<Result>(
   onResult: (result: Result, later: boolean) => void,
   onError: (error: unknown) => void,
 ): void {
-  try {
-    guard?.(context);
+  const handle = (): void => {
     const result = start();
     if (thenable(result)) result.then((value) => onResult(value, true)).then(undefined, onError);
     else onResult(result, false);
+  };
+  try {
+    const admitted = guard?.(context);
+    if (admitted === undefined) handle();
+    else admitted.then(() => (context.cancelled ? undefined : handle())).catch(onError);
   } catch (error) {
     onError(error);
   }
@@ -97,14 +108,15 @@ function answerOnce(method: string, call: AnyCall, respond: sendUnaryData<unknow
   const fail = (error: unknown) => {
     if (answered || call.cancelled) return;
     answered = true;
-    respond(toGrpcStatus(describeFailure(error, method, settings)));
+    respond(statusOf(error, method, context, settings));
   };
   const answer = (response: unknown) => {
     if (answered || call.cancelled) return;
     answered = true;
     respond(null, response);
   };
-  return { answer, fail, context: new CallContext(call, fail) };
+  const context: CallContext = new CallContext(call, fail);
+  return { answer, fail, context };
 }
 
 function unaryMethod(
@@ -138,17 +150,15 @@ function endOnce(method: string, stream: WritableCall, settings: MethodSettings)
     if (ended || stream.cancelled) return;
     ended = true;
     // grpc-js takes the status from the error event, and ends the call behind what was written before.
-    stream.emit(
-      'error',
-      Object.assign(new Error('call failed'), toGrpcStatus(describeFailure(error, method, settings))),
-    );
+    stream.emit('error', Object.assign(new Error('call failed'), statusOf(error, method, context, settings)));
   };
   const finish = (_: void, later: boolean) => {
     if (!later || ended || stream.cancelled) return;
     ended = true;
     stream.end();
   };
-  return { finish, fail, context: new CallContext(stream, fail) };
+  const context: CallContext = new CallContext(stream, fail);
+  return { finish, fail, context };
 }
 
 function serverStreamMethod(

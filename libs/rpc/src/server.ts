@@ -1,3 +1,4 @@
+import type { Server as TlsServer } from 'node:tls';
 import { Server } from '@grpc/grpc-js';
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import { HealthImplementation } from 'grpc-health-check';
@@ -8,6 +9,8 @@ import { parseAddress } from './address.js';
 import type { Guard } from './admission.js';
 import { quietGrpc } from './grpc-logging.js';
 import type { AnyHandler, Handlers, ServiceConstructor } from './handlers.js';
+import { onHandshakeRefused } from './handshakes.js';
+import type { HandshakeRefused } from './handshakes.js';
 import {
   FLOW_CONTROL_WINDOW_BYTES,
   MAX_MESSAGE_BYTES,
@@ -19,6 +22,7 @@ import { RpcSetupError } from './rpc-error.js';
 import { serverCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toGrpcHandler } from './server-methods.js';
+import type { MethodSettings } from './server-methods.js';
 
 export interface RpcServerOptions {
   readonly security: RpcSecurity;
@@ -28,6 +32,9 @@ export interface RpcServerOptions {
   readonly describe?: (error: unknown) => StatusDescription | undefined;
   /** What each call of a method has to pass, by the method's path such as `/synod.v1.JobService/GetJob`; undefined: nothing. Asked once for each. */
   readonly guard?: (path: string) => Guard | undefined;
+  /** Told of each call that ends with an error. */
+  readonly failed?: MethodSettings['failed'];
+  readonly handshakeRefused?: HandshakeRefused;
   /** Tells clients such as grpcurl the schema. Default true. */
   readonly reflection?: boolean;
 }
@@ -80,14 +87,14 @@ class GrpcServer implements RpcServer {
     const definition = { ...(service.service as ServiceDefinition) };
     const byName = handlers as unknown as Readonly<Record<string, AnyHandler>>;
     const implementation: UntypedServiceImplementation = {};
-    const { describe, logger, guard } = this.#options;
+    const { describe, logger, guard, failed } = this.#options;
     for (const [name, method] of Object.entries(definition)) {
       const { path, originalName } = method;
       const handler = byName[originalName ?? name];
       if (handler === undefined) throw new TypeError(`no handler for ${path}`);
       if (handler.kind === 'unary' && handler.takesBytes === true)
         definition[name] = { ...method, requestDeserialize: (bytes) => bytes };
-      const call = toGrpcHandler(path, handler, { describe, logger, guard: guard?.(path) });
+      const call = toGrpcHandler(path, handler, { describe, logger, failed, guard: guard?.(path) });
       if (call !== undefined) implementation[name] = call;
     }
     this.#server.addService(definition, implementation);
@@ -108,6 +115,10 @@ class GrpcServer implements RpcServer {
         else reject(bindFailure(address, error));
       });
     });
+    const { handshakeRefused } = this.#options;
+    // grpc-js has no public name for its listeners.
+    const { http2Servers } = this.#server as unknown as { readonly http2Servers: ReadonlyMap<TlsServer, unknown> };
+    if (handshakeRefused) for (const server of http2Servers.keys()) onHandshakeRefused(server, handshakeRefused);
     const boundAddress = formatAddress({ host: bindHost, port: bound });
     this.#boundAddresses.push(boundAddress);
     return boundAddress;

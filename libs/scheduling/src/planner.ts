@@ -118,6 +118,7 @@ export class Planner {
     if (this.workersRevision !== workersRevision) {
       this.workersRevision = workersRevision;
       this.placeOf = new Map(workers.map((worker, place) => [worker.workerId, place]));
+      this.pools.workersChanged(workers);
     }
     assert(this.placeOf.size === workers.length, 'workers come and go with a new workersRevision');
     const accepts = memoize(workers.length, (place) => eligible((workers[place] as WorkerRecord).workerId));

@@ -1,15 +1,23 @@
 import { compareIds } from '@synod/hashing';
-import type { ReadyClass, WorkerNeeds } from '@synod/jobs';
+import type { ReadyClass, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
 import { WorkerPool } from './worker-pool.js';
 
 /** Classes and pools kept from plan to plan; above, those that the last plan did not use are dropped. */
 const MAX_KEPT = 1_024;
 
-/** Pools by what jobs need; classes that differ by queue only share one. */
+/** Pools by what jobs need; classes that differ by queue only share one, unless the token of a worker names the queue. */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
   private readonly byClass = new Map<string, WorkerPool>();
+  private namedQueues: ReadonlySet<string> = new Set();
+
+  workersChanged(workers: readonly WorkerRecord[]): void {
+    const named = new Set<string>();
+    for (const { token } of workers) if (token !== undefined) for (const queue of token.queues) named.add(queue);
+    if ([...named].some((queue) => !this.namedQueues.has(queue))) this.byClass.clear();
+    this.namedQueues = named;
+  }
 
   /** `without`: the workers to leave out. */
   of(round: PlanRound, readyClass: ReadyClass, without: readonly string[] = []): WorkerPool {
@@ -36,17 +44,19 @@ export class WorkerPools {
   }
 
   /** Takes what it needs from the class, which is a view of the state and holds until the next entry only. */
-  private withNeeds({ task, workerLabels }: ReadyClass, without: readonly string[]): WorkerPool {
-    const key = needsKey({ task, workerLabels }, without);
+  private withNeeds({ task, workerLabels, queue }: ReadyClass, without: readonly string[]): WorkerPool {
+    // No queue has an empty name: it stands for all that no token names.
+    const needs = { task, workerLabels, queue: this.namedQueues.has(queue) ? queue : '' };
+    const key = needsKey(needs, without);
     const known = this.byNeeds.get(key);
     if (known !== undefined) return known;
-    const pool = new WorkerPool({ task, workerLabels }, new Set(without));
+    const pool = new WorkerPool(needs, new Set(without));
     this.byNeeds.set(key, pool);
     return pool;
   }
 }
 
-function needsKey({ task, workerLabels }: WorkerNeeds, without: readonly string[]): string {
+function needsKey({ task, workerLabels, queue }: WorkerNeeds, without: readonly string[]): string {
   const labels = Object.entries(workerLabels).sort((left, right) => compareIds(left[0], right[0]));
-  return JSON.stringify([task.kind === 'handler' ? task.handler : '', task.kind, labels, without]);
+  return JSON.stringify([task.kind === 'handler' ? task.handler : '', task.kind, labels, queue, without]);
 }

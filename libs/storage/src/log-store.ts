@@ -21,6 +21,8 @@ export interface LogIdentity {
   readonly formerClusterIds?: readonly string[] | undefined;
   /** The members that it was told when it joined a group that was there already, in place of `initialMembers`. */
   readonly joined?: MemberSet | undefined;
+  /** Whether callers needed tokens when it came into the group. Counts only until its state says it. */
+  readonly needsTokens?: boolean | undefined;
 }
 
 /**

@@ -146,3 +146,8 @@ export const VIOLATIONS_MAX = 20;
 
 /** People are told of a worker that was lost for so long. After that it counts as gone for good. */
 export const LOSS_IS_NEWS_MS = 24 * 3_600_000;
+
+/** Queues that one token may name. */
+export const TOKEN_MAX_QUEUES = 100;
+/** Ten years. */
+export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;

@@ -2,6 +2,7 @@ import { loadPackageDefinition } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
 import { descriptor, loaderOptions } from './generated/descriptor.js';
+import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
 import type { ProtoGrpcType as ClusterTypes } from './generated/cluster_service.js';
 import type { ProtoGrpcType as ErrorDetailTypes } from './generated/error_details.js';
@@ -15,6 +16,7 @@ import type { ProtoGrpcType as StatusTypes } from './generated/status.js';
 import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js';
 
 type SynodTypes = JobTypes['synod']['v1'] &
+  AccessTypes['synod']['v1'] &
   AgentTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
   PlacementTypes['synod']['v1'] &
@@ -79,6 +81,9 @@ function build(): Wire {
 
 /** `services.JobService` and the others; the package is loaded when the first one is asked for. */
 export const services: Services = {
+  get AccessService() {
+    return loadWire().services.AccessService;
+  },
   get AgentService() {
     return loadWire().services.AgentService;
   },

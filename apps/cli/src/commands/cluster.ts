@@ -8,6 +8,7 @@ import { storesText } from '../output/store-text.js';
 import { renderTable } from '../output/table.js';
 import type { CliSession } from '../session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import { addAccessCommand } from './cluster-access.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addMemberCommands } from './cluster-members.js';
@@ -40,6 +41,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addMemberCommands(cluster, session);
   addBackupCommands(cluster, session, appsDir);
   addExportCommand(cluster, session);
+  addAccessCommand(cluster, session);
 }
 
 /** Whether enough of those with a vote answer to decide anything. */

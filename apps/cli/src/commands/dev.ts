@@ -1,9 +1,10 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { CAPACITY_MAX } from '@synod/wire';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { DevCluster } from '../dev/dev-cluster.js';
 import { checked, withExamples } from '../flags.js';
+import { shellWord } from '../output/job-text.js';
 import type { CliSession } from '../session.js';
 
 const coordinators = option.integer({ summary: '', min: 1, max: 9, unit: 'coordinators' });
@@ -11,6 +12,7 @@ const agents = option.integer({ summary: '', min: 0, max: 100, unit: 'agents' })
 const basePort = option.integer({ summary: '', min: 1_024, max: 65_000, unit: 'port' });
 const capacity = option.integer({ summary: '', min: 1, max: CAPACITY_MAX, unit: 'attempts' });
 const nodeStore = option.choice({ summary: '', choices: ['embedded', 'consul', 'zookeeper'] });
+const access = option.choice({ summary: '', choices: ['open', 'tokens'] });
 const consul = option.url({ summary: '' });
 
 interface DevFlags {
@@ -21,6 +23,7 @@ interface DevFlags {
   readonly nodeStore: 'embedded' | 'consul' | 'zookeeper';
   readonly consul: string;
   readonly zookeeper: string;
+  readonly access?: string;
   readonly taskStore?: string;
   readonly recordCache?: string;
   readonly capacity?: number;
@@ -68,6 +71,11 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--zookeeper <servers>', 'ZooKeeper, for --node-store zookeeper', '127.0.0.1:2181')
     .option('--task-store <url>', 'Redis or Valkey that gets the records of all finished jobs')
     .option('--record-cache <url>', 'memcached before it: memcached://host:port,…')
+    .option(
+      '--access <choice>',
+      'of a new cluster: open (default), or tokens, with an adminToken in cluster.json',
+      checked('--access', access),
+    )
     .option('--restart', 'start a process that has ended again, after a pause that grows');
   withExamples(command, [
     ['synod dev', 'three coordinators and two agents, state in .synod'],
@@ -89,9 +97,11 @@ async function runDev(
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
   const { taskStore, recordCache } = flags;
-  const ofCoordinators = Object.entries({ 'task-store': taskStore, 'record-cache': recordCache }).flatMap(
-    ([name, url]) => (url === undefined ? [] : [`--${name}`, url]),
-  );
+  const ofCoordinators = Object.entries({
+    'task-store': taskStore,
+    'record-cache': recordCache,
+    access: flags.access,
+  }).flatMap(([name, url]) => (url === undefined ? [] : [`--${name}`, url]));
   const cluster = new DevCluster(
     { ...flags, ofCoordinators, data: resolve(flags.data), capacity: flags.capacity, restart: flags.restart === true },
     { ...modules, env: session.io.env, note: (line) => session.note(line) },
@@ -135,5 +145,7 @@ function banner(cluster: DevCluster, data: string): string {
   const usual = addresses.join(',') === '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
   const address = usual ? '' : `--address ${addresses.join(',')} `;
   const api = `  the HTTP API, to read and to try: http://${coordinators[0]?.httpAddress ?? ''}/docs\n`;
-  return `${lines.join('')}  data and logs in ${data}\n${api}  try: npx synod run ${address}-- echo hello\nready\n`;
+  const read = `require(${JSON.stringify(join(data, 'cluster.json'))}).adminToken`;
+  const token = cluster.needsTokens ? `  it needs tokens: export SYNOD_TOKEN=$(node -p ${shellWord(read)})\n` : '';
+  return `${lines.join('')}  data and logs in ${data}\n${api}${token}  try: npx synod run ${address}-- echo hello\nready\n`;
 }

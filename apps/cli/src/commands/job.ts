@@ -5,6 +5,7 @@ import { CliError, describeFailure, EXIT } from '../failure.js';
 import { checked, withExamples } from '../flags.js';
 import { tellEnd } from '../outcome.js';
 import { jobText } from '../output/job-text.js';
+import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
 import type { CliSession } from '../session.js';
 import { addCheckFence } from './job-fence.js';
@@ -32,7 +33,8 @@ function addShow(job: UsageCommand, session: CliSession): void {
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.get(jobId);
-      await session.show(found, (shown) => jobText(shown, session.paint));
+      const changes = await changesText(session, 'job', found.jobId);
+      await session.show(found, (shown) => jobText(shown, session.paint) + changes);
     }),
   );
 }

@@ -9,6 +9,7 @@ import { ledgerColumns, scheduleText, timingText } from '../output/schedule-text
 import { localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import { changesText } from './audit.js';
 import { addCreate } from './schedule-create.js';
 import { addEdit } from './schedule-edit.js';
 import { addScheduleLogs } from './schedule-logs.js';
@@ -81,7 +82,8 @@ function addShow(schedule: UsageCommand, session: CliSession): void {
   addWatchFlag(command).action(async (id: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.schedules.get(id);
-      await session.show(found, scheduleText);
+      const changes = await changesText(session, 'schedule', id);
+      await session.show(found, (shown) => scheduleText(shown) + changes);
     }),
   );
 }

@@ -10,7 +10,16 @@ const NOT_INHERITED = [
   'SYNOD_FENCING_TOKEN',
   'SYNOD_ARRAY_INDEX',
   'SYNOD_WORKER_ID',
-].concat(['SYNOD_ADDRESS', 'SYNOD_OUTPUT', 'SYNOD_DATA', 'SYNOD_CONFIG', 'SYNOD_COORDINATORS', 'SYNOD_ID']);
+].concat([
+  'SYNOD_ADDRESS',
+  'SYNOD_TOKEN',
+  'SYNOD_CONTEXT',
+  'SYNOD_OUTPUT',
+  'SYNOD_DATA',
+  'SYNOD_CONFIG',
+  'SYNOD_COORDINATORS',
+  'SYNOD_ID',
+]);
 
 export interface ChildOptions {
   readonly id: string;

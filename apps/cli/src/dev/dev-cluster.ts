@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { CliError } from '../failure.js';
 import { Child } from './child.js';
 import { awaitLeftovers, checkConsul, checkPorts, mainOf } from './checks.js';
@@ -56,6 +57,10 @@ export class DevCluster {
     this.files = new DevFiles(options.data);
   }
 
+  get needsTokens(): boolean {
+    return this.files.listed().adminToken !== undefined;
+  }
+
   /** Resolves when the cluster serves; on failure everything that was started is stopped. */
   async start(): Promise<void> {
     try {
@@ -66,6 +71,7 @@ export class DevCluster {
       this.files.checkShape(this.options);
       await Promise.all([checkPorts(this.options), checkConsul(this.options)]);
       this.files.recordShape(this.options);
+      this.files.makeKey();
       if (this.ending.signal.aborted) return;
       this.processes.forEach((plan, index) => this.members.push(this.spawn(plan, mains[index] ?? '')));
       this.writeList();
@@ -142,6 +148,9 @@ export class DevCluster {
       {
         coordinators: of('coordinator').map(({ address }) => address),
         workerIds: of('worker-agent').map(({ id }) => id),
+        firstData: join(this.options.data, of('coordinator')[0]?.id ?? ''),
+        adminToken: this.files.listed().adminToken,
+        keepToken: (token) => this.files.list(this.files.listed().processes, token),
       },
       signal,
     );

@@ -1,7 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../failure.js';
-import type { DevOptions, DevRole } from './plan.js';
+import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
 
 /** What `DIR/cluster.json` says of a process. */
 export interface ListedProcess {
@@ -9,6 +10,12 @@ export interface ListedProcess {
   readonly id: string;
   readonly pid: number;
   readonly address: string;
+}
+
+interface Listed {
+  readonly processes: readonly ListedProcess[];
+  /** Of a cluster that needs tokens. */
+  readonly adminToken: string | undefined;
 }
 
 /** A log that has grown beyond this is set aside at the next start, so that two of them are all that a process leaves. */
@@ -58,21 +65,26 @@ export class DevFiles {
 
   /** Processes of an earlier `dev` that still run: it was killed and could not stop them. */
   leftovers(): readonly ListedProcess[] {
-    return this.listed().filter(({ pid }) => isOurs(pid));
+    return this.listed().processes.filter(({ pid }) => isOurs(pid));
   }
 
-  private listed(): readonly ListedProcess[] {
+  listed(): Listed {
     try {
-      const { processes } = JSON.parse(readFileSync(this.listFile, 'utf8')) as { processes?: ListedProcess[] };
-      return Array.isArray(processes) ? processes : [];
+      const { processes, adminToken } = JSON.parse(readFileSync(this.listFile, 'utf8')) as Listed;
+      return { processes: Array.isArray(processes) ? processes : [], adminToken };
     } catch {
-      return [];
+      return { processes: [], adminToken: undefined };
     }
   }
 
+  makeKey(): void {
+    const file = join(this.directory, KEY_FILE);
+    if (!existsSync(file)) writeAtomically(file, `${randomBytes(32).toString('base64')}\n`);
+  }
+
   /** Replaces the list as a whole: a reader sees the old one or the new one. */
-  list(processes: readonly ListedProcess[]): void {
-    writeAtomically(this.listFile, `${JSON.stringify({ processes }, null, 2)}\n`);
+  list(processes: readonly ListedProcess[], adminToken = this.listed().adminToken): void {
+    writeAtomically(this.listFile, `${JSON.stringify({ processes, adminToken }, null, 2)}\n`);
   }
 
   /** A cluster keeps its members and addresses; @throws CliError `directoryDiffers` when these options have others. */
@@ -102,7 +114,7 @@ export class DevFiles {
 
 function writeAtomically(file: string, text: string): void {
   const fresh = `${file}.${process.pid}.new`;
-  writeFileSync(fresh, text);
+  writeFileSync(fresh, text, { mode: 0o600 });
   renameSync(fresh, file);
 }
 

@@ -33,6 +33,7 @@ export interface DevOptions {
 /** For an agent to end what runs: well within the time that `dev` gives the agent itself. */
 const AGENT_STOP_TIMEOUT = '6s';
 const HTTP_OFFSET = 100;
+export const KEY_FILE = 'cluster.key';
 
 const local = (port: number) => `127.0.0.1:${port}`;
 
@@ -45,26 +46,34 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const outside = nodeStore === 'embedded' ? [] : [`--${nodeStore}`, options[nodeStore]];
+  // With the key they go on working when the cluster demands tokens. Until then processes without it are welcome too.
+  const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];
   return [
     ...members.map(({ id, address, httpAddress }) => {
       const where = ['--id', id, '--listen', address, '--http-listen', httpAddress, '--data', join(data, id)];
-      const args = [...where, '--initial-members', initialMembers, ...store, ...options.ofCoordinators];
+      const args = [...where, '--initial-members', initialMembers, ...key, ...store, ...options.ofCoordinators];
       return { role: 'coordinator' as const, id, app: 'coordinator', args, address, httpAddress };
     }),
     {
       role: 'registry',
       id: 'r1',
       app: 'registry',
-      args: ['--id', 'r1', '--listen', local(basePort), '--coordinators', coordinators, ...store],
+      args: ['--id', 'r1', '--listen', local(basePort), '--coordinators', coordinators, ...key, ...store],
       address: local(basePort),
     },
     ...numbered(options.agents, (i) => {
       const id = `w${i}`;
       const find = ['--coordinators', coordinators, '--registry', local(basePort)];
       const args = ['--id', id, '--data', join(data, id), ...find, '--stop-timeout', AGENT_STOP_TIMEOUT, ...capacity];
-      return { role: 'worker-agent' as const, id, app: 'worker-agent', args: [...args, ...outside], address: '' };
+      return {
+        role: 'worker-agent' as const,
+        id,
+        app: 'worker-agent',
+        args: [...args, ...key, ...outside],
+        address: '',
+      };
     }),
   ];
 }

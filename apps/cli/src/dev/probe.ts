@@ -8,17 +8,34 @@ export interface ProbedCluster {
   readonly coordinators: readonly string[];
   /** Ids of the agents that have to be there. */
   readonly workerIds: readonly string[];
+  /** Data directory of the first coordinator. */
+  readonly firstData: string;
+  /** That of an earlier start. */
+  readonly adminToken: string | undefined;
+  /** Told of a new one, when the cluster needs tokens and takes none that is at hand. */
+  readonly keepToken: (adminToken: string) => void;
 }
 
 const LOOK_AGAIN_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
 /** Resolves when a leader serves all that its members support, and all agents are registered; gives up when `signal` aborts. */
-export const awaitServing: ClusterProbe = async ({ coordinators, workerIds }, signal) => {
-  const client = new SynodClient({ addresses: coordinators, deadlineMs: CALL_DEADLINE_MS });
+export const awaitServing: ClusterProbe = async (cluster, signal) => {
+  const connect = (token = '') =>
+    new SynodClient({ addresses: cluster.coordinators, deadlineMs: CALL_DEADLINE_MS, token });
+  let client = connect(cluster.adminToken);
   try {
     while (!signal.aborted) {
-      if (await isServing(client, workerIds, signal)) return;
+      const found = await isServing(client, cluster.workerIds, signal).catch(codeOf);
+      if (found === true) return;
+      if (found === 'unauthenticated') {
+        const made = await client.access.bootstrapToken(cluster.firstData, { signal }).catch(codeOf);
+        if (typeof made === 'object') {
+          cluster.keepToken(made.token);
+          client.close();
+          client = connect(made.token);
+        }
+      }
       await pause(LOOK_AGAIN_MS);
     }
   } finally {
@@ -27,15 +44,15 @@ export const awaitServing: ClusterProbe = async ({ coordinators, workerIds }, si
 };
 
 async function isServing(client: SynodClient, workerIds: readonly string[], signal: AbortSignal): Promise<boolean> {
-  try {
-    const { leaderId, members } = await client.clusterStatus({ signal });
-    const leader = members.find(({ id }) => id === leaderId);
-    if (leader?.role !== 'leader' || leader.featureLevel < leader.maxFeatureLevel) return false;
-    const workers = await client.workers({ signal });
-    const online = new Set(workers.filter(({ state }) => state === 'online').map(({ workerId }) => workerId));
-    return workerIds.every((workerId) => online.has(workerId));
-  } catch (error) {
-    if (error instanceof SynodClientError) return false;
-    throw error;
-  }
+  const { leaderId, members } = await client.clusterStatus({ signal });
+  const leader = members.find(({ id }) => id === leaderId);
+  if (leader?.role !== 'leader' || leader.featureLevel < leader.maxFeatureLevel) return false;
+  const workers = await client.workers({ signal });
+  const online = new Set(workers.filter(({ state }) => state === 'online').map(({ workerId }) => workerId));
+  return workerIds.every((workerId) => online.has(workerId));
+}
+
+function codeOf(error: unknown): SynodClientError['code'] {
+  if (error instanceof SynodClientError) return error.code;
+  throw error;
 }

@@ -1,17 +1,11 @@
-import type { ProcessRole } from '@synod/base';
-import { registryGuard } from '@synod/discovery';
 import { onlyFor } from '@synod/rpc';
-import type { Guard, RpcSecurity } from '@synod/rpc';
+import type { CallContext, RpcSecurity } from '@synod/rpc';
+import { methodAt, permissionOf } from './permissions.js';
 
-/** Services that only processes of the cluster may call. */
-const INNER: Readonly<Record<string, readonly ProcessRole[]>> = {
-  '/synod.v1.PaxosService/': ['coordinator'],
-  '/synod.v1.AgentService/': ['agent'],
-};
-
-/** The guard of each method of a coordinator, by the method's path. They share the port of clients, and forwarding takes any command. */
-export function innerGuard(security: RpcSecurity): (path: string) => Guard | undefined {
-  const guards = Object.entries(INNER).map(([start, roles]) => [start, onlyFor(roles, security)] as const);
-  const registry = registryGuard(security);
-  return (path) => guards.find(([start]) => path.startsWith(start))?.[1] ?? registry(path);
+/** What even an open cluster asks of callers of an inner method, by its path or name. They share the port of clients, and forwarding takes any command. */
+export function innerGuard(security: RpcSecurity): (path: string) => ((call: CallContext) => void) | undefined {
+  return (path) => {
+    const { inner, processes = [] } = permissionOf(methodAt(path)) ?? {};
+    return inner ? onlyFor(processes, security) : undefined;
+  };
 }

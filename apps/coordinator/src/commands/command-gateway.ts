@@ -144,7 +144,11 @@ export class CommandGateway {
     return this.lowest;
   }
 
-  private encode(body: Command, { principal = '', traceContext = '' }: ProposeOptions, sequence: number): Uint8Array {
+  private encode(
+    body: Command,
+    { principal = '', traceContext = '', caller }: ProposeOptions,
+    sequence: number,
+  ): Uint8Array {
     const { groupId, nodeId, incarnation } = this.options;
     const origin = { nodeId, incarnation, sequence, acknowledgedBelow: this.lowestPending() };
     return this.modules.encode({
@@ -152,6 +156,7 @@ export class CommandGateway {
       version: COMMAND_VERSION,
       stampMs: 0,
       principal,
+      ...(caller === undefined ? {} : { caller }),
       traceContext,
       origin,
       body,

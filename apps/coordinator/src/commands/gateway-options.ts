@@ -1,3 +1,5 @@
+import type { Command, CommandCaller, CommandReply } from '@synod/jobs';
+
 /** Limits of a CommandGateway. */
 export interface GatewayLimits {
   /** Span of the sequences that are sent and not settled, at most; well within the state machine's window of 4,096 replies. */
@@ -41,6 +43,7 @@ export const DEFAULT_GATEWAY_LIMITS: GatewayLimits = {
 
 export interface ProposeOptions {
   readonly principal?: string;
+  readonly caller?: CommandCaller;
   readonly traceContext?: string;
   /** Load may refuse it (submissions); reports, cancels and administration are never refused for load. */
   readonly sheddable: boolean;
@@ -52,3 +55,5 @@ export interface ProposeOptions {
    */
   readonly once?: boolean;
 }
+
+export type Propose = (command: Command, options: ProposeOptions) => Promise<CommandReply>;

@@ -22,6 +22,7 @@ const WITHOUT_ROUTE = {
   submitJob: 'POST /v1/jobs is both',
   submitStream: 'HTTP has no such streams: submit several at once',
   getMemberStatus: 'one coordinator’s part of GET /v1/cluster, for other coordinators',
+  bootstrapToken: 'needs a file on the host of the coordinator: `synod token bootstrap` makes it',
   makeBackup: 'a stream of bytes: `synod cluster backup` writes them into a file',
 };
 
@@ -50,6 +51,7 @@ describe('the OpenAPI document', () => {
       'ScheduleService',
       'PlacementService',
       'ClusterService',
+      'AccessService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

@@ -7,7 +7,7 @@ export interface OpenApiDocument {
   readonly openapi: string;
   readonly info: Readonly<Record<string, unknown>>;
   readonly paths: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  readonly components: { readonly schemas: Readonly<Record<string, JsonSchema>> };
+  readonly components: { readonly schemas: Readonly<Record<string, JsonSchema>>; readonly securitySchemes: object };
   readonly [part: string]: unknown;
 }
 
@@ -27,7 +27,7 @@ const PROBLEM_TEXTS: Readonly<Record<number, string>> = {
 };
 
 /** Of every route. */
-const COMMON = [400, 403, 431, 500, 503];
+const COMMON = [400, 401, 403, 431, 500, 503];
 
 const PROBLEM_SCHEMA: JsonSchema = {
   type: 'object',
@@ -74,7 +74,12 @@ export function buildDocument(
     servers: [{ url: '/' }],
     tags: [...new Set(routes.map(({ tag }) => tag))].map((name) => ({ name })),
     paths,
-    components: { schemas: { ...sorted(schemas), Problem: PROBLEM_SCHEMA } },
+    // An open cluster needs none.
+    security: [{ token: [] }, {}],
+    components: {
+      schemas: { ...sorted(schemas), Problem: PROBLEM_SCHEMA },
+      securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+    },
   };
 }
 

@@ -1,6 +1,7 @@
+import type { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
-import { CallContext } from '@synod/rpc';
-import type { RouteInput } from './route.js';
+import type { FastifyRequest } from 'fastify';
+import { CallContext, peerIdentity } from '@synod/rpc';
 
 /** How long a request may wait for a leader, unless it says otherwise; the services leave themselves a little to say why. */
 export const DEFAULT_PATIENCE_MS = 30_000;
@@ -12,27 +13,28 @@ export function patienceOf(prefer: string | string[] | undefined): number {
   return Math.min(DEFAULT_PATIENCE_MS, Math.max(1, Number(seconds)) * 1_000);
 }
 
-/** A request over HTTP as the services see a call. They don't learn which door it came through. */
-export function httpCall({
-  signal,
-  peer,
-  identity,
-  patienceMs,
-}: Pick<RouteInput, 'signal' | 'peer' | 'identity' | 'patienceMs'>): CallContext {
-  const deadline = new Date(Date.now() + patienceMs);
+/** A request over HTTP as the gate and the services see a call. They don't learn which door it came through. `gone` aborts when it is over. */
+export function httpCall(
+  { headers, socket }: FastifyRequest,
+  gone: AbortSignal,
+  fail: (error: unknown) => void,
+): CallContext {
+  const deadline = new Date(Date.now() + patienceOf(headers['prefer']));
   const metadata = new Metadata();
+  // HTTP allows more characters than gRPC does; no token has them.
+  if (headers.authorization) metadata.set('authorization', headers.authorization.replace(/[^ -~]/g, '?'));
   return new CallContext(
     {
       get cancelled() {
-        return signal.aborted;
+        return gone.aborted;
       },
-      ...{ metadata, identity },
-      getPeer: () => peer,
+      ...{ metadata, identity: peerIdentity(socket, socket as Partial<TLSSocket>) },
+      getPeer: () => `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`,
       getDeadline: () => deadline,
       once: (_event, listener) => {
-        signal.addEventListener('abort', listener, { once: true });
+        gone.addEventListener('abort', listener, { once: true });
       },
     },
-    () => undefined,
+    fail,
   );
 }

@@ -1,4 +1,4 @@
-import type { Identity } from '@synod/base';
+import type { CallContext } from '@synod/rpc';
 import type { JsonSchema } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
 
@@ -12,13 +12,8 @@ export interface RouteInput {
   readonly body: Readonly<Record<string, unknown>>;
   /** What the client would rather have: the header `Accept`. */
   readonly accept: string;
-  /** Aborts when the client is gone, or this coordinator stops. */
-  readonly signal: AbortSignal;
-  readonly peer: string;
-  /** Who calls, as its certificate says. */
-  readonly identity?: Identity | undefined;
-  /** How long it may wait for a leader. */
-  readonly patienceMs: number;
+  /** Who calls, and how long it waits. Its signal aborts when the client is gone, or this coordinator stops. */
+  readonly call: CallContext;
 }
 
 /** An answer in JSON, or a stream of another kind. */
@@ -55,6 +50,7 @@ export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** As in OpenAPI: `/v1/jobs/{jobId}:cancel`. */
   readonly path: string;
+  /** Also says who may call it: see `access/permissions.ts`. */
   readonly operationId: string;
   readonly tag: string;
   readonly summary: string;
@@ -73,5 +69,5 @@ export interface Route {
 /** JSON bodies, unless a route says otherwise. */
 export const BODY_MAX_BYTES = 1024 * 1024;
 
-/** Of routes that are answered at any time, also while the state is loaded. */
+/** Of routes for the machines that look after a coordinator. */
 export const OPERATIONS_TAG = 'operations';

@@ -1,27 +1,31 @@
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
-import type { Server as TlsServer, TLSSocket } from 'node:tls';
+import type { Server as TlsServer } from 'node:tls';
 import fastify from 'fastify';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { formatAddress } from '@synod/base';
-import type { Histogram, Identity, Logger, Timers } from '@synod/base';
+import type { Histogram, Logger, Timers } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
-import { httpsCredentials, onHttpsRenewed, parseAddress, peerIdentity, RpcSetupError } from '@synod/rpc';
-import type { RpcSecurity } from '@synod/rpc';
+import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, RpcSetupError } from '@synod/rpc';
+import type { CallContext, RpcSecurity } from '@synod/rpc';
+import type { Gate } from '../access/gate.js';
+import { permissionOf } from '../access/permissions.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
 import { checkOrigin, isLoopbackAddress } from './guards.js';
-import { patienceOf } from './http-call.js';
+import { httpCall } from './http-call.js';
 import { readBody } from './json-body.js';
 import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
 import type { ProblemModules } from './problems.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
-import type { Route, RouteAnswer, RouteInput } from './route.js';
+import type { Route, RouteAnswer } from './route.js';
 import { noSuchPath } from './routes/operations.js';
 import { RequestChecks } from './validation.js';
 
 export interface HttpServerModules extends ProblemModules {
   readonly routes: readonly Route[];
+  readonly gate: Pick<Gate, 'guard' | 'failed'>;
+  readonly handshakeRefused: (address: string, reason: string) => void;
   readonly document: OpenApiDocument;
   readonly metrics: ExposedMetrics;
   readonly timers: Timers;
@@ -29,7 +33,7 @@ export interface HttpServerModules extends ProblemModules {
   readonly security: RpcSecurity;
   /** host:port; decides whether TLS is needed and which names it answers to. */
   readonly address: string;
-  /** Whether the state is still being loaded: until then only what operators ask for is answered. */
+  /** Whether the state is still being loaded: until then only health checks are answered. */
   readonly starting: () => boolean;
 }
 
@@ -44,6 +48,8 @@ export interface HttpServer {
   stop(graceMs: number): Promise<void>;
 }
 
+/** Of answers that are streams: a proxy that gathers one before it passes it on would hold events back. */
+const STREAM_HEADER = 'x-accel-buffering';
 /** Seconds. */
 const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 /** A client may take so long to send a request. */
@@ -95,6 +101,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     const { json, contentType } = noSuchPath(request.method, request.originalUrl);
     return reply.status(404).type(contentType).send(lineOf(json));
   });
+  onHandshakeRefused(app.server as unknown as TlsServer, modules.handshakeRefused);
   const stopRenewing = onHttpsRenewed(security, (renewed) => {
     (app.server as unknown as TlsServer).setSecureContext(renewed);
   });
@@ -174,49 +181,71 @@ function addRoute(
   calls: Set<AbortController>,
 ): void {
   const check = checks.of(route);
+  const guard = modules.gate.guard(route.operationId);
+  // Whether the others need a token is known only once the state is loaded.
+  const isPublic = permissionOf(route.operationId)?.public === true;
+  const admitted = new WeakMap<FastifyRequest, CallContext>();
   app.route({
     ...{ method: route.method, url: innerPath(route.path), exposeHeadRoute: route.tag === OPERATIONS_TAG },
     ...(route.body?.maxBytes === undefined ? {} : { bodyLimit: route.body.maxBytes }),
     config: { path: route.path },
-    handler: async (request, reply) => {
+    // Before the body is read: a stranger's is never parsed.
+    onRequest: async (request, reply) => {
       const gone = new AbortController();
       calls.add(gone);
       reply.raw.once('close', () => {
         calls.delete(gone);
         gone.abort();
       });
+      const call = httpCall(request, gone.signal, (error) => {
+        if (!reply.sent) fail(reply, call, toProblem(error, modules, route.fieldNames), modules.gate);
+      });
       try {
-        if (route.tag !== OPERATIONS_TAG && modules.starting()) throw stillStarting();
-        const input: RouteInput = {
-          ...check({
-            path: request.params as object,
-            query: request.query as object,
-            headers: headersOf(route, request),
-            body: request.body,
-          }),
-          accept: request.headers.accept ?? '',
-          ...{
-            signal: gone.signal,
-            peer: request.ip,
-            identity: identityOf(request),
-            patienceMs: patienceOf(request.headers['prefer']),
-          },
-        };
-        return await sendAnswer(reply, await route.handle(input));
+        if (!isPublic && modules.starting()) throw stillStarting();
+        await guard(call);
+        admitted.set(request, call);
       } catch (error) {
-        return await sendProblem(reply, toProblem(error, modules, route.fieldNames));
+        call.fail(error);
+        await reply;
       }
     },
+    handler: async (request, reply) => {
+      const call = admitted.get(request);
+      // Fastify goes on to here when a refused caller hangs up.
+      if (call === undefined) return reply;
+      try {
+        const given = check({
+          path: request.params as object,
+          query: request.query as object,
+          headers: headersOf(route, request),
+          body: request.body,
+        });
+        const answer = await route.handle({ ...given, accept: request.headers.accept ?? '', call });
+        if (!reply.sent) void sendAnswer(reply, answer);
+      } catch (error) {
+        call.fail(error);
+      }
+      return reply;
+    },
   });
+}
+
+/** A stream that has begun is cut off, so that nobody takes it for whole. */
+function fail(
+  reply: FastifyReply,
+  call: CallContext,
+  problem: ReturnType<typeof toProblem>,
+  gate: HttpServerModules['gate'],
+): void {
+  if (problem.status === 401) gate.failed(call, { status: 'UNAUTHENTICATED', reason: problem.code });
+  if (problem.status === 403) gate.failed(call, { status: 'PERMISSION_DENIED', reason: problem.code });
+  if (reply.hasHeader(STREAM_HEADER)) reply.raw.destroy();
+  else void sendProblem(reply, problem);
 }
 
 function stillStarting(): HttpError {
   const detail = 'This coordinator still loads its state: ask another one, or try again in a moment.';
   return new HttpError(problemOf(503, 'STARTING', 'Not available now', detail, { retryAfterMs: 1_000 }));
-}
-
-function identityOf({ socket }: FastifyRequest): Identity | undefined {
-  return peerIdentity(socket, socket as Partial<TLSSocket>);
 }
 
 function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<string, string> {
@@ -237,9 +266,8 @@ function sendAnswer(reply: FastifyReply, answer: RouteAnswer): FastifyReply {
       .send(lineOf(answer.json));
   }
   if ('text' in answer) return reply.type(answer.contentType).send(answer.text);
-  // A proxy that gathers a stream before it passes it on would hold events back.
   return reply
-    .header('x-accel-buffering', 'no')
+    .header(STREAM_HEADER, 'no')
     .type(answer.contentType)
     .send(Readable.from(answer.chunks, { objectMode: false }));
 }
@@ -250,6 +278,7 @@ function lineOf(json: unknown): string {
 }
 
 function sendProblem(reply: FastifyReply, problem: ReturnType<typeof toProblem>): FastifyReply {
+  if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
   const retryAfter = retryAfterHeader(problem);
   if (retryAfter !== undefined) reply.header('retry-after', retryAfter);
   return reply.status(problem.status).header('cache-control', 'no-store').type(PROBLEM_TYPE).send(lineOf(problem));

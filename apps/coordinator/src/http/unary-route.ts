@@ -1,7 +1,6 @@
 import type { UnaryHandler } from '@synod/rpc';
 import { commentOf, methodShape, messageShape } from '@synod/wire';
 import { inJsonWords } from './enum-words.js';
-import { httpCall } from './http-call.js';
 import { encoded, jsonFromWire, wireFromJson } from './message-json.js';
 import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
@@ -78,7 +77,7 @@ export class UnaryRoutes {
     const handler = this.services[service]?.[rpc] as UnaryHandler<object, object> | undefined;
     if (handler?.kind !== 'unary') throw new TypeError(`${service}.${rpc} answers no single request`);
     const asked = handler.takesBytes ? encoded(methodShape(service, nameInSchema(rpc)).request, request) : request;
-    return handler.handle(asked, httpCall(input));
+    return handler.handle(asked, input.call);
   }
 
   private bodyOf(spec: UnaryRoute, request: string): JsonSchema | undefined {

@@ -39,7 +39,7 @@ class TestPush implements AsyncIterator<WireGetJobLogsResponse> {
 
 class TestReader {
   readonly clock = new VirtualClock();
-  readonly tails = new LogTails('c1-1', this.clock);
+  readonly tails = new LogTails(this.clock);
   readonly asked: NonNullable<WireSessionResponseInput['tailLogs']>[] = [];
   readonly abort = new AbortController();
   readonly read: string[] = [];
@@ -73,7 +73,7 @@ describe('log tails', () => {
     await settled();
     expect(reader.asked).toEqual([
       {
-        tailId: 'c1-1-1',
+        tailId: expect.stringMatching(/^[0-9a-f-]{36}$/) as string,
         jobId: 'j',
         attempt: 1,
         follow: true,
@@ -147,7 +147,7 @@ describe('log tails', () => {
   });
 
   it('readers are bounded', async () => {
-    const tails = new LogTails('c1-1', new VirtualClock());
+    const tails = new LogTails(new VirtualClock());
     const aborts = Array.from({ length: 2_001 }, () => new AbortController());
     const readers = aborts.map(({ signal }) => tails.read({ tail: () => undefined }, TAIL, signal).next());
     expect(await readers.pop()?.catch((error: unknown) => codeOf(error))).toBe('TOO_MANY_LOG_READERS');

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Timers } from '@synod/base';
 import { resourceExhausted, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponse } from '@synod/wire';
@@ -37,13 +38,9 @@ const RETRY_AFTER_MS = 1_000;
  */
 export class LogTails {
   private readonly open = new Map<string, OpenTail>();
-  private nextTail = 1;
   private tails = 0;
 
-  constructor(
-    private readonly prefix: string,
-    private readonly timers: Timers,
-  ) {}
+  constructor(private readonly timers: Timers) {}
 
   /** Logs that are read, or waited for. */
   get count(): number {
@@ -82,7 +79,8 @@ export class LogTails {
     signal: AbortSignal,
   ): Promise<PushedLog | undefined> {
     if (signal.aborted) return Promise.resolve(undefined);
-    const tailId = `${this.prefix}-${String(this.nextTail++)}`;
+    // No other worker can guess it, and push output in this one's place.
+    const tailId = randomUUID();
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
         cancelTimeout();

@@ -22,6 +22,7 @@ export interface FoundingModules {
   readonly members: readonly Member[];
   readonly listen: string;
   readonly first: FirstStart;
+  readonly needsTokens: boolean;
   readonly security: RpcSecurity;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -89,10 +90,11 @@ async function answerOthers(modules: FoundingModules, missing: () => readonly Me
   return server;
 }
 
-function checkSame({ id, clusterName, members }: FoundingModules, asker: WireGreetRequest): void {
-  const own = textOf(clusterName, members);
+function checkSame({ id, clusterName, members, needsTokens }: FoundingModules, asker: WireGreetRequest): void {
+  const own = textOf(clusterName, needsTokens, members);
   const others = textOf(
     asker.clusterName,
+    asker.needsTokens,
     asker.members.map(({ nodeId, address }) => ({ id: nodeId, address })),
   );
   if (own === others) return;
@@ -102,19 +104,19 @@ function checkSame({ id, clusterName, members }: FoundingModules, asker: WireGre
   );
 }
 
-function textOf(clusterName: string, members: readonly Member[]): string {
-  return `--cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
+function textOf(clusterName: string, needsTokens: boolean, members: readonly Member[]): string {
+  return `--access ${needsTokens ? 'tokens' : 'open'} --cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
 }
 
 /** Undefined while the member isn't there. */
 async function greet(
-  { id, clusterName, members, first }: FoundingModules,
+  { id, clusterName, members, first, needsTokens }: FoundingModules,
   clients: ClientPool<InstanceType<(typeof services)['PaxosService']>>,
   to: Member,
   reasons: Map<string, string>,
 ): Promise<(WireGreetResponse & { readonly from: string }) | undefined> {
   const named = members.map((member) => ({ nodeId: member.id, address: member.address }));
-  const request = { clusterName, members: named, nodeId: id, storageId: first.storageId };
+  const request = { clusterName, members: named, nodeId: id, storageId: first.storageId, needsTokens };
   try {
     return {
       ...(await callUnary(clients.get(to.address), 'greet', request, { deadlineMs: GREET_DEADLINE_MS })),
@@ -140,7 +142,8 @@ function admitted(modules: FoundingModules, group: WireGroupIdentity): LogIdenti
   const { id, first, members } = modules;
   const set = memberSetFromWire(group.members);
   const own = set.members.find(({ nodeId }) => nodeId === id);
-  if (own?.storageId === first.storageId) return identityOf(modules, group.clusterId, Number(group.base), set);
+  if (own?.storageId === first.storageId)
+    return identityOf({ ...modules, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
   const others = members.filter((member) => member.id !== id).map(({ address }) => address);
   if (own === undefined) {
     throw unusable(
@@ -169,7 +172,12 @@ function foundedBy(modules: FoundingModules, answers: ReadonlyMap<string, FirstS
   return identityOf(modules, `${modules.clusterName}-${digest}`, base, { version: 0, members });
 }
 
-function identityOf({ id, first }: FoundingModules, clusterId: string, base: number, set: MemberSet): LogIdentity {
+function identityOf(
+  { id, first, needsTokens }: FoundingModules,
+  clusterId: string,
+  base: number,
+  set: MemberSet,
+): LogIdentity {
   const initialMembers = set.members.map(({ nodeId, address, storageId }) => ({ id: nodeId, address, storageId }));
   const joined = set.version === 0 ? {} : { joined: set };
   return {
@@ -181,6 +189,7 @@ function identityOf({ id, first }: FoundingModules, clusterId: string, base: num
     initialMembers,
     base,
     ...joined,
+    ...(needsTokens ? { needsTokens } : {}),
   };
 }
 

@@ -75,5 +75,6 @@ async function ask(
     initialMembers: [],
     base: Number(base),
     joined,
+    ...(group?.needsTokens ? { needsTokens: true } : {}),
   };
 }

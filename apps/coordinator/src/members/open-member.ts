@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import type { Clock } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { LogIdentity } from '@synod/storage';
+import { foundedWithTokens } from '../access/access-options.js';
+import type { FoundingAccess } from '../access/access-options.js';
 import { closeDurable, loneIdentity, recoverGroup } from '../backup/recover-group.js';
 import { BackupReader } from '../backup/restore-backup.js';
 import type { joining, recovering } from '../options.js';
@@ -17,7 +19,10 @@ import { joinGroup } from './join-group.js';
 
 /** How this coordinator comes into a group. All but `recovery` is for a directory that is in none. */
 export interface OpenMemberOptions
-  extends Omit<FoundingModules, 'members' | 'first'>, Omit<DurableOptions, 'initialMembers' | 'identityIfNew'> {
+  extends
+    Omit<FoundingModules, 'members' | 'first' | 'needsTokens'>,
+    FoundingAccess,
+    Omit<DurableOptions, 'initialMembers' | 'identityIfNew'> {
   readonly clock: Clock;
   readonly members: DurableOptions['initialMembers'];
   readonly joining: ReturnType<typeof joining>;
@@ -52,7 +57,7 @@ async function newPlace(options: OpenMemberOptions): Promise<LogIdentity> {
   const { id, address, members = [{ id, address }] } = options;
   const first = await firstStart(options.directory, options.clock.wallMs());
   if (options.joining !== undefined) return joinGroup({ ...options, ...options.joining, first });
-  return foundGroup({ ...options, members, first });
+  return foundGroup({ ...options, members, first, needsTokens: foundedWithTokens(options, members.length) });
 }
 
 async function restoreGroup(options: OpenMemberOptions, file: string): Promise<Durable> {

@@ -4,7 +4,7 @@ import type { JobRecord, JobState, JobsView, QueueRecord } from '@synod/jobs';
 import type { ExposedMetrics, ObservedValue } from '@synod/observability';
 import type { LogStore } from '@synod/storage';
 import type { BackupKnowledge } from '../backup/backup-keeper.js';
-import type { ServiceContext } from '../services/service-context.js';
+import type { Propose } from '../commands/gateway-options.js';
 import type { OwnStatus } from '../services/member-status.js';
 
 // All metrics of a coordinator but those of its HTTP server. docs/operations.md says what to do about each.
@@ -29,11 +29,7 @@ const COMMAND_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5
 const PASS_BUCKETS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25];
 
 /** Proposals whose time from the call to the answer, which follows apply here, is measured. */
-export function timedProposals(
-  propose: ServiceContext['propose'],
-  metrics: ExposedMetrics,
-  clock: Pick<Clock, 'monotonicMs'>,
-): ServiceContext['propose'] {
+export function timedProposals(propose: Propose, metrics: ExposedMetrics, clock: Pick<Clock, 'monotonicMs'>): Propose {
   const durations = metrics.histogram(
     'synod_command_applied_duration_seconds',
     'From the proposal of a command of a client to its being applied here',

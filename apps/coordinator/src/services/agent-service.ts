@@ -14,6 +14,7 @@ import {
 } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { services, WireGetJobLogsResponse, WireHeartbeatRequest, WirePushLogsRequest } from '@synod/wire';
+import { checkHello, commandOfWorker, isOwnHeartbeat } from '../access/worker-calls.js';
 import { AgentSession } from '../agents/agent-session.js';
 import type { AgentSessionModules } from '../agents/agent-session.js';
 import type { AgentSessions } from '../agents/agent-sessions.js';
@@ -48,9 +49,9 @@ export function agentServiceHandlers(modules: AgentServiceModules): Handlers<(ty
       // Events, and no loop: with thousands of workers an iterator's turns for each message cost as much as all the rest. Nothing waits here.
       stream.on('data', (request: WireHeartbeatRequest) => {
         try {
-          checkSpeaksAs(request.workerId, call);
+          const isOwn = isOwnHeartbeat(request.workerId, call, modules.session.view);
           checkCluster(request, modules.session.clusterId);
-          modules.heartbeats.received(heartbeatFromWire(request), acknowledge);
+          if (isOwn) modules.heartbeats.received(heartbeatFromWire(request), acknowledge);
         } catch (error) {
           call.fail(error);
         }
@@ -96,11 +97,18 @@ function sessionHandler({ sessions, session: shared }: AgentServiceModules): Age
           call.fail(error);
         },
       },
-      shared,
+      {
+        ...shared,
+        propose: async (asked, timeoutMs) => {
+          const command = commandOfWorker(asked, call);
+          const refusal = shared.view.access.refusalOf(command, undefined);
+          return refusal === undefined ? shared.propose(command, timeoutMs) : { type: 'refused', refusal };
+        },
+      },
     );
     try {
       for await (const request of messagesOf(stream)) {
-        if (request.hello) checkSpeaksAs(request.hello.workerId, call);
+        if (request.hello) checkHello(request.hello.workerId, call);
         await session.receive(request);
       }
     } catch (error) {

@@ -3,6 +3,7 @@ import { checkFence } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
 import type { WireCheckFenceRequest, WireCheckFenceResponseInput } from '@synod/wire';
+import { findJobFor } from '../access/caller.js';
 import { patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -17,7 +18,7 @@ export function checkFenceHandler(
   return unary(async (request, call) => {
     const { jobId, fencingToken } = checkFenceFromWire(request);
     await modules.reads.pass(patienceMs(call.remainingMs));
-    const job = await modules.findJob(jobId);
+    const job = await findJobFor(call, modules.findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     return fenceCheckToWire(checkFence(job, fencingToken));
   });

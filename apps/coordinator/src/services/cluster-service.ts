@@ -1,4 +1,3 @@
-import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '@synod/base';
 import type { NodeId } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
@@ -8,7 +7,7 @@ import type { ClusterServiceClient, services, WireBackupStatusInput, WireMemberI
 import { joinedBackups } from '../backup/backup-status.js';
 import type { MemberKeeper } from '../members/member-keeper.js';
 import { atLeader } from './at-leader.js';
-import { RELAYED_KEY } from './job-service.js';
+import { isRelayed, relayedMetadata } from './relayed.js';
 import { hearsMajority, ownMember } from './member-status.js';
 import type { OwnIdentity, OwnStatus } from './member-status.js';
 import { releaseCluster, wireHold } from './release-cluster.js';
@@ -27,7 +26,9 @@ export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules
   readonly backup: (key: string) => AsyncIterable<Buffer>;
   /** Null when this coordinator has no part in backups by schedule. */
   readonly ownBackups: () => WireBackupStatusInput | null;
-  readonly propose: (command: Command) => Promise<CommandReply>;
+  readonly propose: (command: Command, call: CallContext) => Promise<CommandReply>;
+  /** Writes into the audit what is asked for. */
+  readonly note: (call: CallContext, request: string, target?: string) => Promise<void>;
   readonly own: () => OwnStatus;
   readonly peers: () => readonly { readonly id: string; readonly address: string }[];
   /** Those that are about to join. */
@@ -71,30 +72,36 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
         backup,
       };
     }),
-    transferLeadership: unary(({ targetId }, call) => {
-      const relayed = call.metadata.get(RELAYED_KEY).length > 0;
+    transferLeadership: unary(async ({ targetId }, call) => {
+      await modules.note(call, 'lead', targetId);
+      const relayed = isRelayed(call);
       return transferLeadership(transferModules(modules), targetId, { relayed, remainingMs: call.remainingMs });
     }),
-    makeBackup: serverStream(async ({ key }, stream) => {
+    makeBackup: serverStream(async ({ key }, stream, call) => {
+      await modules.note(call, 'backup');
       for await (const data of modules.backup(key)) await writeWithBackpressure(stream, { data });
     }),
-    releaseCluster: unary(({ dryRun }) => releaseCluster(modules, dryRun)),
-    inviteMember: unary((request, call) =>
-      asked(modules, call, 'inviteMember', request, async () => {
+    releaseCluster: unary(({ dryRun }, call) =>
+      releaseCluster({ ...modules, propose: (command) => modules.propose(command, call) }, dryRun),
+    ),
+    inviteMember: unary(async (request, call) => {
+      await modules.note(call, 'invitation');
+      return asked(modules, call, 'inviteMember', request, async () => {
         const ttlMs = Number(request.ttlMs) || DEFAULT_TTL_MS;
         if (ttlMs > MAX_TTL_MS) throw invalidArgument([{ field: 'ttl_ms', description: 'a week at most' }]);
         const expiresAtMs = modules.clock.wallMs() + ttlMs;
         return { token: await modules.keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
-      }),
-    ),
-    removeMember: unary((request, call) =>
-      asked(modules, call, 'removeMember', request, async () => {
+      });
+    }),
+    removeMember: unary(async (request, call) => {
+      await modules.note(call, 'removal', request.id);
+      return asked(modules, call, 'removeMember', request, async () => {
         if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
         const wasMember = await modules.keeper.remove(request.id);
         const others = modules.peers().map(({ id }) => id);
         return { wasMember, memberIds: [modules.coordinatorId, ...others].sort() };
-      }),
-    ),
+      });
+    }),
   };
 }
 
@@ -107,7 +114,7 @@ function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   here: () => Promise<Answer>,
 ): Promise<Answer> {
   const { coordinatorId, clock, leadershipChange } = modules;
-  const relayed = call.metadata.get(RELAYED_KEY).length > 0;
+  const relayed = isRelayed(call);
   return atLeader(
     { coordinatorId, clock, leadershipChange, leader: () => modules.own().leader },
     { relayed, remainingMs: call.remainingMs },
@@ -120,12 +127,6 @@ function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
         }) as Promise<Answer>,
     },
   );
-}
-
-export function relayedMetadata(): Metadata {
-  const metadata = new Metadata();
-  metadata.set(RELAYED_KEY, '1');
-  return metadata;
 }
 
 function transferModules(modules: ClusterServiceModules): TransferModules {

@@ -5,6 +5,7 @@ import type { Handlers } from '@synod/rpc';
 import { explainJob } from '@synod/scheduling';
 import type { Hindrance } from '@synod/scheduling';
 import { LOST_AFTER_DEFAULT_MS, type services } from '@synod/wire';
+import { findJobFor } from '../access/caller.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
 import { patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
@@ -31,6 +32,8 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
   return unary(async (request, call) => {
     const jobId = jobIdFromWire(request);
     await reads.pass(patienceMs(call.remainingMs));
+    const job = await findJobFor(call, findJob)(jobId);
+    if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     const heard = await heardWorkers.ask();
     const explained = explainJob(view, jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
     if (explained !== undefined) {

@@ -1,4 +1,3 @@
-import { Metadata } from '@grpc/grpc-js';
 import {
   cancelJobFromWire,
   changeJobFromWire,
@@ -35,6 +34,8 @@ import type {
   WireSubmitStreamRequest,
   WireSubmitStreamResponseInput,
 } from '@synod/wire';
+import { checkQueue, findJobFor, maySee, queuesOf } from '../access/caller.js';
+import { visibleEvents } from '../access/visible-events.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
 import type { History } from '../state/history.js';
 import type { EventWatch } from '../events/event-watch.js';
@@ -48,6 +49,7 @@ import { listJobs } from './list-jobs.js';
 import { cancelJob, changeJob, retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import { isRelayed, relayedMetadata } from './relayed.js';
 import { expectReply, patienceMs, readableBy } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -58,12 +60,11 @@ export interface JobServiceModules extends ServiceContext {
   readonly history: Pick<History, 'list'>;
   readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
+  /** Told of a submission that fails while its stream goes on. */
+  readonly failed: (call: CallContext, status: StatusDescription) => void;
   /** While records of finished jobs are missing here: the other members, to be asked instead. */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
-
-/** Metadata key by which a coordinator asks another for a log that only a session there can give. */
-export const RELAYED_KEY = 'synod-relayed';
 
 /** Submissions of one SubmitStream under way, at most; the stream isn't read meanwhile. */
 const MAX_STREAM_IN_FLIGHT = 256;
@@ -92,18 +93,11 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       const jobId = jobIdFromWire(request);
       await modules.reads.pass(patienceMs(call.remainingMs));
       if (request.waitMs > 0) await modules.jobChanges.ended(jobId, modules.view, call.signal, request.waitMs);
-      const job = await modules.findJob(jobId);
+      const job = await findJobFor(call, modules.findJob)(jobId);
       if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
       return { job: jobToWire(job) };
     }),
-    listJobs: unary(async (request, call) => {
-      const query = listJobsFromWire(request);
-      const others = modules.relayedElsewhere();
-      if (others !== undefined) return listElsewhere(others, request, call);
-      await modules.reads.pass(patienceMs(call.remainingMs));
-      const { jobs, nextPageToken } = await listJobs(modules, query);
-      return { jobs: jobs.map(jobToWire), nextPageToken };
-    }),
+    listJobs: unary((request, call) => listVisible(modules, request, call)),
     cancelJob: unary(async (request, call) => ({
       alreadyFinal: await cancelJob(changing(modules, call), cancelJobFromWire(request)),
     })),
@@ -118,22 +112,41 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       const query = watchEventsFromWire(request);
       // A watch from now must stand behind everything that was acknowledged before it was asked for.
       await modules.reads.pass(patienceMs(call.remainingMs));
-      for await (const response of modules.eventWatch.watch(query, call.signal)) {
+      for await (const response of visibleEvents(modules.eventWatch.watch(query, call.signal), call, modules.findJob)) {
         await writeWithBackpressure(stream, response);
       }
     }),
     checkFence: checkFenceHandler(modules),
     getJobLogs: serverStream(async (request, stream, call) => {
       const query = jobLogsFromWire(request);
-      const relayed = call.metadata.get(RELAYED_KEY).length > 0;
+      const relayed = isRelayed(call);
       if (!relayed) {
         await modules.reads.pass(patienceMs(call.remainingMs));
-        await checkAttempt(modules, query);
+        await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
       }
       for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))
         await writeWithBackpressure(stream, chunk);
     }),
   };
+}
+
+/** A page of the jobs that the caller may see; it may be short, or empty, and not the last. */
+async function listVisible(
+  modules: JobServiceModules,
+  asked: WireListJobsRequest,
+  call: CallContext,
+): Promise<WireListJobsResponseInput> {
+  const [only = '', another] = queuesOf(call);
+  if (asked.queue !== '') checkQueue(call, asked.queue);
+  const request = asked.queue === '' && another === undefined ? { ...asked, queue: only } : asked;
+  const query = listJobsFromWire(request);
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const others = modules.relayedElsewhere();
+  const { jobs = [], nextPageToken } =
+    others === undefined
+      ? await listJobs(modules, query).then((page) => ({ ...page, jobs: page.jobs.map(jobToWire) }))
+      : await listElsewhere(others, request, call);
+  return { jobs: jobs.filter(({ spec }) => maySee(call, spec?.queue ?? '')), nextPageToken };
 }
 
 /** A list that would be short here, as another member gives it; one that misses records itself refuses a relayed call. */
@@ -142,9 +155,8 @@ async function listElsewhere(
   request: WireListJobsRequest,
   call: CallContext,
 ): Promise<WireListJobsResponseInput> {
-  if (call.metadata.get(RELAYED_KEY).length > 0) throw historyIncomplete();
-  const metadata = new Metadata();
-  metadata.set(RELAYED_KEY, '1');
+  if (isRelayed(call)) throw historyIncomplete();
+  const metadata = relayedMetadata();
   for (const client of others) {
     try {
       return await callUnary(client, 'listJobs', request, { metadata, deadlineMs: call.remainingMs });
@@ -169,14 +181,14 @@ async function submit(
   call: CallContext,
 ): Promise<{ jobIds: string[]; replayed: boolean }> {
   const options = { sheddable: true, timeoutMs: patienceMs(call.remainingMs) };
-  const reply = await modules.propose(readableBy(modules.view, submission), options);
+  const reply = await modules.propose(readableBy(modules.view, submission), options, call);
   const { jobIds, replayed } = expectReply(reply, 'jobsSubmitted');
   return { jobIds: [...jobIds], replayed };
 }
 
-function changing({ propose, findJob }: JobServiceModules, { remainingMs }: CallContext): EndedJobModules {
-  const options = { sheddable: false, timeoutMs: patienceMs(remainingMs) };
-  return { propose: (command) => propose(command, options), findJob };
+function changing({ propose, findJob }: JobServiceModules, call: CallContext): EndedJobModules {
+  const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+  return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
 }
 
 async function answerOnStream(
@@ -189,7 +201,9 @@ async function answerOnStream(
     const command = await readSubmission(submission, queueDefaults(modules.view));
     return { requestId, ...(await submit(modules, command, call)) };
   } catch (error) {
-    return { requestId, error: encodeStatus(modules.describe(error) ?? toRpcError(error).facts) };
+    const status = modules.describe(error) ?? toRpcError(error).facts;
+    modules.failed(call, status);
+    return { requestId, error: encodeStatus(status) };
   }
 }
 

@@ -48,6 +48,7 @@ export interface PaxosServiceModules extends ForwardingModules {
   readonly base: number;
   /** What the group was called before it was restored or recovered, each time. */
   readonly formerClusterIds: readonly string[];
+  readonly needsTokens: () => boolean;
   readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
   /** The bytes of a backup that is here; undefined: it isn't. */
   readonly backup: (name: string) => Promise<AsyncIterable<Uint8Array> | undefined> | undefined;
@@ -133,7 +134,7 @@ function superseded(formerClusterId: string, clusterId: string): Error {
 
 /** Without the key of invitations: anybody may ask. */
 function groupIdentity(
-  { clusterId, formerClusterIds, groupId, base }: PaxosServiceModules,
+  { clusterId, formerClusterIds, groupId, base, needsTokens }: PaxosServiceModules,
   { version, members }: MemberSet,
 ): WireGroupIdentityInput {
   return {
@@ -141,6 +142,7 @@ function groupIdentity(
     formerClusterIds: [...formerClusterIds],
     groupId,
     base,
+    needsTokens: needsTokens(),
     members: memberSetToWire({ version, members }),
   };
 }

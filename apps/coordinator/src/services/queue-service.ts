@@ -12,6 +12,7 @@ import type { Command } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { services } from '@synod/wire';
+import { checkQueue, maySee } from '../access/caller.js';
 import { expectReply, patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -19,16 +20,22 @@ import type { ServiceContext } from './service-context.js';
 export function queueServiceHandlers(modules: ServiceContext): Handlers<(typeof services)['QueueService']> {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
-    const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) });
+    const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
   return {
     listQueues: unary(async (_, call) => {
       await reads.pass(patienceMs(call.remainingMs));
-      return { queues: view.queues().map(queueToWire) };
+      return {
+        queues: view
+          .queues()
+          .filter(({ queue }) => maySee(call, queue))
+          .map(queueToWire),
+      };
     }),
     getQueue: unary(async (request, call) => {
       const queue = queueNameFromWire(request);
+      checkQueue(call, queue);
       await reads.pass(patienceMs(call.remainingMs));
       const record = view.queue(queue);
       if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
@@ -43,7 +50,10 @@ export function queueServiceHandlers(modules: ServiceContext): Handlers<(typeof 
     }),
     redriveQueue: unary(async (request, call) => {
       const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
-      const { redriven, more } = expectReply(await propose(redriveQueueFromWire(request), options), 'queueRedriven');
+      const { redriven, more } = expectReply(
+        await propose(redriveQueueFromWire(request), options, call),
+        'queueRedriven',
+      );
       return { redriven, more };
     }),
   };

@@ -19,6 +19,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { NominalTimes } from '@synod/base';
 import type { services, WireScheduleInput } from '@synod/wire';
+import { checkQueue, maySee } from '../access/caller.js';
 import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { expectReply, patienceMs, readableBy } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
@@ -39,7 +40,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
   const modules: Modules = { ...given, times: new KeptTimes() };
   const { view, reads } = modules;
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
-    modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) });
+    modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
     expectReply(await propose(command, call), 'scheduleChanged');
   return {
@@ -54,6 +55,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       const scheduleId = scheduleIdFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
       const record = known(modules, scheduleId);
+      checkQueue(call, record.spec.job.queue);
       return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
     }),
     listSchedules: unary(async (request, call) => {
@@ -62,7 +64,8 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       const page = view.listSchedules(afterScheduleId, limit + 1);
       const records = page.slice(0, limit);
       const nextPageToken = page.length > limit ? (records.at(-1)?.scheduleId ?? '') : '';
-      return { schedules: await allShown(modules, records), nextPageToken };
+      const visible = records.filter(({ spec }) => maySee(call, spec.job.queue));
+      return { schedules: await allShown(modules, visible), nextPageToken };
     }),
     deleteSchedule: unary(async (request, call) => {
       await change(deleteScheduleFromWire(request), call);
@@ -84,11 +87,13 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
     backfillSchedule: unary(async (request, call) => {
       const query = backfillScheduleFromWire(request, modules.wallMs());
       await reads.pass(patienceMs(call.remainingMs));
+      checkQueue(call, known(modules, query.scheduleId).spec.job.queue);
       return backfill(modules, query, (command) => propose(command, call));
     }),
     previewSchedule: unary(async (request, call) => {
       const query = previewScheduleFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
+      if ('scheduleId' in query.of) checkQueue(call, known(modules, query.of.scheduleId).spec.job.queue);
       return { nominalMs: preview(modules, query) };
     }),
   };

@@ -1,6 +1,7 @@
 import { neededFeatureLevel } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobRecord, JobsView, SetSchedule, SubmitJobs } from '@synod/jobs';
 import { CommandRefusedError } from '@synod/contracts';
+import type { CallContext } from '@synod/rpc';
 import type { ProposeOptions } from '../commands/gateway-options.js';
 import type { ReadGate } from '../leader/read-gate.js';
 
@@ -10,7 +11,8 @@ export interface ServiceContext {
   readonly clusterId: string;
   readonly view: JobsView;
   readonly reads: ReadGate;
-  readonly propose: (command: Command, options: ProposeOptions) => Promise<CommandReply>;
+  /** In the name of whoever makes this call. */
+  readonly propose: (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
   /** The job as this replica knows it, in the active state or in history. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
 }

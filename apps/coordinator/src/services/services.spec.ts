@@ -33,7 +33,7 @@ describe('services over gRPC', () => {
   beforeEach(async () => {
     clock = new VirtualClock();
     state = new TestState();
-    tails = new LogTails('c1-1', clock);
+    tails = new LogTails(clock);
     sessions = new AgentSessions({ coordinatorId: 'c1', view: state.machine, disconnected: () => undefined });
     hub = new HeartbeatHub({
       timers: clock,

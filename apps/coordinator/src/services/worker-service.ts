@@ -37,7 +37,7 @@ export function workerServiceHandlers(modules: WorkerServiceModules): Handlers<(
     }),
     setWorkerScheduling: unary(async (request, call) => {
       const command = setWorkerSchedulingFromWire(request, modules.wallMs());
-      const reply = await modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) });
+      const reply = await modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
       expectReply(reply, 'workerSchedulingSet');
       return {};
     }),

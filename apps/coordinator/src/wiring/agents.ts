@@ -1,4 +1,4 @@
-import { Metadata } from '@grpc/grpc-js';
+import type { Metadata } from '@grpc/grpc-js';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { equalBallots } from '@synod/consensus';
 import type { Ballot } from '@synod/consensus';
@@ -23,7 +23,7 @@ import { JobLogs } from '../logs/job-logs.js';
 import type { LogArchive } from '../logs/log-archive.js';
 import { LogKeeper } from '../logs/log-keeper.js';
 import { LogTails } from '../logs/log-tails.js';
-import { RELAYED_KEY } from '../services/job-service.js';
+import { relayedMetadata } from '../services/relayed.js';
 import type { Replication } from './replication.js';
 import type { Transport } from './transport.js';
 
@@ -94,7 +94,7 @@ export function buildAgents(modules: AgentsModules): Agents {
       heartbeats.disconnected(workerId, incarnation);
     },
   });
-  const tails = new LogTails(`${nodeId}-${String(modules.incarnation)}`, timers);
+  const tails = new LogTails(timers);
   const jobChanges = new JobChanges(timers);
   const jobLogs = buildJobLogs(modules, sessions, tails, jobChanges);
   const session = (workerId: string) => sessions.session(workerId);
@@ -185,12 +185,10 @@ function buildJobLogs(
     session: (workerId) => sessions.session(workerId),
     coordinatorOf: (workerId) => modules.replication.state.view.worker(workerId)?.coordinatorId,
     relay: async function* (coordinatorId, tail, signal) {
-      const metadata = new Metadata();
-      metadata.set(RELAYED_KEY, '1');
       const call = modules.jobLogsOf(
         coordinatorId,
         { ...tail, stdoutPosition: String(tail.stdoutPosition), stderrPosition: String(tail.stderrPosition) },
-        metadata,
+        relayedMetadata(),
       );
       if (call === undefined) throw unavailable('COORDINATOR_UNKNOWN', `coordinator ${coordinatorId} is no member`);
       const cancel = (): void => {

@@ -14,6 +14,8 @@ import type { TrimOptions } from '../replica/trim-policy.js';
 import type { DeathCause } from '../replica/replica-host.js';
 import { recoverState } from '../state/load-state.js';
 import type { BackupPlan } from '../backup/backup-options.js';
+import { buildAccess } from './access.js';
+import type { Access } from './access.js';
 import { buildAgents } from './agents.js';
 import type { Agents } from './agents.js';
 import { buildBackups } from './backups.js';
@@ -62,6 +64,7 @@ export interface CoordinatorModules {
 interface Parts {
   readonly replication: Replication;
   readonly keeper: MemberKeeper;
+  readonly access: Access;
   readonly agents: Agents;
   readonly catchUp: CatchUp;
   readonly transport: Transport;
@@ -178,7 +181,7 @@ export class Coordinator {
       transport.stop();
       disk.stop();
       // What it still proposes is refused by now.
-      await this.closeAll([...stores.map((store) => store.close()), outside.stop()]);
+      await this.closeAll([...stores.map((store) => store.close()), outside.stop(), this.parts.access.stop()]);
       await this.closeAll([replication.imageWriter.stop()]);
       await this.closeAll([snapshots.close()]);
       await this.closeAll([image.close(), history.stop(), ...(logArchive ? [logArchive.stop()] : []), log.close()]);
@@ -249,6 +252,7 @@ function buildParts(modules: CoordinatorModules, phase: Phase): Parts {
   });
   const diskHasRoom = () => disk.level === 'ok';
   const catchUp = buildCatchUp({ ...time, durable, replication, transport, featureLevel, diskHasRoom, die });
+  const access = buildAccess({ ...modules, replication, needsTokens: log.identity.needsTokens === true });
   const events = new EventLog();
   replication.state.onApplied((applied) => {
     events.append(applied);
@@ -267,19 +271,12 @@ function buildParts(modules: CoordinatorModules, phase: Phase): Parts {
     otherIds: () => roster.others.map(({ id }) => id),
   });
   const nodeStore = buildNodeStore(replication, time);
-  const keeper = new MemberKeeper({
-    ...{ ...time, host: replication.host, view: replication.state.view, roster },
-    hasWholeHistory: async (id) => (id === nodeId ? !catchUp.gap.isOpen : catchUp.gap.isWholeAt(id)),
-  });
-  replication.board.onChange(({ serving }) => {
-    if (serving) keeper.lead();
-    else keeper.yield();
-  });
+  const keeper = buildKeeper(modules, replication, catchUp);
   const backups = buildBackups({ ...modules, ...durable, replication, catchUp, transport });
   const serverModules: ServerModules = {
     ...modules,
     ...{ log, history, roster, keeper, replication, agents, catchUp, snapshots: durable.snapshots },
-    ...{ disk, events, transport, nodeStore, findJob: outside.findJob, metrics, backups, outside },
+    ...{ disk, events, transport, nodeStore, findJob: outside.findJob, metrics, backups, outside, access },
     nodesRenewed: (renewals) => {
       nodeStore.heard(renewals);
     },
@@ -288,7 +285,23 @@ function buildParts(modules: CoordinatorModules, phase: Phase): Parts {
   const server = buildServer(serverModules, door);
   const http = buildHttpDoor(modules, serverModules, door, phase);
   const stores = [nodeStore, ...outside.nodeStores];
-  return { replication, keeper, agents, catchUp, transport, stores, outside, server, http, disk, backups };
+  return { replication, keeper, access, agents, catchUp, transport, stores, outside, server, http, disk, backups };
+}
+
+function buildKeeper(
+  { clock, timers, logger, durable: { roster } }: CoordinatorModules,
+  { host, state, board }: Replication,
+  { gap }: CatchUp,
+): MemberKeeper {
+  const keeper = new MemberKeeper({
+    ...{ clock, timers, logger, host, view: state.view, roster },
+    hasWholeHistory: async (id) => (id === roster.selfId ? !gap.isOpen : gap.isWholeAt(id)),
+  });
+  board.onChange(({ serving }) => {
+    if (serving) keeper.lead();
+    else keeper.yield();
+  });
+  return keeper;
 }
 
 /** The second door of the same handlers, and what is measured. */
@@ -313,7 +326,7 @@ function buildHttpDoor(
   const why = () => whyNoLeader(coordinatorId, replication.host.status(), clock.monotonicMs());
   return buildHttp({
     ...{ handlers, describe, eventWatch, reads, findJob, metrics, version, security, timers, logger },
-    ...{ ...phase, address: httpAddress, jobLogs: agents.jobLogs },
+    ...{ ...phase, access: modules.access, address: httpAddress, jobLogs: agents.jobLogs },
     health: { own, coordinatorId, stopping: phase.stopping, whyNoLeader: why },
   });
 }

@@ -7,6 +7,7 @@ import type { HealthModules } from '../http/health.js';
 import { MessageSchemas } from '../http/message-schemas.js';
 import { toProblem } from '../http/problems.js';
 import type { Route } from '../http/route.js';
+import { accessRoutes } from '../http/routes/access.js';
 import { jobRoutes } from '../http/routes/jobs.js';
 import { operationsRoutes } from '../http/routes/operations.js';
 import { queueRoutes } from '../http/routes/queues.js';
@@ -18,12 +19,14 @@ import { createHttpServer } from '../http/server.js';
 import type { HttpServer } from '../http/server.js';
 import { UnaryRoutes } from '../http/unary-route.js';
 import type { ServiceHandlers } from '../http/unary-route.js';
+import type { Access } from './access.js';
 import type { ClientDoor } from './server.js';
 
 export interface HttpModules extends Omit<StreamModules, 'problem'> {
   /** By the name of their gRPC service. */
   readonly handlers: Readonly<Record<string, ServiceHandlers>>;
   readonly describe: ClientDoor['describe'];
+  readonly access: Access;
   readonly health: HealthModules;
   readonly starting: () => boolean;
   readonly stopping: () => boolean;
@@ -38,7 +41,7 @@ export interface HttpModules extends Omit<StreamModules, 'problem'> {
 /** The HTTP server of a coordinator, over the handlers that answer gRPC; it listens when asked to. */
 export function buildHttp(modules: HttpModules): HttpServer {
   const { routes, document } = describeHttp(modules);
-  return createHttpServer({ ...modules, routes, document });
+  return createHttpServer({ ...modules, ...modules.access, routes, document });
 }
 
 /** What the server serves, and the document that says so. */
@@ -55,6 +58,7 @@ export function describeHttp(modules: HttpModules): {
     ...scheduleRoutes(unary),
     ...queueRoutes(unary),
     ...workerAndClusterRoutes(unary),
+    ...accessRoutes(unary),
     ...operationsRoutes({ ...modules, document: () => document }),
   ];
   const document = buildDocument(routes, schemas.schemas, modules.version);

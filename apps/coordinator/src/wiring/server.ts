@@ -12,29 +12,35 @@ import type { CallContext, Handlers, OwnCertificate, RpcSecurity, RpcServer } fr
 import type { LogStore } from '@synod/storage';
 import { services } from '@synod/wire';
 import type { StatusDescription, WireJoinGroupRequest } from '@synod/wire';
-import { innerGuard } from '../access/inner-services.js';
+import { knowsProcesses } from '../access/access-options.js';
+import { methodAt } from '../access/permissions.js';
+import { proposeForCallers } from '../access/propose-for.js';
 import type { EventLog } from '../events/event-log.js';
 import { EventWatch } from '../events/event-watch.js';
 import { backupToWire } from '../backup/backup-status.js';
 import { timedProposals } from '../metrics/coordinator-metrics.js';
 import type { MemberKeeper } from '../members/member-keeper.js';
 import type { Roster } from '../members/roster.js';
+import { accessServiceHandlers } from '../services/access-service.js';
 import { agentServiceHandlers } from '../services/agent-service.js';
 import type { DiskWatch } from '../replica/disk-watch.js';
 import type { SnapshotSource } from '../replica/snapshot-source.js';
 import { atLeader } from '../services/at-leader.js';
-import { clusterServiceHandlers, relayedMetadata } from '../services/cluster-service.js';
+import { clusterServiceHandlers } from '../services/cluster-service.js';
 import { describeRefusal } from '../services/describe-refusal.js';
-import { jobServiceHandlers, RELAYED_KEY } from '../services/job-service.js';
+import { jobServiceHandlers } from '../services/job-service.js';
 import { NO_LEADERSHIP } from '../services/member-status.js';
 import type { OwnStatus } from '../services/member-status.js';
+import { noteRequest } from '../services/note-request.js';
 import { paxosServiceHandlers } from '../services/paxos-service.js';
 import { placementServiceHandlers } from '../services/placement-service.js';
 import { queueServiceHandlers } from '../services/queue-service.js';
+import { isRelayed, relayedMetadata } from '../services/relayed.js';
 import type { ServiceContext } from '../services/service-context.js';
 import { scheduleServiceHandlers } from '../services/schedule-service.js';
 import { workerServiceHandlers } from '../services/worker-service.js';
 import type { History } from '../state/history.js';
+import type { Access } from './access.js';
 import type { Agents } from './agents.js';
 import { backupSource } from './backups.js';
 import type { Backups } from './backups.js';
@@ -46,6 +52,8 @@ import type { Transport } from './transport.js';
 
 /** What has to know all that was acknowledged waits so long for a leader. */
 const READ_PATIENCE_MS = 10_000;
+/** How long another coordinator may take to say whom it has refused. */
+const REPORT_DEADLINE_MS = 1_000;
 
 export interface ServerModules {
   readonly log: LogStore;
@@ -58,6 +66,8 @@ export interface ServerModules {
   readonly security: RpcSecurity;
   readonly featureLevel: number;
   readonly replication: Replication;
+  readonly access: Access;
+  readonly directory: string;
   readonly agents: Agents;
   readonly catchUp: CatchUp;
   readonly disk: DiskWatch;
@@ -85,9 +95,9 @@ export interface ClientDoor {
 
 /** By the name of their service. */
 type ClientHandlers = {
-  readonly [
-    Name in 'JobService' | 'QueueService' | 'WorkerService' | 'PlacementService' | 'ScheduleService' | 'ClusterService'
-  ]: Handlers<(typeof services)[Name]>;
+  readonly [Name in Exclude<keyof typeof services, 'AgentService' | 'PaxosService' | 'RegistryService'>]: Handlers<
+    (typeof services)[Name]
+  >;
 };
 
 /** Handlers of the services that clients use: those of gRPC and of HTTP are the same ones. */
@@ -98,7 +108,7 @@ export function buildClientDoor(modules: ServerModules): ClientDoor {
     clusterId: log.identity.clusterId,
     view: replication.state.view,
     reads: replication.reads,
-    propose: timedProposals((command, options) => replication.propose(command, options), metrics, clock),
+    propose: proposeForCallers(timedProposals(replication.propose, metrics, clock), replication.state.view),
     findJob: modules.findJob,
   };
   const eventWatch = new EventWatch(modules.events);
@@ -127,6 +137,7 @@ function clientHandlers(
         history: modules.outside.finished,
       },
       heardWorkers: agents.heardWorkers,
+      failed: (call, status) => modules.access.gate.failed(call, status),
       relayedElsewhere: () => (modules.catchUp.gap.isOpen ? completeClients(modules) : undefined),
     }),
     QueueService: queueServiceHandlers(context),
@@ -138,15 +149,29 @@ function clientHandlers(
     PlacementService: placementServiceHandlers(context),
     ScheduleService: scheduleServiceHandlers({ ...context, wallMs: () => modules.clock.wallMs() }),
     ClusterService: clusterHandlers(modules, context),
+    AccessService: accessServiceHandlers({
+      ...{ ...context, ...modules.access, directory: modules.directory, wallMs: () => modules.clock.wallMs() },
+      knowsProcesses: () => knowsProcesses(modules.security),
+      peerIds: () => modules.roster.others.map(({ id }) => id),
+      reportOf: (id) =>
+        callUnary(
+          modules.transport.accessClient(id),
+          'getAccessReport',
+          {},
+          { deadlineMs: REPORT_DEADLINE_MS, metadata: relayedMetadata() },
+        ),
+    }),
   };
 }
 
 /** The gRPC server of a coordinator with all its services; it listens when asked to. */
 export function buildServer(modules: ServerModules, { context, handlers, describe }: ClientDoor): RpcServer {
   const { log, replication } = modules;
+  const { gate, handshakeRefused } = modules.access;
   const server = createRpcServer({
-    ...{ security: modules.security, logger: modules.logger, describe },
-    guard: innerGuard(modules.security),
+    ...{ security: modules.security, logger: modules.logger, describe, handshakeRefused },
+    guard: (path) => gate.guard(methodAt(path)),
+    failed: (call, status) => gate.failed(call, status),
   });
   server
     .addService(services.JobService, handlers.JobService)
@@ -155,6 +180,7 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
     .addService(services.PlacementService, handlers.PlacementService)
     .addService(services.ScheduleService, handlers.ScheduleService)
     .addService(services.ClusterService, handlers.ClusterService)
+    .addService(services.AccessService, handlers.AccessService)
     .addService(services.RegistryService, registryServiceHandlers(modules.nodeStore));
   addInnerServices(server, modules, context);
   replication.board.onChange(({ leader, serving }) => {
@@ -231,6 +257,7 @@ function addInnerServices(server: RpcServer, modules: ServerModules, context: Se
         backup: (name) => modules.backups?.store.read(name),
         ...{ roster: modules.roster, base: log.identity.base ?? 0 },
         formerClusterIds: log.identity.formerClusterIds ?? [],
+        needsTokens: () => modules.access.gate.mode === 'tokens',
         join: (request, call) => joinAtLeader(modules, request, call),
       }),
     );
@@ -242,7 +269,7 @@ function joinAtLeader(modules: ServerModules, request: WireJoinGroupRequest, cal
   const { member, token } = request;
   if (member === null) throw invalidArgument([{ field: 'member', description: 'say who joins' }]);
   const { nodeId, address, storageId, replaces } = member;
-  const relayed = call.metadata.get(RELAYED_KEY).length > 0;
+  const relayed = isRelayed(call);
   if (!relayed) checkSpeaksAs(nodeId, call);
   const joining = { nodeId, address, storageId, votes: false, ...(replaces === '' ? {} : { replaces }) };
   const leader = () => replication.board.current?.leader;
@@ -285,7 +312,8 @@ function clusterHandlers(modules: ServerModules, context: ServiceContext) {
     transfer: (to) => replication.host.transferLeadership(to),
     leadershipChange: () => replication.board.nextChange(modules.timers),
     ...{ clock: modules.clock, keeper: modules.keeper, base: log.identity.base ?? 0 },
-    propose: (command) => replication.propose(command, { sheddable: false }),
+    propose: (command, call) => context.propose(command, { sheddable: false }, call),
+    note: (...asked) => noteRequest(context, ...asked),
     readPoint: () => context.reads.pass(READ_PATIENCE_MS),
     backup: backupSource(modules),
     ownBackups: () => (modules.backups === undefined ? null : backupToWire(modules.backups.keeper.knowledge)),

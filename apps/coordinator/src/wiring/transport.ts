@@ -33,6 +33,7 @@ export interface Transport {
     metadata: Metadata,
   ): ClientReadableStream<WireGetJobLogsResponse> | undefined;
   clusterClient(coordinatorId: NodeId): InstanceType<(typeof services)['ClusterService']>;
+  accessClient(coordinatorId: NodeId): InstanceType<(typeof services)['AccessService']>;
   paxosClient(coordinatorId: NodeId): InstanceType<(typeof services)['PaxosService']>;
   /** The chunks that a member sends, on a connection of their own; ends when `signal` aborts. */
   fetchSnapshot(
@@ -65,7 +66,8 @@ export function buildTransport(
   const transfers = new ClientPool(services.PaxosService, modules.security, { ownConnection: true });
   const jobs = new ClientPool(services.JobService, modules.security);
   const cluster = new ClientPool(services.ClusterService, modules.security);
-  const pools = [paxos, forward, transfers, jobs, cluster];
+  const access = new ClientPool(services.AccessService, modules.security);
+  const pools = [paxos, forward, transfers, jobs, cluster, access];
   const addressOf = (id: NodeId): string => roster.get(id)?.address ?? '';
   const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
   const strangers = new Map<NodeId, AnswerStranger>();
@@ -108,6 +110,7 @@ export function buildTransport(
           )
         : undefined,
     clusterClient: (id) => cluster.get(addressOf(id)),
+    accessClient: (id) => access.get(addressOf(id)),
     paxosClient: (id) => forward.get(addressOf(id)),
     fetchSnapshot: (from, request, signal) =>
       untilAborted(transfers.get(addressOf(from)).fetchSnapshot(request), signal),

@@ -2,6 +2,7 @@ import { readSchedule, writeScheduleSpec, writeTiming } from '@synod/wire';
 import type {
   GivenScheduleSpec,
   GivenTiming,
+  ReadScheduleSpec,
   ReadTiming,
   WireSchedule,
   WireScheduleSpecInput,
@@ -47,12 +48,16 @@ export function scheduleFromWire(wire: WireSchedule): Schedule {
   const { spec, fired, caughtUp, skipped, missed, ...schedule } = readSchedule(wire);
   return {
     ...schedule,
-    spec: {
-      ...{ overlap: 'skip', catchUp: 'latest', ...spec },
-      timing: timingOf(spec?.timing),
-      job: withTask(spec?.job ?? { queue: '' }),
-    },
+    spec: scheduleSpecOf(spec),
     counts: { fired, caughtUp, skipped, missed },
+  };
+}
+
+export function scheduleSpecOf(spec: ReadScheduleSpec | undefined): Schedule['spec'] {
+  return {
+    ...{ overlap: 'skip', catchUp: 'latest', ...spec },
+    timing: timingOf(spec?.timing),
+    job: withTask(spec?.job ?? { queue: '' }),
   };
 }
 

@@ -18,7 +18,7 @@ import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
-import { addressesOr } from '../addresses.js';
+import { addressesOr, tokenOr } from '../addresses.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
 import { AttemptRunner, type Handler } from './runner.js';
 
@@ -31,6 +31,8 @@ export interface SynodWorkerOptions {
   /** Coordinators as host:port; any of them will do. Default: as of a {@link SynodClient}. */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
+  /** One of the role `worker`, for a cluster that needs tokens. Default: as of a {@link SynodClient}. */
+  readonly token?: string | undefined;
   /** Unique in the cluster; two processes with one id end the older one. Default: host name and a random part. */
   readonly workerId?: string;
   /** Attempts at the same time, 1 to 10,000; default 10. */
@@ -90,7 +92,7 @@ export class SynodWorker {
       },
       onDoubt: () => this.session.renew(),
     });
-    const security = { insecure: false, ...options.security };
+    const security = { insecure: false, ...options.security, token: tokenOr(options.token) };
     const service = services.AgentService;
     this.logs = new LogPusher({
       read: ({ jobId, attempt, stdoutPosition, stderrPosition }) =>

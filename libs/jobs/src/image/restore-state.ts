@@ -57,6 +57,7 @@ export class StateRestore {
     this.finishOrders(counters.orderCounter);
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
+    state.audit.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw imageDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -110,6 +111,12 @@ export class StateRestore {
           });
         case 'w':
           return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
+        case 'u':
+          return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
+        case 'x':
+          return rows.access.restore(number, value, (row) => there(this.state.access.restoreMode(row)));
+        case 'y':
+          return rows.tokens.restore(number, value, (row) => there(this.state.access.restoreToken(row)));
         default:
           throw damaged('has a key of an unknown kind');
       }

@@ -6,7 +6,9 @@ import { count } from '../record/cells.js';
 import { record } from '../record/records.js';
 import { writeOne } from '../record/shape.js';
 import type { ValueOf } from '../record/shape.js';
+import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from './access-table.js';
 import { ActiveByQueue } from './active-by-queue.js';
+import { AUDIT_ROWS, AuditTable } from './audit-table.js';
 import { ClientSessions, SESSION_ROWS } from './client-sessions.js';
 import { HOLD_ROWS, HoldRow } from './hold-row.js';
 import type { Hold } from './hold-row.js';
@@ -56,7 +58,10 @@ export class JobsState {
     queues: new RowTable(QUEUE_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
+    audit: new RowTable(AUDIT_ROWS, this.hash),
     workers: new RowTable(WORKER_ROWS, this.hash),
+    access: new RowTable(ACCESS_ROWS, this.hash),
+    tokens: new RowTable(TOKEN_ROWS, this.hash),
   };
   private readonly allRows: readonly Pick<RowTable, 'settle' | 'take' | 'records' | 'addAllTo' | 'changedCount'>[] =
     Object.values(this.rows);
@@ -74,6 +79,8 @@ export class JobsState {
   readonly activeByQueue = new ActiveByQueue();
   readonly members: MembersRow;
   readonly held: HoldRow;
+  readonly access = new AccessTable(this.rows.access, this.rows.tokens);
+  readonly audit = new AuditTable(this.rows.audit);
 
   /** An empty state is that right after the slot from which this group counts. */
   appliedSlot: number;

@@ -106,6 +106,7 @@ export class WorkerEntry extends Row {
       handlers: described.handlers,
       version: described.version,
       host: described.host,
+      ...(described.token === undefined ? {} : { token: described.token }),
       state: this.state,
       coordinatorId: this.coordinatorId,
       registeredAtMs: this.registeredAtMs,

@@ -5,10 +5,16 @@ import { workerFits } from '@synod/jobs';
 /** What none of these workers has that the job needs; or that some have one and some the other. */
 export function missingNeeds(
   workers: readonly WorkerRecord[],
-  { task, workerLabels }: JobSpec,
+  { task, workerLabels, queue }: JobSpec,
 ): { readonly message: string; readonly remedy: string } {
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(workerLabels));
+  if (able.some((worker) => workerFits(worker, { task, workerLabels }))) {
+    return {
+      message: `the workers that could run it have tokens for other queues than ${queue}`,
+      remedy: `start one with the token of: synod token create --role worker --queue ${queue}`,
+    };
+  }
   const missing = Object.entries(workerLabels).filter(
     ([label, value]) => !able.some(({ labels }) => Object.hasOwn(labels, label) && labels[label] === value),
   );

@@ -40,7 +40,8 @@ export function showPlacement(
   question: PlacementQuestion,
   ringOptions: Partial<RingOptions> = {},
 ): ShownPlacement {
-  const { key, queue, needs, placement, count } = question;
+  const { key, queue, placement, count } = question;
+  const needs = { ...question.needs, queue };
   const workers = view.workers();
   const byId = new Map(workers.map((worker) => [worker.workerId, worker]));
   const ring = new WorkerRing(ringOptions).current(workers, view.workersRevision);
@@ -58,7 +59,7 @@ export function showPlacement(
     ...{ jobId: key, revision: 1, priority: 0, placement: policy, placementKey: key, ownPlacement: true as const },
     ...(options === undefined ? {} : { placementOptions: options }),
   };
-  const classes = [{ classKey: '', queue, ...needs, jobs: [job] }];
+  const classes = [{ classKey: '', ...needs, jobs: [job] }];
   const hypothetical = hypotheticalView(workers, classes, (name) => view.activeInQueue(name));
   const [proposed] = new Planner({ ring: ringOptions }).plan(hypothetical, () => true, 1);
   return { owner, chosen: proposed?.workerId, preferred };

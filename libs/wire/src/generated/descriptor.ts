@@ -318,512 +318,676 @@ const schema: unknown = {
       "nested": {
         "v1": {
           "nested": {
-            "AgentService": {
+            "AccessService": {
               "methods": {
-                "Session": {
-                  "requestType": "SessionRequest",
-                  "requestStream": true,
-                  "responseType": "SessionResponse",
-                  "responseStream": true
+                "CreateToken": {
+                  "requestType": "CreateTokenRequest",
+                  "responseType": "CreateTokenResponse"
                 },
-                "Heartbeat": {
-                  "requestType": "HeartbeatRequest",
-                  "requestStream": true,
-                  "responseType": "HeartbeatResponse",
-                  "responseStream": true
+                "BootstrapToken": {
+                  "requestType": "BootstrapTokenRequest",
+                  "responseType": "BootstrapTokenResponse"
                 },
-                "PushLogs": {
-                  "requestType": "PushLogsRequest",
-                  "requestStream": true,
-                  "responseType": "PushLogsResponse"
+                "ListTokens": {
+                  "requestType": "ListTokensRequest",
+                  "responseType": "ListTokensResponse"
                 },
-                "ReportGuardEnded": {
-                  "requestType": "ReportGuardEndedRequest",
-                  "responseType": "ReportGuardEndedResponse"
+                "RevokeToken": {
+                  "requestType": "RevokeTokenRequest",
+                  "responseType": "RevokeTokenResponse"
+                },
+                "GetCaller": {
+                  "requestType": "GetCallerRequest",
+                  "responseType": "GetCallerResponse"
+                },
+                "GetAccessReport": {
+                  "requestType": "GetAccessReportRequest",
+                  "responseType": "GetAccessReportResponse"
+                },
+                "SetAccess": {
+                  "requestType": "SetAccessRequest",
+                  "responseType": "SetAccessResponse"
+                },
+                "ListAudit": {
+                  "requestType": "ListAuditRequest",
+                  "responseType": "ListAuditResponse"
                 }
               }
             },
-            "Ballot": {
-              "fields": {
-                "round": {
-                  "type": "uint64",
-                  "id": 1
-                },
-                "priority": {
-                  "type": "uint32",
-                  "id": 2
-                },
-                "nodeId": {
-                  "type": "string",
-                  "id": 3
-                }
+            "AccessMode": {
+              "values": {
+                "ACCESS_MODE_UNSPECIFIED": 0,
+                "ACCESS_MODE_OPEN": 1,
+                "ACCESS_MODE_TOKENS": 2
               }
             },
-            "AttemptRef": {
-              "fields": {
-                "jobId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "attempt": {
-                  "type": "uint32",
-                  "id": 2
-                },
-                "fencingToken": {
-                  "type": "uint64",
-                  "id": 3
-                }
+            "TokenRole": {
+              "values": {
+                "TOKEN_ROLE_UNSPECIFIED": 0,
+                "TOKEN_ROLE_READER": 1,
+                "TOKEN_ROLE_SUBMITTER": 2,
+                "TOKEN_ROLE_WORKER": 3,
+                "TOKEN_ROLE_OPERATOR": 4,
+                "TOKEN_ROLE_ADMIN": 5
               }
             },
-            "SessionRequest": {
+            "TokenState": {
+              "values": {
+                "TOKEN_STATE_UNSPECIFIED": 0,
+                "TOKEN_STATE_VALID": 1,
+                "TOKEN_STATE_EXPIRED": 2,
+                "TOKEN_STATE_REVOKED": 3
+              }
+            },
+            "AccessToken": {
               "oneofs": {
-                "message": {
+                "_expiresAtMs": {
                   "oneof": [
-                    "hello",
-                    "reports",
-                    "goodbye",
-                    "draining",
-                    "ready"
+                    "expiresAtMs"
                   ]
                 }
               },
               "fields": {
-                "hello": {
-                  "type": "Hello",
-                  "id": 1
-                },
-                "reports": {
-                  "type": "Reports",
-                  "id": 2
-                },
-                "goodbye": {
-                  "type": "Goodbye",
-                  "id": 3
-                },
-                "draining": {
-                  "type": "Draining",
-                  "id": 4
-                },
-                "ready": {
-                  "type": "Ready",
-                  "id": 5
-                }
-              }
-            },
-            "Hello": {
-              "fields": {
-                "workerId": {
+                "id": {
                   "type": "string",
                   "id": 1
                 },
-                "incarnation": {
-                  "type": "uint64",
+                "name": {
+                  "type": "string",
                   "id": 2
                 },
-                "labels": {
-                  "keyType": "string",
-                  "type": "string",
+                "role": {
+                  "type": "TokenRole",
                   "id": 3
                 },
-                "capacity": {
-                  "type": "uint32",
-                  "id": 4
-                },
-                "runsExec": {
-                  "type": "bool",
-                  "id": 5
-                },
-                "handlers": {
+                "queues": {
                   "rule": "repeated",
                   "type": "string",
+                  "id": 4
+                },
+                "state": {
+                  "type": "TokenState",
+                  "id": 5
+                },
+                "createdAtMs": {
+                  "type": "int64",
                   "id": 6
                 },
-                "version": {
+                "createdBy": {
                   "type": "string",
                   "id": 7
                 },
-                "host": {
-                  "type": "string",
-                  "id": 8
-                },
-                "held": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
-                  "id": 9
-                },
-                "runsHttp": {
-                  "type": "bool",
-                  "id": 10
-                },
-                "servedClusterId": {
-                  "type": "string",
-                  "id": 11
-                },
-                "servedToken": {
-                  "type": "uint64",
-                  "id": 12
-                },
-                "servedBase": {
-                  "type": "uint64",
-                  "id": 13
+                "expiresAtMs": {
+                  "type": "int64",
+                  "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
-            "Reports": {
+            "CreateTokenRequest": {
+              "fields": {
+                "role": {
+                  "type": "TokenRole",
+                  "id": 1
+                },
+                "name": {
+                  "type": "string",
+                  "id": 2
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                },
+                "ttlMs": {
+                  "type": "uint64",
+                  "id": 4
+                }
+              }
+            },
+            "CreateTokenResponse": {
+              "fields": {
+                "token": {
+                  "type": "string",
+                  "id": 1
+                },
+                "id": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "BootstrapTokenRequest": {
+              "fields": {
+                "proof": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "BootstrapTokenResponse": {
+              "fields": {
+                "token": {
+                  "type": "string",
+                  "id": 1
+                },
+                "id": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ListTokensRequest": {
+              "fields": {}
+            },
+            "ListTokensResponse": {
+              "fields": {
+                "tokens": {
+                  "rule": "repeated",
+                  "type": "AccessToken",
+                  "id": 1
+                }
+              }
+            },
+            "RevokeTokenRequest": {
+              "fields": {
+                "id": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "RevokeTokenResponse": {
+              "fields": {}
+            },
+            "GetCallerRequest": {
+              "fields": {}
+            },
+            "GetCallerResponse": {
+              "fields": {
+                "access": {
+                  "type": "AccessMode",
+                  "id": 1
+                },
+                "principal": {
+                  "type": "string",
+                  "id": 2
+                },
+                "token": {
+                  "type": "AccessToken",
+                  "id": 3
+                }
+              }
+            },
+            "GetAccessReportRequest": {
+              "fields": {}
+            },
+            "RefusedCaller": {
+              "fields": {
+                "principal": {
+                  "type": "string",
+                  "id": 1
+                },
+                "address": {
+                  "type": "string",
+                  "id": 2
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 3
+                },
+                "method": {
+                  "type": "string",
+                  "id": 4
+                },
+                "lastAtMs": {
+                  "type": "int64",
+                  "id": 5
+                },
+                "calls": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "coordinatorId": {
+                  "type": "string",
+                  "id": 7
+                }
+              }
+            },
+            "GetAccessReportResponse": {
+              "fields": {
+                "access": {
+                  "type": "AccessMode",
+                  "id": 1
+                },
+                "refused": {
+                  "rule": "repeated",
+                  "type": "RefusedCaller",
+                  "id": 2
+                },
+                "obstacles": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                },
+                "unreachable": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "SetAccessRequest": {
+              "fields": {
+                "access": {
+                  "type": "AccessMode",
+                  "id": 1
+                }
+              }
+            },
+            "SetAccessResponse": {
+              "fields": {
+                "adminToken": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "AuditSubject": {
+              "values": {
+                "AUDIT_SUBJECT_UNSPECIFIED": 0,
+                "AUDIT_SUBJECT_SUBMISSION": 1,
+                "AUDIT_SUBJECT_JOB": 2,
+                "AUDIT_SUBJECT_QUEUE": 3,
+                "AUDIT_SUBJECT_SCHEDULE": 4,
+                "AUDIT_SUBJECT_WORKER": 5,
+                "AUDIT_SUBJECT_TOKEN": 6,
+                "AUDIT_SUBJECT_CLUSTER": 7
+              }
+            },
+            "AuditRecord": {
               "fields": {
                 "sequence": {
                   "type": "uint64",
                   "id": 1
                 },
-                "reports": {
-                  "rule": "repeated",
-                  "type": "AttemptReport",
+                "atMs": {
+                  "type": "int64",
                   "id": 2
+                },
+                "principal": {
+                  "type": "string",
+                  "id": 3
+                },
+                "address": {
+                  "type": "string",
+                  "id": 4
+                },
+                "subject": {
+                  "type": "AuditSubject",
+                  "id": 5
+                },
+                "target": {
+                  "type": "string",
+                  "id": 6
+                },
+                "action": {
+                  "type": "string",
+                  "id": 7
+                },
+                "detail": {
+                  "type": "string",
+                  "id": 8
+                },
+                "count": {
+                  "type": "uint64",
+                  "id": 9
+                },
+                "formerSchedule": {
+                  "type": "ScheduleSpec",
+                  "id": 10
+                },
+                "formerQueue": {
+                  "type": "QueueSettings",
+                  "id": 11
                 }
               }
             },
-            "AttemptReport": {
-              "oneofs": {
-                "_startedAtMs": {
-                  "oneof": [
-                    "startedAtMs"
-                  ]
-                },
-                "_finishedAtMs": {
-                  "oneof": [
-                    "finishedAtMs"
-                  ]
-                }
-              },
+            "ListAuditRequest": {
               "fields": {
-                "jobId": {
-                  "type": "string",
+                "sinceMs": {
+                  "type": "int64",
                   "id": 1
                 },
-                "attempt": {
-                  "type": "uint32",
+                "subject": {
+                  "type": "AuditSubject",
                   "id": 2
                 },
-                "fencingToken": {
-                  "type": "uint64",
+                "target": {
+                  "type": "string",
                   "id": 3
                 },
-                "startedAtMs": {
-                  "type": "int64",
-                  "id": 4,
-                  "options": {
-                    "proto3_optional": true
-                  }
+                "principal": {
+                  "type": "string",
+                  "id": 4
                 },
-                "finishedAtMs": {
-                  "type": "int64",
-                  "id": 5,
-                  "options": {
-                    "proto3_optional": true
-                  }
+                "before": {
+                  "type": "uint64",
+                  "id": 5
                 },
-                "end": {
-                  "type": "AttemptEnd",
+                "pageSize": {
+                  "type": "uint32",
                   "id": 6
                 }
               }
             },
-            "AttemptEnd": {
+            "ListAuditResponse": {
+              "fields": {
+                "records": {
+                  "rule": "repeated",
+                  "type": "AuditRecord",
+                  "id": 1
+                },
+                "nextBefore": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "QueueService": {
+              "methods": {
+                "ListQueues": {
+                  "requestType": "ListQueuesRequest",
+                  "responseType": "ListQueuesResponse"
+                },
+                "GetQueue": {
+                  "requestType": "GetQueueRequest",
+                  "responseType": "GetQueueResponse"
+                },
+                "SetQueue": {
+                  "requestType": "SetQueueRequest",
+                  "responseType": "SetQueueResponse"
+                },
+                "PauseQueue": {
+                  "requestType": "PauseQueueRequest",
+                  "responseType": "PauseQueueResponse"
+                },
+                "ResumeQueue": {
+                  "requestType": "ResumeQueueRequest",
+                  "responseType": "ResumeQueueResponse"
+                },
+                "ResetQueue": {
+                  "requestType": "ResetQueueRequest",
+                  "responseType": "ResetQueueResponse"
+                },
+                "RedriveQueue": {
+                  "requestType": "RedriveQueueRequest",
+                  "responseType": "RedriveQueueResponse"
+                }
+              }
+            },
+            "RateLimit": {
+              "fields": {
+                "tokens": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "perMs": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "burst": {
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
+            "QueueSettings": {
+              "fields": {
+                "maxRunning": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "maxRunningPerKey": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "rate": {
+                  "type": "RateLimit",
+                  "id": 3
+                },
+                "placement": {
+                  "type": "PlacementPolicy",
+                  "id": 4
+                },
+                "lostAfterMs": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "placementOptions": {
+                  "type": "PlacementOptions",
+                  "id": 6
+                }
+              }
+            },
+            "Queue": {
               "oneofs": {
-                "_exitCode": {
+                "_tokens": {
                   "oneof": [
-                    "exitCode"
+                    "tokens"
+                  ]
+                },
+                "_nextTokenMs": {
+                  "oneof": [
+                    "nextTokenMs"
                   ]
                 }
               },
               "fields": {
-                "outcome": {
-                  "type": "AttemptState",
+                "queue": {
+                  "type": "string",
                   "id": 1
                 },
-                "exitCode": {
-                  "type": "int32",
+                "settings": {
+                  "type": "QueueSettings",
+                  "id": 2
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "pauseReason": {
+                  "type": "string",
+                  "id": 4
+                },
+                "revision": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "waiting": {
+                  "type": "uint32",
+                  "id": 6
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 8
+                },
+                "deadLetters": {
+                  "type": "uint32",
+                  "id": 9
+                },
+                "waitingForKey": {
+                  "type": "uint32",
+                  "id": 10
+                },
+                "tokens": {
+                  "type": "uint32",
+                  "id": 11,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "nextTokenMs": {
+                  "type": "int64",
+                  "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "ListQueuesRequest": {
+              "fields": {}
+            },
+            "ListQueuesResponse": {
+              "fields": {
+                "queues": {
+                  "rule": "repeated",
+                  "type": "Queue",
+                  "id": 1
+                }
+              }
+            },
+            "GetQueueRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetQueueResponse": {
+              "fields": {
+                "queue": {
+                  "type": "Queue",
+                  "id": 1
+                }
+              }
+            },
+            "SetQueueRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "settings": {
+                  "type": "QueueSettings",
+                  "id": 2
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "SetQueueResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "PauseQueueRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "PauseQueueResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "ResumeQueueRequest": {
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "ResumeQueueResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "ResetQueueRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "queue": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
                   "id": 2,
                   "options": {
                     "proto3_optional": true
                   }
-                },
-                "signal": {
-                  "type": "string",
-                  "id": 3
-                },
-                "message": {
-                  "type": "string",
-                  "id": 4
-                },
-                "result": {
-                  "type": "bytes",
-                  "id": 5
-                },
-                "stdoutTail": {
-                  "type": "bytes",
-                  "id": 6
-                },
-                "stderrTail": {
-                  "type": "bytes",
-                  "id": 7
-                },
-                "errorType": {
-                  "type": "string",
-                  "id": 8
                 }
               }
             },
-            "Goodbye": {
+            "ResetQueueResponse": {
               "fields": {}
             },
-            "Draining": {
+            "RedriveQueueRequest": {
               "fields": {
-                "reason": {
-                  "type": "string",
-                  "id": 1
-                }
-              }
-            },
-            "Ready": {
-              "fields": {}
-            },
-            "SessionResponse": {
-              "oneofs": {
-                "message": {
-                  "oneof": [
-                    "welcome",
-                    "assignments",
-                    "cancellations",
-                    "reportsAcknowledged",
-                    "tailLogs",
-                    "evictions"
-                  ]
-                }
-              },
-              "fields": {
-                "welcome": {
-                  "type": "Welcome",
-                  "id": 1
-                },
-                "assignments": {
-                  "type": "Assignments",
-                  "id": 2
-                },
-                "cancellations": {
-                  "type": "Cancellations",
-                  "id": 3
-                },
-                "reportsAcknowledged": {
-                  "type": "ReportsAcknowledged",
-                  "id": 4
-                },
-                "tailLogs": {
-                  "type": "TailLogs",
-                  "id": 5
-                },
-                "evictions": {
-                  "type": "Evictions",
-                  "id": 6
-                }
-              }
-            },
-            "Welcome": {
-              "fields": {
-                "clusterId": {
+                "queue": {
                   "type": "string",
                   "id": 1
                 },
-                "coordinatorId": {
-                  "type": "string",
-                  "id": 2
-                },
-                "heartbeatIntervalMs": {
+                "limit": {
                   "type": "uint32",
-                  "id": 3
+                  "id": 2
+                }
+              }
+            },
+            "RedriveQueueResponse": {
+              "fields": {
+                "redriven": {
+                  "type": "uint32",
+                  "id": 1
                 },
-                "outdated": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
-                  "id": 4
-                },
-                "base": {
-                  "type": "uint64",
-                  "id": 5
-                },
-                "knowsReady": {
+                "more": {
                   "type": "bool",
-                  "id": 6
-                }
-              }
-            },
-            "Assignments": {
-              "fields": {
-                "assignments": {
-                  "rule": "repeated",
-                  "type": "Assignment",
-                  "id": 1
-                }
-              }
-            },
-            "Assignment": {
-              "fields": {
-                "jobId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "attempt": {
-                  "type": "uint32",
-                  "id": 2
-                },
-                "fencingToken": {
-                  "type": "uint64",
-                  "id": 3
-                },
-                "spec": {
-                  "type": "JobSpec",
-                  "id": 4
-                }
-              }
-            },
-            "Cancellations": {
-              "fields": {
-                "attempts": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
-                  "id": 1
-                },
-                "withoutGrace": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
                   "id": 2
                 }
               }
-            },
-            "Evictions": {
-              "fields": {
-                "attempts": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
-                  "id": 1
-                }
-              }
-            },
-            "ReportsAcknowledged": {
-              "fields": {
-                "sequences": {
-                  "rule": "repeated",
-                  "type": "uint64",
-                  "id": 1
-                }
-              }
-            },
-            "TailLogs": {
-              "fields": {
-                "tailId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "jobId": {
-                  "type": "string",
-                  "id": 2
-                },
-                "attempt": {
-                  "type": "uint32",
-                  "id": 3
-                },
-                "follow": {
-                  "type": "bool",
-                  "id": 4
-                },
-                "stdoutPosition": {
-                  "type": "uint64",
-                  "id": 5
-                },
-                "stderrPosition": {
-                  "type": "uint64",
-                  "id": 6
-                },
-                "lossless": {
-                  "type": "bool",
-                  "id": 7
-                }
-              }
-            },
-            "PushLogsRequest": {
-              "fields": {
-                "tailId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "chunk": {
-                  "type": "GetJobLogsResponse",
-                  "id": 2
-                }
-              }
-            },
-            "PushLogsResponse": {
-              "fields": {}
-            },
-            "HeartbeatRequest": {
-              "fields": {
-                "workerId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "incarnation": {
-                  "type": "uint64",
-                  "id": 2
-                },
-                "sequence": {
-                  "type": "uint64",
-                  "id": 3
-                },
-                "load": {
-                  "type": "WorkerLoad",
-                  "id": 4
-                },
-                "clusterId": {
-                  "type": "string",
-                  "id": 5
-                }
-              }
-            },
-            "HeartbeatResponse": {
-              "fields": {
-                "sequence": {
-                  "type": "uint64",
-                  "id": 1
-                },
-                "leader": {
-                  "type": "Ballot",
-                  "id": 2
-                },
-                "wantedIntervalMs": {
-                  "type": "uint32",
-                  "id": 3
-                }
-              }
-            },
-            "ReportGuardEndedRequest": {
-              "fields": {
-                "workerId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "incarnation": {
-                  "type": "uint64",
-                  "id": 2
-                },
-                "ended": {
-                  "rule": "repeated",
-                  "type": "AttemptRef",
-                  "id": 3
-                }
-              }
-            },
-            "ReportGuardEndedResponse": {
-              "fields": {}
             },
             "ExecTask": {
               "fields": {
@@ -1528,6 +1692,1214 @@ const schema: unknown = {
                   "id": 15
                 }
               }
+            },
+            "ScheduleService": {
+              "methods": {
+                "SetSchedule": {
+                  "requestType": "SetScheduleRequest",
+                  "responseType": "SetScheduleResponse"
+                },
+                "GetSchedule": {
+                  "requestType": "GetScheduleRequest",
+                  "responseType": "GetScheduleResponse"
+                },
+                "ListSchedules": {
+                  "requestType": "ListSchedulesRequest",
+                  "responseType": "ListSchedulesResponse"
+                },
+                "DeleteSchedule": {
+                  "requestType": "DeleteScheduleRequest",
+                  "responseType": "DeleteScheduleResponse"
+                },
+                "PauseSchedule": {
+                  "requestType": "PauseScheduleRequest",
+                  "responseType": "PauseScheduleResponse"
+                },
+                "ResumeSchedule": {
+                  "requestType": "ResumeScheduleRequest",
+                  "responseType": "ResumeScheduleResponse"
+                },
+                "TriggerSchedule": {
+                  "requestType": "TriggerScheduleRequest",
+                  "responseType": "TriggerScheduleResponse"
+                },
+                "BackfillSchedule": {
+                  "requestType": "BackfillScheduleRequest",
+                  "responseType": "BackfillScheduleResponse"
+                },
+                "PreviewSchedule": {
+                  "requestType": "PreviewScheduleRequest",
+                  "responseType": "PreviewScheduleResponse"
+                }
+              }
+            },
+            "DstRule": {
+              "values": {
+                "DST_RULE_UNSPECIFIED": 0,
+                "DST_RULE_CRON": 1,
+                "DST_RULE_SKIP": 2,
+                "DST_RULE_ONCE": 3,
+                "DST_RULE_BOTH": 4
+              }
+            },
+            "OverlapPolicy": {
+              "values": {
+                "OVERLAP_POLICY_UNSPECIFIED": 0,
+                "OVERLAP_POLICY_SKIP": 1,
+                "OVERLAP_POLICY_BUFFER_ONE": 2,
+                "OVERLAP_POLICY_BUFFER_ALL": 3,
+                "OVERLAP_POLICY_CANCEL_OTHER": 4,
+                "OVERLAP_POLICY_TERMINATE_OTHER": 5,
+                "OVERLAP_POLICY_ALLOW_ALL": 6
+              }
+            },
+            "CatchUpPolicy": {
+              "values": {
+                "CATCH_UP_POLICY_UNSPECIFIED": 0,
+                "CATCH_UP_POLICY_NONE": 1,
+                "CATCH_UP_POLICY_LATEST": 2,
+                "CATCH_UP_POLICY_ALL": 3,
+                "CATCH_UP_POLICY_WINDOW": 4
+              }
+            },
+            "CronTiming": {
+              "fields": {
+                "expression": {
+                  "type": "string",
+                  "id": 1
+                },
+                "timeZone": {
+                  "type": "string",
+                  "id": 2
+                },
+                "dst": {
+                  "type": "DstRule",
+                  "id": 3
+                }
+              }
+            },
+            "IntervalTiming": {
+              "fields": {
+                "everyMs": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "offsetMs": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "Timing": {
+              "oneofs": {
+                "timing": {
+                  "oneof": [
+                    "cron",
+                    "interval"
+                  ]
+                }
+              },
+              "fields": {
+                "cron": {
+                  "type": "CronTiming",
+                  "id": 1
+                },
+                "interval": {
+                  "type": "IntervalTiming",
+                  "id": 2
+                }
+              }
+            },
+            "ScheduleSpec": {
+              "oneofs": {
+                "_startAtMs": {
+                  "oneof": [
+                    "startAtMs"
+                  ]
+                },
+                "_endAtMs": {
+                  "oneof": [
+                    "endAtMs"
+                  ]
+                },
+                "_cron": {
+                  "oneof": [
+                    "cron"
+                  ]
+                },
+                "_timeZone": {
+                  "oneof": [
+                    "timeZone"
+                  ]
+                },
+                "_everyMs": {
+                  "oneof": [
+                    "everyMs"
+                  ]
+                },
+                "_offsetMs": {
+                  "oneof": [
+                    "offsetMs"
+                  ]
+                }
+              },
+              "fields": {
+                "timing": {
+                  "type": "Timing",
+                  "id": 1
+                },
+                "job": {
+                  "type": "JobSpec",
+                  "id": 2
+                },
+                "overlap": {
+                  "type": "OverlapPolicy",
+                  "id": 3
+                },
+                "catchUp": {
+                  "type": "CatchUpPolicy",
+                  "id": 4
+                },
+                "catchUpWindowMs": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "jitterMs": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "startAtMs": {
+                  "type": "int64",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "endAtMs": {
+                  "type": "int64",
+                  "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "cron": {
+                  "type": "string",
+                  "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "timeZone": {
+                  "type": "string",
+                  "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "dst": {
+                  "type": "DstRule",
+                  "id": 11
+                },
+                "everyMs": {
+                  "type": "uint64",
+                  "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "offsetMs": {
+                  "type": "uint64",
+                  "id": 13,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "FiringOrigin": {
+              "values": {
+                "FIRING_ORIGIN_UNSPECIFIED": 0,
+                "FIRING_ORIGIN_TIMER": 1,
+                "FIRING_ORIGIN_TRIGGER": 2,
+                "FIRING_ORIGIN_BACKFILL": 3
+              }
+            },
+            "FiringOutcome": {
+              "values": {
+                "FIRING_OUTCOME_UNSPECIFIED": 0,
+                "FIRING_OUTCOME_FIRED": 1,
+                "FIRING_OUTCOME_CAUGHT_UP": 2,
+                "FIRING_OUTCOME_SKIPPED": 3,
+                "FIRING_OUTCOME_MISSED": 4,
+                "FIRING_OUTCOME_NOT_TAKEN": 5
+              }
+            },
+            "FiringDecision": {
+              "fields": {
+                "origin": {
+                  "type": "FiringOrigin",
+                  "id": 1
+                },
+                "outcome": {
+                  "type": "FiringOutcome",
+                  "id": 2
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 3
+                },
+                "fromMs": {
+                  "type": "int64",
+                  "id": 4
+                },
+                "throughMs": {
+                  "type": "int64",
+                  "id": 5
+                },
+                "count": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 7
+                },
+                "decidedAtMs": {
+                  "type": "int64",
+                  "id": 8
+                }
+              }
+            },
+            "Schedule": {
+              "oneofs": {
+                "_nextNominalMs": {
+                  "oneof": [
+                    "nextNominalMs"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "ScheduleSpec",
+                  "id": 2
+                },
+                "revision": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 4
+                },
+                "pauseReason": {
+                  "type": "string",
+                  "id": 5
+                },
+                "createdAtMs": {
+                  "type": "int64",
+                  "id": 6
+                },
+                "changedAtMs": {
+                  "type": "int64",
+                  "id": 7
+                },
+                "principal": {
+                  "type": "string",
+                  "id": 8
+                },
+                "decidedThroughMs": {
+                  "type": "int64",
+                  "id": 9
+                },
+                "nextNominalMs": {
+                  "type": "int64",
+                  "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "fired": {
+                  "type": "uint64",
+                  "id": 11
+                },
+                "caughtUp": {
+                  "type": "uint64",
+                  "id": 12
+                },
+                "skipped": {
+                  "type": "uint64",
+                  "id": 13
+                },
+                "missed": {
+                  "type": "uint64",
+                  "id": 14
+                },
+                "ledger": {
+                  "rule": "repeated",
+                  "type": "FiringDecision",
+                  "id": 15
+                },
+                "activeJobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 16
+                },
+                "waitingJobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 17
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 18
+                },
+                "file": {
+                  "type": "string",
+                  "id": 19
+                }
+              }
+            },
+            "SetScheduleRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "ScheduleSpec",
+                  "id": 2
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 4
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 5
+                },
+                "file": {
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
+            "SetScheduleResponse": {
+              "fields": {
+                "revision": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "change": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "GetScheduleRequest": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "GetScheduleResponse": {
+              "fields": {
+                "schedule": {
+                  "type": "Schedule",
+                  "id": 1
+                }
+              }
+            },
+            "ListSchedulesRequest": {
+              "fields": {
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ListSchedulesResponse": {
+              "fields": {
+                "schedules": {
+                  "rule": "repeated",
+                  "type": "Schedule",
+                  "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "DeleteScheduleRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "DeleteScheduleResponse": {
+              "fields": {}
+            },
+            "PauseScheduleRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "PauseScheduleResponse": {
+              "fields": {
+                "changed": {
+                  "type": "bool",
+                  "id": 1
+                }
+              }
+            },
+            "ResumeScheduleRequest": {
+              "oneofs": {
+                "_ifRevision": {
+                  "oneof": [
+                    "ifRevision"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "ResumeScheduleResponse": {
+              "fields": {
+                "changed": {
+                  "type": "bool",
+                  "id": 1
+                }
+              }
+            },
+            "TriggerScheduleRequest": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "overlap": {
+                  "type": "OverlapPolicy",
+                  "id": 2
+                }
+              }
+            },
+            "TriggerScheduleResponse": {
+              "fields": {
+                "outcome": {
+                  "type": "FiringOutcome",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "BackfillScheduleRequest": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "fromMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "toMs": {
+                  "type": "int64",
+                  "id": 3
+                },
+                "overlap": {
+                  "type": "OverlapPolicy",
+                  "id": 4
+                }
+              }
+            },
+            "BackfillScheduleResponse": {
+              "fields": {
+                "fired": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "skipped": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "PreviewScheduleRequest": {
+              "oneofs": {
+                "_afterMs": {
+                  "oneof": [
+                    "afterMs"
+                  ]
+                },
+                "_cron": {
+                  "oneof": [
+                    "cron"
+                  ]
+                },
+                "_timeZone": {
+                  "oneof": [
+                    "timeZone"
+                  ]
+                },
+                "_everyMs": {
+                  "oneof": [
+                    "everyMs"
+                  ]
+                },
+                "_offsetMs": {
+                  "oneof": [
+                    "offsetMs"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "timing": {
+                  "type": "Timing",
+                  "id": 2
+                },
+                "count": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "afterMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "cron": {
+                  "type": "string",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "timeZone": {
+                  "type": "string",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "dst": {
+                  "type": "DstRule",
+                  "id": 7
+                },
+                "everyMs": {
+                  "type": "uint64",
+                  "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "offsetMs": {
+                  "type": "uint64",
+                  "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "PreviewScheduleResponse": {
+              "fields": {
+                "nominalMs": {
+                  "rule": "repeated",
+                  "type": "int64",
+                  "id": 1
+                }
+              }
+            },
+            "AgentService": {
+              "methods": {
+                "Session": {
+                  "requestType": "SessionRequest",
+                  "requestStream": true,
+                  "responseType": "SessionResponse",
+                  "responseStream": true
+                },
+                "Heartbeat": {
+                  "requestType": "HeartbeatRequest",
+                  "requestStream": true,
+                  "responseType": "HeartbeatResponse",
+                  "responseStream": true
+                },
+                "PushLogs": {
+                  "requestType": "PushLogsRequest",
+                  "requestStream": true,
+                  "responseType": "PushLogsResponse"
+                },
+                "ReportGuardEnded": {
+                  "requestType": "ReportGuardEndedRequest",
+                  "responseType": "ReportGuardEndedResponse"
+                }
+              }
+            },
+            "Ballot": {
+              "fields": {
+                "round": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "priority": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "nodeId": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "AttemptRef": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "fencingToken": {
+                  "type": "uint64",
+                  "id": 3
+                }
+              }
+            },
+            "SessionRequest": {
+              "oneofs": {
+                "message": {
+                  "oneof": [
+                    "hello",
+                    "reports",
+                    "goodbye",
+                    "draining",
+                    "ready"
+                  ]
+                }
+              },
+              "fields": {
+                "hello": {
+                  "type": "Hello",
+                  "id": 1
+                },
+                "reports": {
+                  "type": "Reports",
+                  "id": 2
+                },
+                "goodbye": {
+                  "type": "Goodbye",
+                  "id": 3
+                },
+                "draining": {
+                  "type": "Draining",
+                  "id": 4
+                },
+                "ready": {
+                  "type": "Ready",
+                  "id": 5
+                }
+              }
+            },
+            "Hello": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "incarnation": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "labels": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 3
+                },
+                "capacity": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "runsExec": {
+                  "type": "bool",
+                  "id": 5
+                },
+                "handlers": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 6
+                },
+                "version": {
+                  "type": "string",
+                  "id": 7
+                },
+                "host": {
+                  "type": "string",
+                  "id": 8
+                },
+                "held": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 9
+                },
+                "runsHttp": {
+                  "type": "bool",
+                  "id": 10
+                },
+                "servedClusterId": {
+                  "type": "string",
+                  "id": 11
+                },
+                "servedToken": {
+                  "type": "uint64",
+                  "id": 12
+                },
+                "servedBase": {
+                  "type": "uint64",
+                  "id": 13
+                }
+              }
+            },
+            "Reports": {
+              "fields": {
+                "sequence": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "reports": {
+                  "rule": "repeated",
+                  "type": "AttemptReport",
+                  "id": 2
+                }
+              }
+            },
+            "AttemptReport": {
+              "oneofs": {
+                "_startedAtMs": {
+                  "oneof": [
+                    "startedAtMs"
+                  ]
+                },
+                "_finishedAtMs": {
+                  "oneof": [
+                    "finishedAtMs"
+                  ]
+                }
+              },
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "fencingToken": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "startedAtMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "end": {
+                  "type": "AttemptEnd",
+                  "id": 6
+                }
+              }
+            },
+            "AttemptEnd": {
+              "oneofs": {
+                "_exitCode": {
+                  "oneof": [
+                    "exitCode"
+                  ]
+                }
+              },
+              "fields": {
+                "outcome": {
+                  "type": "AttemptState",
+                  "id": 1
+                },
+                "exitCode": {
+                  "type": "int32",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "signal": {
+                  "type": "string",
+                  "id": 3
+                },
+                "message": {
+                  "type": "string",
+                  "id": 4
+                },
+                "result": {
+                  "type": "bytes",
+                  "id": 5
+                },
+                "stdoutTail": {
+                  "type": "bytes",
+                  "id": 6
+                },
+                "stderrTail": {
+                  "type": "bytes",
+                  "id": 7
+                },
+                "errorType": {
+                  "type": "string",
+                  "id": 8
+                }
+              }
+            },
+            "Goodbye": {
+              "fields": {}
+            },
+            "Draining": {
+              "fields": {
+                "reason": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "Ready": {
+              "fields": {}
+            },
+            "SessionResponse": {
+              "oneofs": {
+                "message": {
+                  "oneof": [
+                    "welcome",
+                    "assignments",
+                    "cancellations",
+                    "reportsAcknowledged",
+                    "tailLogs",
+                    "evictions"
+                  ]
+                }
+              },
+              "fields": {
+                "welcome": {
+                  "type": "Welcome",
+                  "id": 1
+                },
+                "assignments": {
+                  "type": "Assignments",
+                  "id": 2
+                },
+                "cancellations": {
+                  "type": "Cancellations",
+                  "id": 3
+                },
+                "reportsAcknowledged": {
+                  "type": "ReportsAcknowledged",
+                  "id": 4
+                },
+                "tailLogs": {
+                  "type": "TailLogs",
+                  "id": 5
+                },
+                "evictions": {
+                  "type": "Evictions",
+                  "id": 6
+                }
+              }
+            },
+            "Welcome": {
+              "fields": {
+                "clusterId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "coordinatorId": {
+                  "type": "string",
+                  "id": 2
+                },
+                "heartbeatIntervalMs": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "outdated": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 4
+                },
+                "base": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "knowsReady": {
+                  "type": "bool",
+                  "id": 6
+                }
+              }
+            },
+            "Assignments": {
+              "fields": {
+                "assignments": {
+                  "rule": "repeated",
+                  "type": "Assignment",
+                  "id": 1
+                }
+              }
+            },
+            "Assignment": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "fencingToken": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "spec": {
+                  "type": "JobSpec",
+                  "id": 4
+                }
+              }
+            },
+            "Cancellations": {
+              "fields": {
+                "attempts": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 1
+                },
+                "withoutGrace": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 2
+                }
+              }
+            },
+            "Evictions": {
+              "fields": {
+                "attempts": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 1
+                }
+              }
+            },
+            "ReportsAcknowledged": {
+              "fields": {
+                "sequences": {
+                  "rule": "repeated",
+                  "type": "uint64",
+                  "id": 1
+                }
+              }
+            },
+            "TailLogs": {
+              "fields": {
+                "tailId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 2
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "follow": {
+                  "type": "bool",
+                  "id": 4
+                },
+                "stdoutPosition": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "stderrPosition": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "lossless": {
+                  "type": "bool",
+                  "id": 7
+                }
+              }
+            },
+            "PushLogsRequest": {
+              "fields": {
+                "tailId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "chunk": {
+                  "type": "GetJobLogsResponse",
+                  "id": 2
+                }
+              }
+            },
+            "PushLogsResponse": {
+              "fields": {}
+            },
+            "HeartbeatRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "incarnation": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "sequence": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "load": {
+                  "type": "WorkerLoad",
+                  "id": 4
+                },
+                "clusterId": {
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "HeartbeatResponse": {
+              "fields": {
+                "sequence": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "leader": {
+                  "type": "Ballot",
+                  "id": 2
+                },
+                "wantedIntervalMs": {
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
+            "ReportGuardEndedRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "incarnation": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "ended": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 3
+                }
+              }
+            },
+            "ReportGuardEndedResponse": {
+              "fields": {}
             },
             "JobService": {
               "methods": {
@@ -2887,6 +4259,10 @@ const schema: unknown = {
                 "storageId": {
                   "type": "string",
                   "id": 4
+                },
+                "needsTokens": {
+                  "type": "bool",
+                  "id": 5
                 }
               }
             },
@@ -2928,6 +4304,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 5
+                },
+                "needsTokens": {
+                  "type": "bool",
+                  "id": 6
                 }
               }
             },
@@ -4073,299 +5453,6 @@ const schema: unknown = {
                 }
               }
             },
-            "QueueService": {
-              "methods": {
-                "ListQueues": {
-                  "requestType": "ListQueuesRequest",
-                  "responseType": "ListQueuesResponse"
-                },
-                "GetQueue": {
-                  "requestType": "GetQueueRequest",
-                  "responseType": "GetQueueResponse"
-                },
-                "SetQueue": {
-                  "requestType": "SetQueueRequest",
-                  "responseType": "SetQueueResponse"
-                },
-                "PauseQueue": {
-                  "requestType": "PauseQueueRequest",
-                  "responseType": "PauseQueueResponse"
-                },
-                "ResumeQueue": {
-                  "requestType": "ResumeQueueRequest",
-                  "responseType": "ResumeQueueResponse"
-                },
-                "ResetQueue": {
-                  "requestType": "ResetQueueRequest",
-                  "responseType": "ResetQueueResponse"
-                },
-                "RedriveQueue": {
-                  "requestType": "RedriveQueueRequest",
-                  "responseType": "RedriveQueueResponse"
-                }
-              }
-            },
-            "RateLimit": {
-              "fields": {
-                "tokens": {
-                  "type": "uint32",
-                  "id": 1
-                },
-                "perMs": {
-                  "type": "uint32",
-                  "id": 2
-                },
-                "burst": {
-                  "type": "uint32",
-                  "id": 3
-                }
-              }
-            },
-            "QueueSettings": {
-              "fields": {
-                "maxRunning": {
-                  "type": "uint32",
-                  "id": 1
-                },
-                "maxRunningPerKey": {
-                  "type": "uint32",
-                  "id": 2
-                },
-                "rate": {
-                  "type": "RateLimit",
-                  "id": 3
-                },
-                "placement": {
-                  "type": "PlacementPolicy",
-                  "id": 4
-                },
-                "lostAfterMs": {
-                  "type": "uint32",
-                  "id": 5
-                },
-                "placementOptions": {
-                  "type": "PlacementOptions",
-                  "id": 6
-                }
-              }
-            },
-            "Queue": {
-              "oneofs": {
-                "_tokens": {
-                  "oneof": [
-                    "tokens"
-                  ]
-                },
-                "_nextTokenMs": {
-                  "oneof": [
-                    "nextTokenMs"
-                  ]
-                }
-              },
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                },
-                "settings": {
-                  "type": "QueueSettings",
-                  "id": 2
-                },
-                "paused": {
-                  "type": "bool",
-                  "id": 3
-                },
-                "pauseReason": {
-                  "type": "string",
-                  "id": 4
-                },
-                "revision": {
-                  "type": "uint64",
-                  "id": 5
-                },
-                "waiting": {
-                  "type": "uint32",
-                  "id": 6
-                },
-                "ready": {
-                  "type": "uint32",
-                  "id": 7
-                },
-                "running": {
-                  "type": "uint32",
-                  "id": 8
-                },
-                "deadLetters": {
-                  "type": "uint32",
-                  "id": 9
-                },
-                "waitingForKey": {
-                  "type": "uint32",
-                  "id": 10
-                },
-                "tokens": {
-                  "type": "uint32",
-                  "id": 11,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "nextTokenMs": {
-                  "type": "int64",
-                  "id": 12,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "ListQueuesRequest": {
-              "fields": {}
-            },
-            "ListQueuesResponse": {
-              "fields": {
-                "queues": {
-                  "rule": "repeated",
-                  "type": "Queue",
-                  "id": 1
-                }
-              }
-            },
-            "GetQueueRequest": {
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                }
-              }
-            },
-            "GetQueueResponse": {
-              "fields": {
-                "queue": {
-                  "type": "Queue",
-                  "id": 1
-                }
-              }
-            },
-            "SetQueueRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                },
-                "settings": {
-                  "type": "QueueSettings",
-                  "id": 2
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 3,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "SetQueueResponse": {
-              "fields": {
-                "revision": {
-                  "type": "uint64",
-                  "id": 1
-                }
-              }
-            },
-            "PauseQueueRequest": {
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                },
-                "reason": {
-                  "type": "string",
-                  "id": 2
-                }
-              }
-            },
-            "PauseQueueResponse": {
-              "fields": {
-                "revision": {
-                  "type": "uint64",
-                  "id": 1
-                }
-              }
-            },
-            "ResumeQueueRequest": {
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                }
-              }
-            },
-            "ResumeQueueResponse": {
-              "fields": {
-                "revision": {
-                  "type": "uint64",
-                  "id": 1
-                }
-              }
-            },
-            "ResetQueueRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 2,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "ResetQueueResponse": {
-              "fields": {}
-            },
-            "RedriveQueueRequest": {
-              "fields": {
-                "queue": {
-                  "type": "string",
-                  "id": 1
-                },
-                "limit": {
-                  "type": "uint32",
-                  "id": 2
-                }
-              }
-            },
-            "RedriveQueueResponse": {
-              "fields": {
-                "redriven": {
-                  "type": "uint32",
-                  "id": 1
-                },
-                "more": {
-                  "type": "bool",
-                  "id": 2
-                }
-              }
-            },
             "RegistryService": {
               "methods": {
                 "RegisterNode": {
@@ -4488,707 +5575,6 @@ const schema: unknown = {
                 "nodes": {
                   "rule": "repeated",
                   "type": "Node",
-                  "id": 1
-                }
-              }
-            },
-            "ScheduleService": {
-              "methods": {
-                "SetSchedule": {
-                  "requestType": "SetScheduleRequest",
-                  "responseType": "SetScheduleResponse"
-                },
-                "GetSchedule": {
-                  "requestType": "GetScheduleRequest",
-                  "responseType": "GetScheduleResponse"
-                },
-                "ListSchedules": {
-                  "requestType": "ListSchedulesRequest",
-                  "responseType": "ListSchedulesResponse"
-                },
-                "DeleteSchedule": {
-                  "requestType": "DeleteScheduleRequest",
-                  "responseType": "DeleteScheduleResponse"
-                },
-                "PauseSchedule": {
-                  "requestType": "PauseScheduleRequest",
-                  "responseType": "PauseScheduleResponse"
-                },
-                "ResumeSchedule": {
-                  "requestType": "ResumeScheduleRequest",
-                  "responseType": "ResumeScheduleResponse"
-                },
-                "TriggerSchedule": {
-                  "requestType": "TriggerScheduleRequest",
-                  "responseType": "TriggerScheduleResponse"
-                },
-                "BackfillSchedule": {
-                  "requestType": "BackfillScheduleRequest",
-                  "responseType": "BackfillScheduleResponse"
-                },
-                "PreviewSchedule": {
-                  "requestType": "PreviewScheduleRequest",
-                  "responseType": "PreviewScheduleResponse"
-                }
-              }
-            },
-            "DstRule": {
-              "values": {
-                "DST_RULE_UNSPECIFIED": 0,
-                "DST_RULE_CRON": 1,
-                "DST_RULE_SKIP": 2,
-                "DST_RULE_ONCE": 3,
-                "DST_RULE_BOTH": 4
-              }
-            },
-            "OverlapPolicy": {
-              "values": {
-                "OVERLAP_POLICY_UNSPECIFIED": 0,
-                "OVERLAP_POLICY_SKIP": 1,
-                "OVERLAP_POLICY_BUFFER_ONE": 2,
-                "OVERLAP_POLICY_BUFFER_ALL": 3,
-                "OVERLAP_POLICY_CANCEL_OTHER": 4,
-                "OVERLAP_POLICY_TERMINATE_OTHER": 5,
-                "OVERLAP_POLICY_ALLOW_ALL": 6
-              }
-            },
-            "CatchUpPolicy": {
-              "values": {
-                "CATCH_UP_POLICY_UNSPECIFIED": 0,
-                "CATCH_UP_POLICY_NONE": 1,
-                "CATCH_UP_POLICY_LATEST": 2,
-                "CATCH_UP_POLICY_ALL": 3,
-                "CATCH_UP_POLICY_WINDOW": 4
-              }
-            },
-            "CronTiming": {
-              "fields": {
-                "expression": {
-                  "type": "string",
-                  "id": 1
-                },
-                "timeZone": {
-                  "type": "string",
-                  "id": 2
-                },
-                "dst": {
-                  "type": "DstRule",
-                  "id": 3
-                }
-              }
-            },
-            "IntervalTiming": {
-              "fields": {
-                "everyMs": {
-                  "type": "uint64",
-                  "id": 1
-                },
-                "offsetMs": {
-                  "type": "uint64",
-                  "id": 2
-                }
-              }
-            },
-            "Timing": {
-              "oneofs": {
-                "timing": {
-                  "oneof": [
-                    "cron",
-                    "interval"
-                  ]
-                }
-              },
-              "fields": {
-                "cron": {
-                  "type": "CronTiming",
-                  "id": 1
-                },
-                "interval": {
-                  "type": "IntervalTiming",
-                  "id": 2
-                }
-              }
-            },
-            "ScheduleSpec": {
-              "oneofs": {
-                "_startAtMs": {
-                  "oneof": [
-                    "startAtMs"
-                  ]
-                },
-                "_endAtMs": {
-                  "oneof": [
-                    "endAtMs"
-                  ]
-                },
-                "_cron": {
-                  "oneof": [
-                    "cron"
-                  ]
-                },
-                "_timeZone": {
-                  "oneof": [
-                    "timeZone"
-                  ]
-                },
-                "_everyMs": {
-                  "oneof": [
-                    "everyMs"
-                  ]
-                },
-                "_offsetMs": {
-                  "oneof": [
-                    "offsetMs"
-                  ]
-                }
-              },
-              "fields": {
-                "timing": {
-                  "type": "Timing",
-                  "id": 1
-                },
-                "job": {
-                  "type": "JobSpec",
-                  "id": 2
-                },
-                "overlap": {
-                  "type": "OverlapPolicy",
-                  "id": 3
-                },
-                "catchUp": {
-                  "type": "CatchUpPolicy",
-                  "id": 4
-                },
-                "catchUpWindowMs": {
-                  "type": "uint64",
-                  "id": 5
-                },
-                "jitterMs": {
-                  "type": "uint64",
-                  "id": 6
-                },
-                "startAtMs": {
-                  "type": "int64",
-                  "id": 7,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "endAtMs": {
-                  "type": "int64",
-                  "id": 8,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "cron": {
-                  "type": "string",
-                  "id": 9,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "timeZone": {
-                  "type": "string",
-                  "id": 10,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "dst": {
-                  "type": "DstRule",
-                  "id": 11
-                },
-                "everyMs": {
-                  "type": "uint64",
-                  "id": 12,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "offsetMs": {
-                  "type": "uint64",
-                  "id": 13,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "FiringOrigin": {
-              "values": {
-                "FIRING_ORIGIN_UNSPECIFIED": 0,
-                "FIRING_ORIGIN_TIMER": 1,
-                "FIRING_ORIGIN_TRIGGER": 2,
-                "FIRING_ORIGIN_BACKFILL": 3
-              }
-            },
-            "FiringOutcome": {
-              "values": {
-                "FIRING_OUTCOME_UNSPECIFIED": 0,
-                "FIRING_OUTCOME_FIRED": 1,
-                "FIRING_OUTCOME_CAUGHT_UP": 2,
-                "FIRING_OUTCOME_SKIPPED": 3,
-                "FIRING_OUTCOME_MISSED": 4,
-                "FIRING_OUTCOME_NOT_TAKEN": 5
-              }
-            },
-            "FiringDecision": {
-              "fields": {
-                "origin": {
-                  "type": "FiringOrigin",
-                  "id": 1
-                },
-                "outcome": {
-                  "type": "FiringOutcome",
-                  "id": 2
-                },
-                "reason": {
-                  "type": "string",
-                  "id": 3
-                },
-                "fromMs": {
-                  "type": "int64",
-                  "id": 4
-                },
-                "throughMs": {
-                  "type": "int64",
-                  "id": 5
-                },
-                "count": {
-                  "type": "uint64",
-                  "id": 6
-                },
-                "jobId": {
-                  "type": "string",
-                  "id": 7
-                },
-                "decidedAtMs": {
-                  "type": "int64",
-                  "id": 8
-                }
-              }
-            },
-            "Schedule": {
-              "oneofs": {
-                "_nextNominalMs": {
-                  "oneof": [
-                    "nextNominalMs"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "spec": {
-                  "type": "ScheduleSpec",
-                  "id": 2
-                },
-                "revision": {
-                  "type": "uint64",
-                  "id": 3
-                },
-                "paused": {
-                  "type": "bool",
-                  "id": 4
-                },
-                "pauseReason": {
-                  "type": "string",
-                  "id": 5
-                },
-                "createdAtMs": {
-                  "type": "int64",
-                  "id": 6
-                },
-                "changedAtMs": {
-                  "type": "int64",
-                  "id": 7
-                },
-                "principal": {
-                  "type": "string",
-                  "id": 8
-                },
-                "decidedThroughMs": {
-                  "type": "int64",
-                  "id": 9
-                },
-                "nextNominalMs": {
-                  "type": "int64",
-                  "id": 10,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "fired": {
-                  "type": "uint64",
-                  "id": 11
-                },
-                "caughtUp": {
-                  "type": "uint64",
-                  "id": 12
-                },
-                "skipped": {
-                  "type": "uint64",
-                  "id": 13
-                },
-                "missed": {
-                  "type": "uint64",
-                  "id": 14
-                },
-                "ledger": {
-                  "rule": "repeated",
-                  "type": "FiringDecision",
-                  "id": 15
-                },
-                "activeJobIds": {
-                  "rule": "repeated",
-                  "type": "string",
-                  "id": 16
-                },
-                "waitingJobIds": {
-                  "rule": "repeated",
-                  "type": "string",
-                  "id": 17
-                },
-                "submitter": {
-                  "type": "string",
-                  "id": 18
-                },
-                "file": {
-                  "type": "string",
-                  "id": 19
-                }
-              }
-            },
-            "SetScheduleRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "spec": {
-                  "type": "ScheduleSpec",
-                  "id": 2
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 3,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "paused": {
-                  "type": "bool",
-                  "id": 4
-                },
-                "submitter": {
-                  "type": "string",
-                  "id": 5
-                },
-                "file": {
-                  "type": "string",
-                  "id": 6
-                }
-              }
-            },
-            "SetScheduleResponse": {
-              "fields": {
-                "revision": {
-                  "type": "uint64",
-                  "id": 1
-                },
-                "change": {
-                  "type": "string",
-                  "id": 2
-                }
-              }
-            },
-            "GetScheduleRequest": {
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                }
-              }
-            },
-            "GetScheduleResponse": {
-              "fields": {
-                "schedule": {
-                  "type": "Schedule",
-                  "id": 1
-                }
-              }
-            },
-            "ListSchedulesRequest": {
-              "fields": {
-                "pageSize": {
-                  "type": "uint32",
-                  "id": 1
-                },
-                "pageToken": {
-                  "type": "string",
-                  "id": 2
-                }
-              }
-            },
-            "ListSchedulesResponse": {
-              "fields": {
-                "schedules": {
-                  "rule": "repeated",
-                  "type": "Schedule",
-                  "id": 1
-                },
-                "nextPageToken": {
-                  "type": "string",
-                  "id": 2
-                }
-              }
-            },
-            "DeleteScheduleRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 2,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "DeleteScheduleResponse": {
-              "fields": {}
-            },
-            "PauseScheduleRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "reason": {
-                  "type": "string",
-                  "id": 2
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 3,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "PauseScheduleResponse": {
-              "fields": {
-                "changed": {
-                  "type": "bool",
-                  "id": 1
-                }
-              }
-            },
-            "ResumeScheduleRequest": {
-              "oneofs": {
-                "_ifRevision": {
-                  "oneof": [
-                    "ifRevision"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "ifRevision": {
-                  "type": "uint64",
-                  "id": 2,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "ResumeScheduleResponse": {
-              "fields": {
-                "changed": {
-                  "type": "bool",
-                  "id": 1
-                }
-              }
-            },
-            "TriggerScheduleRequest": {
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "overlap": {
-                  "type": "OverlapPolicy",
-                  "id": 2
-                }
-              }
-            },
-            "TriggerScheduleResponse": {
-              "fields": {
-                "outcome": {
-                  "type": "FiringOutcome",
-                  "id": 1
-                },
-                "reason": {
-                  "type": "string",
-                  "id": 2
-                },
-                "jobId": {
-                  "type": "string",
-                  "id": 3
-                }
-              }
-            },
-            "BackfillScheduleRequest": {
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "fromMs": {
-                  "type": "int64",
-                  "id": 2
-                },
-                "toMs": {
-                  "type": "int64",
-                  "id": 3
-                },
-                "overlap": {
-                  "type": "OverlapPolicy",
-                  "id": 4
-                }
-              }
-            },
-            "BackfillScheduleResponse": {
-              "fields": {
-                "fired": {
-                  "type": "uint64",
-                  "id": 1
-                },
-                "skipped": {
-                  "type": "uint64",
-                  "id": 2
-                }
-              }
-            },
-            "PreviewScheduleRequest": {
-              "oneofs": {
-                "_afterMs": {
-                  "oneof": [
-                    "afterMs"
-                  ]
-                },
-                "_cron": {
-                  "oneof": [
-                    "cron"
-                  ]
-                },
-                "_timeZone": {
-                  "oneof": [
-                    "timeZone"
-                  ]
-                },
-                "_everyMs": {
-                  "oneof": [
-                    "everyMs"
-                  ]
-                },
-                "_offsetMs": {
-                  "oneof": [
-                    "offsetMs"
-                  ]
-                }
-              },
-              "fields": {
-                "scheduleId": {
-                  "type": "string",
-                  "id": 1
-                },
-                "timing": {
-                  "type": "Timing",
-                  "id": 2
-                },
-                "count": {
-                  "type": "uint32",
-                  "id": 3
-                },
-                "afterMs": {
-                  "type": "int64",
-                  "id": 4,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "cron": {
-                  "type": "string",
-                  "id": 5,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "timeZone": {
-                  "type": "string",
-                  "id": 6,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "dst": {
-                  "type": "DstRule",
-                  "id": 7
-                },
-                "everyMs": {
-                  "type": "uint64",
-                  "id": 8,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                },
-                "offsetMs": {
-                  "type": "uint64",
-                  "id": 9,
-                  "options": {
-                    "proto3_optional": true
-                  }
-                }
-              }
-            },
-            "PreviewScheduleResponse": {
-              "fields": {
-                "nominalMs": {
-                  "rule": "repeated",
-                  "type": "int64",
                   "id": 1
                 }
               }

@@ -2,6 +2,31 @@
 
 /** The words of each enum, as people use them, and its names on the wire. What is unspecified has no word. */
 export const WORDS = {
+  AccessMode: {
+    open: 'ACCESS_MODE_OPEN',
+    tokens: 'ACCESS_MODE_TOKENS',
+  },
+  TokenRole: {
+    reader: 'TOKEN_ROLE_READER',
+    submitter: 'TOKEN_ROLE_SUBMITTER',
+    worker: 'TOKEN_ROLE_WORKER',
+    operator: 'TOKEN_ROLE_OPERATOR',
+    admin: 'TOKEN_ROLE_ADMIN',
+  },
+  TokenState: {
+    valid: 'TOKEN_STATE_VALID',
+    expired: 'TOKEN_STATE_EXPIRED',
+    revoked: 'TOKEN_STATE_REVOKED',
+  },
+  AuditSubject: {
+    submission: 'AUDIT_SUBJECT_SUBMISSION',
+    job: 'AUDIT_SUBJECT_JOB',
+    queue: 'AUDIT_SUBJECT_QUEUE',
+    schedule: 'AUDIT_SUBJECT_SCHEDULE',
+    worker: 'AUDIT_SUBJECT_WORKER',
+    token: 'AUDIT_SUBJECT_TOKEN',
+    cluster: 'AUDIT_SUBJECT_CLUSTER',
+  },
   LimitsPolicy: {
     require: 'LIMITS_POLICY_REQUIRE',
     prefer: 'LIMITS_POLICY_PREFER',
@@ -51,6 +76,38 @@ export const WORDS = {
     timedOut: 'ATTEMPT_STATE_TIMED_OUT',
     cancelled: 'ATTEMPT_STATE_CANCELLED',
     lost: 'ATTEMPT_STATE_LOST',
+  },
+  DstRule: {
+    cron: 'DST_RULE_CRON',
+    skip: 'DST_RULE_SKIP',
+    once: 'DST_RULE_ONCE',
+    both: 'DST_RULE_BOTH',
+  },
+  OverlapPolicy: {
+    skip: 'OVERLAP_POLICY_SKIP',
+    bufferOne: 'OVERLAP_POLICY_BUFFER_ONE',
+    bufferAll: 'OVERLAP_POLICY_BUFFER_ALL',
+    cancelOther: 'OVERLAP_POLICY_CANCEL_OTHER',
+    terminateOther: 'OVERLAP_POLICY_TERMINATE_OTHER',
+    allowAll: 'OVERLAP_POLICY_ALLOW_ALL',
+  },
+  CatchUpPolicy: {
+    none: 'CATCH_UP_POLICY_NONE',
+    latest: 'CATCH_UP_POLICY_LATEST',
+    all: 'CATCH_UP_POLICY_ALL',
+    window: 'CATCH_UP_POLICY_WINDOW',
+  },
+  FiringOrigin: {
+    timer: 'FIRING_ORIGIN_TIMER',
+    trigger: 'FIRING_ORIGIN_TRIGGER',
+    backfill: 'FIRING_ORIGIN_BACKFILL',
+  },
+  FiringOutcome: {
+    fired: 'FIRING_OUTCOME_FIRED',
+    caughtUp: 'FIRING_OUTCOME_CAUGHT_UP',
+    skipped: 'FIRING_OUTCOME_SKIPPED',
+    missed: 'FIRING_OUTCOME_MISSED',
+    notTaken: 'FIRING_OUTCOME_NOT_TAKEN',
   },
   JobView: {
     full: 'JOB_VIEW_FULL',
@@ -102,48 +159,16 @@ export const WORDS = {
     registry: 'NODE_KIND_REGISTRY',
     worker: 'NODE_KIND_WORKER',
   },
-  DstRule: {
-    cron: 'DST_RULE_CRON',
-    skip: 'DST_RULE_SKIP',
-    once: 'DST_RULE_ONCE',
-    both: 'DST_RULE_BOTH',
-  },
-  OverlapPolicy: {
-    skip: 'OVERLAP_POLICY_SKIP',
-    bufferOne: 'OVERLAP_POLICY_BUFFER_ONE',
-    bufferAll: 'OVERLAP_POLICY_BUFFER_ALL',
-    cancelOther: 'OVERLAP_POLICY_CANCEL_OTHER',
-    terminateOther: 'OVERLAP_POLICY_TERMINATE_OTHER',
-    allowAll: 'OVERLAP_POLICY_ALLOW_ALL',
-  },
-  CatchUpPolicy: {
-    none: 'CATCH_UP_POLICY_NONE',
-    latest: 'CATCH_UP_POLICY_LATEST',
-    all: 'CATCH_UP_POLICY_ALL',
-    window: 'CATCH_UP_POLICY_WINDOW',
-  },
-  FiringOrigin: {
-    timer: 'FIRING_ORIGIN_TIMER',
-    trigger: 'FIRING_ORIGIN_TRIGGER',
-    backfill: 'FIRING_ORIGIN_BACKFILL',
-  },
-  FiringOutcome: {
-    fired: 'FIRING_OUTCOME_FIRED',
-    caughtUp: 'FIRING_OUTCOME_CAUGHT_UP',
-    skipped: 'FIRING_OUTCOME_SKIPPED',
-    missed: 'FIRING_OUTCOME_MISSED',
-    notTaken: 'FIRING_OUTCOME_NOT_TAKEN',
-  },
 } as const;
 
 /** Numbers that use all 64 bits, more than JavaScript's hold: they are decimal text everywhere. */
 export const TOKEN_FIELDS: ReadonlySet<string> = new Set([
+  'Attempt.fencingToken',
+  'Event.fencingToken',
   'AttemptRef.fencingToken',
   'Hello.servedToken',
   'AttemptReport.fencingToken',
   'Assignment.fencingToken',
-  'Attempt.fencingToken',
-  'Event.fencingToken',
   'CheckFenceRequest.fencingToken',
   'CheckFenceResponse.newestToken',
 ]);

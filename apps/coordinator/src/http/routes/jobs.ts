@@ -1,8 +1,7 @@
-import { ContractError } from '@synod/contracts';
-import { readTime, TimeError } from '@synod/cron';
 import { methodShape, IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
 import { jsonFromWire, wireFromJson } from '../message-json.js';
 import type { JsonSchema, MessageSchemas } from '../message-schemas.js';
+import { TIME_FORM, timeOf } from '../query-time.js';
 import type { Route, RouteAnswer, RouteInput } from '../route.js';
 import type { UnaryRoute, UnaryRoutes } from '../unary-route.js';
 
@@ -55,10 +54,9 @@ export function jobRoutes(unary: UnaryRoutes, schemas: MessageSchemas): Route[] 
 /** Times in a query are what people type. */
 function listRoute(unary: UnaryRoutes): Route {
   const route = unary.route(LIST);
-  const form = 'such as 2026-12-24T18:00Z, or Unix time in seconds or milliseconds';
   const times = {
-    since: { schema: TEXT, description: `Only jobs that were submitted at this time or later, ${form}.` },
-    until: { schema: TEXT, description: `Only jobs that were submitted before this time, ${form}.` },
+    since: { schema: TEXT, description: `Only jobs that were submitted at this time or later, ${TIME_FORM}.` },
+    until: { schema: TEXT, description: `Only jobs that were submitted before this time, ${TIME_FORM}.` },
   };
   return {
     ...route,
@@ -69,17 +67,6 @@ function listRoute(unary: UnaryRoutes): Route {
       return route.handle({ ...input, query: { ...others, ...span } });
     },
   };
-}
-
-function timeOf(field: string, text: unknown): string | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return String(readTime(text as string));
-  } catch (error) {
-    if (!(error instanceof TimeError)) throw error;
-    const violations = [{ field, description: error.message }];
-    throw new ContractError({ code: 'invalidRequest', violations }, `${field} ${error.message}`);
-  }
 }
 
 const TEXT: JsonSchema = { type: 'string' };

@@ -2,6 +2,8 @@ import type { Timers } from '@synod/base';
 import { EVENT_TYPES, jobLogsFromWire, watchEventsFromWire } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
 import type { WireGetJobLogsRequest, WireWatchEventsRequest, WireWatchEventsResponseInput } from '@synod/wire';
+import { findJobFor } from '../../access/caller.js';
+import { visibleEvents } from '../../access/visible-events.js';
 import type { EventWatch } from '../../events/event-watch.js';
 import type { ReadGate } from '../../leader/read-gate.js';
 import type { JobLogs } from '../../logs/job-logs.js';
@@ -64,14 +66,15 @@ function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
 }
 
 async function watchEvents(modules: StreamModules, input: RouteInput): Promise<RouteAnswer> {
-  const { query, headers, signal } = input;
+  const { query, headers, call } = input;
+  const { signal } = call;
   // What a browser remembers is newer than what its page was made with.
   const cursor = headers['Last-Event-ID'] ?? query['cursor'] ?? '';
   const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
   const watch = watchEventsFromWire(request);
   // A watch from now must stand behind everything that was acknowledged before it was asked for.
-  await modules.reads.pass(patienceMs(input.patienceMs));
-  const responses = modules.eventWatch.watch(watch, signal);
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
   // A cursor that is too old is told with a status.
   const first = await responses.next();
   const events = eventsOf(first.done === true ? [] : [first.value], responses);
@@ -134,7 +137,8 @@ function logsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
 }
 
 async function readLogs(modules: StreamModules, input: RouteInput): Promise<RouteAnswer> {
-  const { path, query, signal, accept } = input;
+  const { path, query, call, accept } = input;
+  const { signal } = call;
   const { stream, ...fields } = query;
   const request = wireFromJson('GetJobLogsRequest', { ...fields, ...path }) as unknown as WireGetJobLogsRequest;
   const asked = jobLogsFromWire(request);
@@ -143,9 +147,9 @@ async function readLogs(modules: StreamModules, input: RouteInput): Promise<Rout
     stdout: asked.stdoutPosition,
     stderr: asked.stderrPosition,
   };
-  await modules.reads.pass(patienceMs(input.patienceMs));
+  await modules.reads.pass(patienceMs(call.remainingMs));
   // Told with a status, before the stream begins.
-  await checkAttempt(modules, asked);
+  await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
   const follower = new LogFollower(asked.jobId, from, asked, modules);
   const chunks = wanted(
     asked.follow ? follower.follow(signal) : follower.readNow(signal),

@@ -7,6 +7,7 @@ export interface GreetRequest {
   'members'?: readonly (_synod_v1_GroupMember)[] | undefined;
   'nodeId'?: (string) | undefined;
   'storageId'?: (string) | undefined;
+  'needsTokens'?: (boolean) | undefined;
 }
 
 export interface GreetRequest__Output {
@@ -14,4 +15,5 @@ export interface GreetRequest__Output {
   'members': (_synod_v1_GroupMember__Output)[];
   'nodeId': (string);
   'storageId': (string);
+  'needsTokens': (boolean);
 }

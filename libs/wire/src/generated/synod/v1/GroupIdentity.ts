@@ -9,6 +9,7 @@ export interface GroupIdentity {
   'base'?: (number | string | Long) | undefined;
   'members'?: (_synod_v1_MemberSet | null) | undefined;
   'formerClusterIds'?: readonly (string)[] | undefined;
+  'needsTokens'?: (boolean) | undefined;
 }
 
 export interface GroupIdentity__Output {
@@ -17,4 +18,5 @@ export interface GroupIdentity__Output {
   'base': (string);
   'members': (_synod_v1_MemberSet__Output | null);
   'formerClusterIds': (string)[];
+  'needsTokens': (boolean);
 }

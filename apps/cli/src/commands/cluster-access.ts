@@ -1,0 +1,54 @@
+import type { AccessMode, AccessReport, RefusedCaller } from '@synod/client';
+import type { UsageCommand } from '@synod/config';
+import { withExamples } from '../flags.js';
+import { renderTable, type Column } from '../output/table.js';
+import { shortLocalTime } from '../output/times.js';
+import type { CliSession } from '../session.js';
+
+const COLUMNS: readonly Column<RefusedCaller>[] = [
+  { title: 'last', value: ({ lastAtMs }) => shortLocalTime(lastAtMs) },
+  { title: 'who', value: ({ principal }) => principal || '-', shrinks: true },
+  { title: 'from', value: ({ address }) => address || '-' },
+  { title: 'why', value: ({ reason }) => reason },
+  { title: 'call', value: ({ method }) => method },
+  { title: 'calls', value: ({ calls }) => String(calls), align: 'right', dispensable: 1 },
+  { title: 'at', value: ({ coordinatorId }) => coordinatorId, dispensable: 0 },
+];
+
+export function addAccessCommand(cluster: UsageCommand, session: CliSession): void {
+  const access = cluster.command('access').summary('whether people and programs need tokens');
+  const report = access.command('report').summary('list who is refused, or would be, since the coordinators started');
+  withExamples(report, [['synod cluster access report', 'who still needs a token before they are demanded']]);
+  report.action(async () => session.show(await session.client.access.report(), (shown) => reportText(session, shown)));
+
+  const tokens = access
+    .command('tokens')
+    .summary('demand tokens from now on')
+    .description('Demands tokens from now on, without a pause. If no admin has one, one is made and printed.');
+  withExamples(tokens, [['synod cluster access tokens --output json', 'an object: access, adminToken']]);
+  tokens.action(() => set(session, 'tokens'));
+
+  const open = access.command('open').summary('let whoever can connect do everything');
+  withExamples(open, [['synod cluster access open', 'the tokens are kept']]);
+  open.action(() => set(session, 'open'));
+}
+
+async function set(session: CliSession, access: AccessMode): Promise<void> {
+  const { adminToken } = await session.client.access.set(access);
+  const said = access === 'open' ? 'the cluster is open' : 'the cluster needs tokens';
+  await session.show({ access, adminToken }, () => `${adminToken || said}\n`);
+  if (adminToken !== '' && !session.structured)
+    session.note(`${said}; this is an admin's, shown this once: synod login keeps it`);
+}
+
+function reportText(session: CliSession, { access, refused, obstacles, unreachable }: AccessReport): string {
+  const who = refused.length === 0 ? 'nobody' : 'these';
+  const lines = [
+    ...obstacles.map((obstacle) => `Tokens can't be demanded yet: ${obstacle}.`),
+    ...unreachable.map((id) => `${id} gave no answer: its callers are missing.`),
+    access === 'open'
+      ? `The cluster is open. With tokens it would have refused ${who}.`
+      : `The cluster needs tokens. It has refused ${who}.`,
+  ];
+  return `${lines.join('\n')}\n${refused.length === 0 ? '' : renderTable(COLUMNS, refused, session.io.stdout, session.paint)}`;
+}

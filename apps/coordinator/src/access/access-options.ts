@@ -1,0 +1,39 @@
+import { option, UsageError } from '@synod/config';
+import { clusterKeyIn, isLoopback, ownCertificate, parseAddress } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+
+export const ACCESS_OPTIONS = {
+  access: option.choice({
+    summary:
+      'Whether people and programs need tokens. Counts when a cluster is founded, the same on every member; later `synod cluster access` changes it. ' +
+      'Default: tokens with a certificate that names this coordinator, or with a cluster key beyond loopback; else open',
+    choices: ['open', 'tokens'],
+    group: 'Security',
+  }),
+};
+
+/** Whether it can tell the processes of its cluster from other callers. Else tokens protect nothing: anybody could call as a coordinator. */
+export function knowsProcesses(security: RpcSecurity): boolean {
+  return ownCertificate(security)?.identity !== undefined || clusterKeyIn(security) !== undefined;
+}
+
+export interface FoundingAccess {
+  readonly access?: 'open' | 'tokens' | undefined;
+  readonly listen: string;
+  readonly security: RpcSecurity;
+}
+
+/** Whether a group of so many, founded with these options, needs tokens. */
+export function foundedWithTokens({ access, listen, security }: FoundingAccess, members: number): boolean {
+  if (access === undefined) {
+    return (
+      knowsProcesses(security) && (ownCertificate(security) !== undefined || !isLoopback(parseAddress(listen).host))
+    );
+  }
+  if (access === 'tokens' && members > 1 && !knowsProcesses(security)) {
+    const message =
+      'with --access tokens the coordinators have to know each other: give each a certificate of `synod tls issue`, or all the same --cluster-key-file';
+    throw new UsageError({ code: 'invalidCombination', option: 'access' }, message);
+  }
+  return access === 'tokens';
+}

@@ -1,0 +1,52 @@
+import { CommandRefusedError } from '@synod/contracts';
+import { coversQueue } from '@synod/jobs';
+import type { CommandCaller, JobId, JobRecord, TokenRecord } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+
+/** Whom the gate has found behind a call. */
+export interface Caller extends CommandCaller {
+  readonly method: string;
+  /** As records name it; empty when nothing is known. */
+  readonly principal: string;
+  /** The token by which it may make this call. */
+  readonly token: TokenRecord | undefined;
+  /** The only queues that it may see; none: all. */
+  readonly queues: readonly string[];
+  /** Set when it has lost its right in the middle of the call. */
+  readonly endedBy?: Error;
+}
+
+const callers = new WeakMap<CallContext, Caller>();
+
+export function setCaller(call: CallContext, caller: Caller): void {
+  callers.set(call, caller);
+}
+
+/** Undefined for a call that passed no gate. */
+export function callerOf(call: CallContext): Caller | undefined {
+  return callers.get(call);
+}
+
+export function queuesOf(call: CallContext): readonly string[] {
+  return callers.get(call)?.queues ?? [];
+}
+
+export function maySee(call: CallContext, queue: string): boolean {
+  return coversQueue({ queues: queuesOf(call) }, queue);
+}
+
+/** Throws `wrongQueue`. */
+export function checkQueue(call: CallContext, queue: string): void {
+  if (!maySee(call, queue)) throw new CommandRefusedError({ code: 'wrongQueue', queue });
+}
+
+type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;
+
+/** Finds jobs for this caller: rejects with `wrongQueue` for one of a queue that it may not see. */
+export function findJobFor(call: CallContext, findJob: FindJob): FindJob {
+  return async (jobId) => {
+    const job = await findJob(jobId);
+    if (job !== undefined) checkQueue(call, job.spec.queue);
+    return job;
+  };
+}

@@ -1,0 +1,91 @@
+import { appendFile, rename, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Logger } from '@synod/base';
+
+export interface Refusal {
+  readonly principal: string;
+  readonly address: string;
+  readonly method: string;
+  readonly reason: string;
+}
+
+export interface RefusedCaller extends Refusal {
+  readonly calls: number;
+  readonly lastAtMs: number;
+}
+
+export const REFUSALS_FILE = 'refusals.log';
+const MAX_FILE_BYTES = 4 * 1024 * 1024;
+/** Lines that wait for the disk, at most; further ones are only counted. */
+const MAX_UNWRITTEN = 1_000;
+const MAX_CALLERS = 1_000;
+
+/** Whom this coordinator refused. Anybody can cause a refusal, so none is replicated, and all that is kept is bounded. */
+export class Refusals {
+  /** The one that called longest ago comes first. */
+  private readonly callers = new Map<string, RefusedCaller>();
+  private readonly file: string;
+  private unwritten: object[] = [];
+  private leftOut = 0;
+  private writing: Promise<void> | undefined;
+  private isFailing = false;
+
+  constructor(
+    directory: string,
+    private readonly modules: { readonly clock: Pick<Clock, 'wallMs'>; readonly logger: Logger },
+    private readonly maxFileBytes = MAX_FILE_BYTES,
+  ) {
+    this.file = join(directory, REFUSALS_FILE);
+  }
+
+  /** For the report alone: an open cluster lets the call pass. */
+  count({ principal, address, method }: Omit<Refusal, 'reason'>, reason: string, calls = 1): void {
+    const key = `${principal}\n${address}\n${reason}`;
+    const before = this.callers.get(key)?.calls ?? 0;
+    this.callers.delete(key);
+    this.callers.set(key, {
+      principal,
+      address,
+      method,
+      reason,
+      calls: before + calls,
+      lastAtMs: this.modules.clock.wallMs(),
+    });
+    if (this.callers.size > MAX_CALLERS) this.callers.delete(this.callers.keys().next().value ?? '');
+  }
+
+  /** For the report, and as a line of JSON in the file. */
+  record(caller: Omit<Refusal, 'reason'>, reason: string): void {
+    this.count(caller, reason);
+    const { principal, address, method } = caller;
+    const at = new Date(this.modules.clock.wallMs()).toISOString();
+    if (this.unwritten.length < MAX_UNWRITTEN) this.unwritten.push({ at, reason, method, principal, address });
+    else this.leftOut += 1;
+    this.writing ??= this.write();
+  }
+
+  report(): readonly RefusedCaller[] {
+    return [...this.callers.values()];
+  }
+
+  async written(): Promise<void> {
+    await this.writing;
+  }
+
+  private async write(): Promise<void> {
+    while (this.unwritten.length > 0) {
+      const lines = [...this.unwritten, ...(this.leftOut > 0 ? [{ leftOut: this.leftOut }] : [])];
+      this.unwritten = [];
+      this.leftOut = 0;
+      try {
+        await appendFile(this.file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''), { mode: 0o600 });
+        if ((await stat(this.file)).size > this.maxFileBytes) await rename(this.file, `${this.file}.1`);
+        this.isFailing = false;
+      } catch (error) {
+        if (!this.isFailing) this.modules.logger.warn({ error, file: this.file }, 'refusals could not be written down');
+        this.isFailing = true;
+      }
+    }
+    this.writing = undefined;
+  }
+}

@@ -1,0 +1,25 @@
+import type { CallContext } from '@synod/rpc';
+import type { WireWatchEventsResponseInput } from '@synod/wire';
+import type { ServiceContext } from '../services/service-context.js';
+import { maySee, queuesOf } from './caller.js';
+
+/** A caller that is kept to some queues gets the events of their jobs, and no others. */
+export async function* visibleEvents(
+  responses: AsyncIterable<WireWatchEventsResponseInput>,
+  call: CallContext,
+  findJob: ServiceContext['findJob'],
+): AsyncGenerator<WireWatchEventsResponseInput> {
+  for await (const response of responses) {
+    if (queuesOf(call).length === 0) {
+      yield response;
+      continue;
+    }
+    const { events = [] } = response;
+    const visible = new Set<string | undefined>();
+    for (const jobId of new Set(events.map((event) => event.jobId))) {
+      const job = jobId ? await findJob(jobId) : undefined;
+      if (job !== undefined && maySee(call, job.spec.queue)) visible.add(jobId);
+    }
+    yield { ...response, events: events.filter(({ jobId }) => visible.has(jobId)) };
+  }
+}

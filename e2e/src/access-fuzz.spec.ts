@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js';
+import type { Entrance } from './harness/closed-cluster.js';
+
+/** `SYNOD_E2E_MESSAGES=1000000` is the long run; it prints its figures. */
+const MESSAGES = Number(process.env['SYNOD_E2E_MESSAGES'] ?? 2_000);
+const AT_ONCE = 32;
+
+/** Some bytes flipped, cut, inserted or repeated, as `dice` say. */
+function mutated(bytes: Buffer, dice: Buffer): Buffer {
+  const at = dice.readUInt16LE(1) % (bytes.length + 1);
+  const [head, tail] = [bytes.subarray(0, at), bytes.subarray(at)];
+  const ways = [
+    [head, Buffer.of((tail[0] ?? 0) ^ (1 << (dice.readUInt8(3) % 8))), tail.subarray(1)],
+    [head.subarray(0, -1)],
+    [head, dice.subarray(3, 8), tail],
+    [head, Buffer.alloc(10, 0xff), tail],
+    [bytes, head],
+  ];
+  return Buffer.concat(ways[dice.readUInt8(0) % ways.length] ?? []);
+}
+
+const printable = (bytes: Buffer): string =>
+  bytes.toString('latin1').replace(/[^!-~]/g, (it) => `%${it.charCodeAt(0).toString(16)}`);
+
+describe('mutated messages at every method and route', () => {
+  it(
+    'crash nothing, and without a right to it read and change nothing',
+    async () => {
+      const { cluster, ann, entrances, stop } = await closedCluster();
+      try {
+        const { access } = cluster.client;
+        const [revoked, reader] = [
+          await access.createToken({ role: 'admin' }),
+          await access.createToken({ role: 'reader', queues: ['red'] }),
+        ];
+        await access.revokeToken(revoked.id);
+        const state = async () => ({
+          jobs: (await cluster.status()).jobsByState,
+          tokens: await access.tokens(),
+          newest: await access.audit().next(),
+          queues: await cluster.client.queues.list(),
+        });
+        const before = await state();
+        const [wrong, memory, statuses] = [[] as string[], [] as unknown[], {} as Record<string, number>];
+        const send = async (number: number): Promise<void> => {
+          const dice = createHash('sha256').update(String(number)).digest();
+          const entrance = entrances[number % entrances.length] as Entrance;
+          // Streams that the reader may open would have to be cancelled, which HTTP/2 allows a thousand times.
+          const valid = entrance.name.startsWith('watch') ? '' : reader.token;
+          const token = [
+            '',
+            revoked.token,
+            printable(mutated(Buffer.from(`${cluster.token.slice(0, -2)}!!`), dice.subarray(8))),
+            valid,
+          ][dice.readUInt8(24) % 4];
+          const changesPath = entrance.body === undefined || dice.readUInt8(25) % 8 === 0;
+          const path = changesPath
+            ? `/${printable(mutated(Buffer.from(entrance.path.slice(1)), dice.subarray(16)))}`
+            : entrance.path;
+          const { status, text } = await knock(
+            ann,
+            { ...entrance, path, body: entrance.body && mutated(entrance.body, dice) },
+            token,
+          );
+          statuses[status] = (statuses[status] ?? 0) + 1;
+          if (text.includes(CONFIDENTIAL) || text.includes('errorId') || /\.cjs:\d/.test(text))
+            wrong.push(`${number} ${path} ${text.slice(0, 300)}`);
+          if (number % (MESSAGES / 10) === 0)
+            memory.push(/RssAnon:\s*(.*)/.exec(readFileSync(`/proc/${cluster.process('c1').pid}/status`, 'utf8'))?.[1]);
+        };
+        let sent = 0;
+        await Promise.all(
+          Array.from({ length: AT_ONCE }, async () => {
+            while (sent < MESSAGES) await send((sent += 1));
+          }),
+        );
+        if (MESSAGES > 2_000) process.stderr.write(`${JSON.stringify({ statuses, memory })}\n`);
+        expect(wrong.slice(0, 5)).toEqual([]);
+        expect(Object.keys(statuses)).toEqual(
+          expect.arrayContaining(['UNAUTHENTICATED', 'PERMISSION_DENIED', '401', '403', 'OK']),
+        );
+        expect(await state()).toEqual(before);
+      } finally {
+        await stop();
+      }
+    },
+    180_000 + MESSAGES * 5,
+  );
+});

@@ -1,0 +1,140 @@
+import type { TokenRequest } from '@synod/client';
+import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js';
+import type { RawCaller } from './harness/raw-caller.js';
+import { Authority, until } from './index.js';
+
+// Who may call what, written down apart from the coordinator's own table. Whatever is added to the schemas is expected to be refused to all,
+// until it is named here.
+const names = (text: string): string[] => text.trim().split(/\s+/);
+const PUBLIC = names('health readiness openapi');
+const OF_NO_QUEUE = names('getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes');
+const READER = [
+  ...OF_NO_QUEUE,
+  ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
+  previewSchedule getQueue listQueues showPlacement simulatePlacement`),
+];
+const SUBMITTER = [
+  ...READER,
+  ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
+  pauseSchedule resumeSchedule triggerSchedule backfillSchedule`),
+];
+const OPERATOR = [
+  ...SUBMITTER,
+  ...names(`setQueue pauseQueue resumeQueue resetQueue redriveQueue setWorkerScheduling transferLeadership
+  getAccessReport listAudit`),
+];
+const WORKER = names('getCaller checkFence session heartbeat pushLogs');
+const ADMIN = [
+  ...OPERATOR,
+  ...WORKER,
+  ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),
+];
+
+describe('every method and route of a coordinator with TLS and tokens', () => {
+  let closed: Awaited<ReturnType<typeof closedCluster>>;
+  beforeAll(async () => {
+    closed = await closedCluster();
+  }, 120_000);
+  afterAll(() => closed.stop(), 60_000);
+  jest.setTimeout(120_000);
+
+  const token = (request: TokenRequest) => closed.cluster.client.access.createToken(request);
+
+  /** Calls them all. Each refusal has the status that goes with its reason, and comes to stand in the coordinator's file. */
+  async function tryAll(caller: RawCaller, secret = '') {
+    const before = closed.refusals().length;
+    const [passed, refused, said] = [new Set<string>(), [] as { method: string; reason: string }[], [] as string[]];
+    for (const entrance of closed.entrances) {
+      const { status, reason, text } = await knock(caller, entrance, secret);
+      said.push(text);
+      expect(`${entrance.name} ${status}`).not.toMatch(/ (INTERNAL|UNKNOWN|500)$/);
+      if (['UNAUTHENTICATED', '401', 'PERMISSION_DENIED', '403'].includes(status)) {
+        expect(['UNAUTHENTICATED', '401'].includes(status)).toBe(/^TOKEN_|^UNIDENTIFIED/.test(reason));
+        refused.push({ method: entrance.name, reason });
+      } else if (entrance.name === 'submitStream' && text.includes('WRONG_QUEUE'))
+        refused.push({ method: entrance.name, reason: 'WRONG_QUEUE' });
+      else passed.add(entrance.name);
+    }
+    await until('all refusals in the file', () => closed.refusals().length >= before + refused.length || undefined);
+    expect(closed.refusals().slice(before)).toMatchObject(refused);
+    const reasons = new Set(refused.filter(({ method }) => method !== 'bootstrapToken').map(({ reason }) => reason));
+    return { passed, reasons, leaks: said.join().includes(CONFIDENTIAL), refused };
+  }
+  const only = (passed: readonly string[], ...reasons: string[]) => ({
+    passed: new Set([...PUBLIC, ...passed]),
+    reasons: new Set(reasons),
+  });
+
+  it('is closed without a token, and to one that is unknown, revoked or expired', async () => {
+    const { ann, cluster } = closed;
+    const [revoked, expired] = [await token({ role: 'admin' }), await token({ role: 'admin', ttlMs: 1_000 })];
+    await cluster.client.access.revokeToken(revoked.id);
+    expect(await tryAll(ann)).toMatchObject({ ...only([], 'TOKEN_MISSING', 'WRONG_ROLE'), leaks: false });
+    expect(await tryAll(ann, `${cluster.token}x`)).toMatchObject({ ...only([], 'TOKEN_INVALID'), leaks: false });
+    expect(await tryAll(ann, revoked.token)).toMatchObject({ ...only([], 'TOKEN_REVOKED'), leaks: false });
+    await until('its end', async () => (await cluster.client.access.tokens()).find(({ state }) => state === 'expired'));
+    expect(await tryAll(ann, expired.token)).toMatchObject({ ...only([], 'TOKEN_EXPIRED'), leaks: false });
+  });
+
+  it('shows and changes nothing of another queue', async () => {
+    const red = await token({ role: 'operator', queues: ['red'] });
+    // Lists leave out what is of others. A preview of a bare expression is of no queue.
+    const filtered = names('listJobs listQueues listSchedules watchEvents previewSchedule');
+    expect(await tryAll(closed.ann, red.token)).toMatchObject({
+      ...only([...OF_NO_QUEUE, ...filtered], 'WRONG_QUEUE', 'WRONG_ROLE'),
+      leaks: false,
+    });
+  });
+
+  it('lets an agent be itself, and nobody else', async () => {
+    const agent = closed.callerWith(await closed.authority.issue('agent', 'w1'));
+    expect(await tryAll(agent)).toMatchObject({
+      ...only(names('pushLogs listNodes watchNodes'), 'OTHER_NAME', 'WRONG_ROLE', 'TOKEN_MISSING'),
+      leaks: false,
+    });
+  });
+
+  it('lets no coordinator speak as another member', async () => {
+    const coordinator = closed.callerWith(await closed.authority.issue('coordinator', 'c2'));
+    for (const entrance of closed.entrances.filter(({ name }) => /^(fetch|joinGroup)|registerNode/.test(name))) {
+      const before = closed.refusals().length;
+      expect(await coordinator.grpc(entrance.path, entrance.body as Buffer, '')).toMatchObject({
+        status: 'PERMISSION_DENIED',
+      });
+      expect(await until('its line', () => closed.refusals()[before])).toMatchObject({
+        method: entrance.name,
+        reason: 'OTHER_NAME',
+      });
+    }
+  });
+
+  it.each([
+    ['reader', READER],
+    ['worker', WORKER],
+    ['submitter', SUBMITTER],
+    ['operator', OPERATOR],
+    ['admin', ADMIN],
+  ] as const)('gives a token of the role %s its part, at both doors', async (role, part) => {
+    const found = await tryAll(closed.ann, (await token({ role })).token);
+    expect(found).toMatchObject({ ...only(part, 'WRONG_ROLE'), leaks: role !== 'worker' });
+    expect(found.refused.filter(({ method }) => part.includes(method))).toEqual([]);
+  });
+
+  it('has no connection for a certificate that has expired, or is of another authority, whatever its token', async () => {
+    const other = await Authority.create();
+    const strangers = {
+      CERT_HAS_EXPIRED: closed.callerWith(await closed.authority.issue('client', 'late', -60_000)),
+      UNABLE_TO_VERIFY_LEAF_SIGNATURE: closed.callerWith(await other.issue('coordinator', 'c1')),
+    };
+    other.remove();
+    for (const [reason, caller] of Object.entries(strangers)) {
+      const statuses = new Set<string>();
+      const routes = closed.entrances.filter(({ verb }) => verb !== 'gRPC').length;
+      for (const entrance of closed.entrances)
+        statuses.add((await knock(caller, entrance, closed.cluster.token)).status);
+      expect(statuses).toEqual(new Set(['UNAVAILABLE']));
+      // A connection for each route, and one at least for all of gRPC.
+      await until(reason, () => closed.refusals().filter((it) => it.reason === reason).length > routes || undefined);
+    }
+  });
+});

@@ -1,0 +1,110 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Authority } from './authority.js';
+import type { TlsFiles } from './authority.js';
+import { LocalCluster } from './cluster.js';
+import { METHODS, RawCaller } from './raw-caller.js';
+
+/** In the job and the schedule of the queue `blue`: who isn't let in never reads it. */
+export const CONFIDENTIAL = 'confidential-7f3a';
+
+/** A method of gRPC or a route of HTTP, with a request that makes sense. */
+export interface Entrance {
+  readonly name: string;
+  /** `gRPC`, or the method of HTTP. */
+  readonly verb: string;
+  readonly path: string;
+  readonly body: Buffer | undefined;
+}
+
+interface Operation {
+  readonly operationId: string;
+  readonly requestBody?: { readonly content: Record<string, { readonly example: unknown }> };
+}
+
+/** One coordinator with TLS and tokens, and all its entrances as its own schemas list them. */
+export async function closedCluster() {
+  const authority = await Authority.create();
+  await authority.issue('coordinator', 'c1');
+  const security = await authority.issue('client', 'ann');
+  const cluster = await LocalCluster.start({
+    coordinators: 1,
+    agents: 0,
+    security,
+    needsTokens: true,
+    argsOf: (id) => authority.flagsOf(id),
+  });
+  const callers: RawCaller[] = [];
+  const callerWith = (files: TlsFiles): RawCaller => {
+    const port = Number(new URL(cluster.httpOf('c1')).port);
+    const caller = new RawCaller(cluster.addressOf('c1'), port, { ...files, tlsCaFile: security.tlsCaFile });
+    callers.push(caller);
+    return caller;
+  };
+  const job = { queue: 'blue', exec: { command: CONFIDENTIAL } };
+  const { jobId } = await cluster.client.submit(job);
+  await cluster.client.schedules.set('nightly', { cron: '0 0 29 2 *', job });
+  const ann = callerWith(security);
+  const { paths } = JSON.parse((await ann.http('GET', '/openapi.json', '')).text) as {
+    paths: Record<string, Record<string, Operation>>;
+  };
+  const file = join(cluster.dataOf('c1'), 'refusals.log');
+  return {
+    ...{ cluster, authority, ann, callerWith, entrances: entrancesOf(paths, jobId) },
+    /** Lines of the coordinator's file. */
+    refusals: () =>
+      (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []).map(
+        (line) => JSON.parse(line) as { method: string; reason: string },
+      ),
+    stop: async () => {
+      for (const caller of callers) caller.close();
+      await cluster.stop();
+      authority.remove();
+    },
+  };
+}
+
+function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: string): Entrance[] {
+  const ids: Readonly<Record<string, string>> = {
+    jobId,
+    queue: 'blue',
+    scheduleId: 'nightly',
+    workerId: 'w9',
+    id: 'c9',
+  };
+  const job = { queue: 'blue', exec: { command: 'true' } };
+  const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };
+  // One object serves all methods, as each takes the fields that it has.
+  const fields = {
+    ...{ ...ids, ...node, spec: { ...job, job, cron: '0 0 29 2 *' }, specs: [job], submissions: [{ specs: [job] }] },
+    ...{ priority: 1, settings: {}, fencingToken: 1, fromMs: 1, toMs: 2, hello: node, node, member: node },
+  };
+  const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({
+    name,
+    verb: 'gRPC',
+    path,
+    body: requestSerialize(fields),
+  }));
+  const routes = Object.entries(paths).flatMap(([path, operations]) =>
+    Object.entries(operations).map(([verb, { operationId: name, requestBody }]) => {
+      const example = name === 'setAccess' ? { access: 'tokens' } : requestBody?.content['application/json']?.example;
+      const filled =
+        path.replace(/\{(\w+)\}/, (_all, id: string) => ids[id] ?? '') +
+        (name === 'checkFence' ? '?fencingToken=1' : '');
+      return {
+        name,
+        verb: verb.toUpperCase(),
+        path: filled,
+        body: example === undefined ? undefined : Buffer.from(JSON.stringify(example)),
+      };
+    }),
+  );
+  return [...methods, ...routes];
+}
+
+export function knock(caller: RawCaller, { verb, path, body }: Entrance, token = '') {
+  // The mark by which coordinators pass calls on must open nothing to others.
+  return verb === 'gRPC'
+    ? caller.grpc(path, body ?? Buffer.of(), token, { 'synod-relayed': '1' })
+    : caller.http(verb, path, token, body);
+}

@@ -1,0 +1,107 @@
+import { readFileSync } from 'node:fs';
+import { Agent, request } from 'node:https';
+import { Client, credentials, Metadata } from '@grpc/grpc-js';
+import type { ServiceDefinition } from '@grpc/grpc-js';
+import { toRpcError } from '@synod/rpc';
+import { services } from '@synod/wire';
+import type { TlsFiles } from './authority.js';
+
+/** Every method of a coordinator, by its name such as `getJob`. */
+export const METHODS = new Map(
+  Object.values(services).flatMap(({ service }) =>
+    Object.values(service as ServiceDefinition).map((it) => [it.originalName ?? '', it] as const),
+  ),
+);
+
+export interface RawAnswer {
+  /** `OK`, a status of gRPC or HTTP, or `UNAVAILABLE` without a connection. */
+  readonly status: string;
+  readonly reason: string;
+  /** All that was said; of a stream its first part. */
+  readonly text: string;
+}
+
+/** Calls one coordinator of a test by TLS, without the checks of our own client. */
+export class RawCaller {
+  private readonly client: Client;
+  private readonly agent: Agent;
+
+  constructor(
+    address: string,
+    private readonly httpPort: number,
+    files: TlsFiles,
+  ) {
+    const [ca, key, cert] = [files.tlsCaFile, files.tlsKeyFile, files.tlsCertFile].map((file) => readFileSync(file));
+    this.client = new Client(address, credentials.createSsl(ca, key, cert), {
+      'grpc.enable_http_proxy': 0,
+      'grpc.enable_retries': 0,
+    });
+    this.agent = new Agent({ ca, key, cert, keepAlive: true });
+  }
+
+  /** On the wire all kinds of calls look the same. */
+  grpc(
+    path: string,
+    message: Buffer,
+    token: string,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<RawAnswer> {
+    const metadata = Metadata.fromHttp2Headers({ ...headers, ...bearer(token) });
+    const call = this.client.makeBidiStreamRequest(
+      path,
+      (it: Buffer) => it,
+      (it) => it,
+      metadata,
+    );
+    return new Promise((resolve) => {
+      call.on('data', (data: Buffer) => {
+        resolve({ status: 'OK', reason: '', text: data.toString('latin1') });
+        if (/Watch|Logs|Backup/.test(path)) call.cancel();
+      });
+      call.on('error', (error) => {
+        const { facts } = toRpcError(error);
+        resolve({ status: facts.status, reason: facts.reason, text: JSON.stringify(facts) });
+      });
+      call.on('end', () => resolve({ status: 'OK', reason: '', text: '' }));
+      call.end(message);
+    });
+  }
+
+  http(method: string, path: string, token: string, body?: Buffer): Promise<RawAnswer> {
+    const headers = {
+      ...bearer(token),
+      ...(body ? { 'content-type': 'application/json', 'content-length': body.length } : {}),
+    };
+    return new Promise((resolve) => {
+      const asking = request(
+        { host: '127.0.0.1', port: this.httpPort, agent: this.agent, method, path, headers },
+        (response) => {
+          const { statusCode = 0 } = response;
+          let text = '';
+          response.on('data', (part) => {
+            text += String(part);
+            if (response.headers['content-type']?.includes('event-stream')) response.destroy();
+          });
+          response.on('close', () =>
+            resolve({
+              status: statusCode < 300 ? 'OK' : String(statusCode),
+              reason: /"code":"([A-Z_]+)"/.exec(text)?.[1] ?? '',
+              text,
+            }),
+          );
+        },
+      );
+      asking.on('error', ({ message }) => resolve({ status: 'UNAVAILABLE', reason: '', text: message }));
+      asking.end(body);
+    });
+  }
+
+  close(): void {
+    this.client.close();
+    this.agent.destroy();
+  }
+}
+
+function bearer(token: string): Record<string, string> {
+  return token === '' ? {} : { authorization: `Bearer ${token}` };
+}

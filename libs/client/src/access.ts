@@ -1,0 +1,128 @@
+import { randomBytes } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
+import { bootstrapFile, callUnary, RpcError, unavailable } from '@synod/rpc';
+import {
+  readAccessToken,
+  readAuditRecord,
+  readGetAccessReportResponse,
+  readGetCallerResponse,
+  writeCreateTokenRequest,
+  writeListAuditRequest,
+  writeSetAccessRequest,
+} from '@synod/wire';
+import type {
+  AccessMode,
+  AccessReport,
+  AccessToken,
+  AuditFilter,
+  AuditRecord,
+  Caller,
+  NewToken,
+  TokenRequest,
+} from './access-types.js';
+import type { CallOptions, Calls } from './calls.js';
+import { checked } from './convert/checks.js';
+import { scheduleSpecOf } from './convert/schedule.js';
+import { clientError } from './errors.js';
+
+/** A try that is given up too soon leaves a token whose secret nobody has. */
+const PATIENT = { enoughMs: 10_000 };
+
+/** Tokens, whether they are needed, and who did what. */
+export class AccessClient {
+  /** @internal Made by the client: `client.access`. */
+  constructor(private readonly calls: Calls) {}
+
+  async createToken(token: TokenRequest, options: CallOptions = {}): Promise<NewToken> {
+    const request = writeCreateTokenRequest(checked('CreateTokenRequest', token));
+    return this.calls.withFailover(({ access }, once) => callUnary(access, 'createToken', request, once), {
+      ...PATIENT,
+      ...options,
+    });
+  }
+
+  /** An admin's token, for a process that can write the data directory of one of this client's coordinators. */
+  async bootstrapToken(directory: string, options: CallOptions = {}): Promise<NewToken> {
+    const proof = randomBytes(32).toString('base64url');
+    const file = bootstrapFile(directory, proof);
+    await writeFile(file, '', { mode: 0o600 }).catch((cause: NodeJS.ErrnoException) => {
+      throw clientError(
+        'permissionDenied',
+        `${directory} can't be written (${cause.code ?? cause.message}): name the --data of a coordinator on this host, as root or as its user`,
+        { cause },
+      );
+    });
+    const unasked = new Set(this.calls.channels.addresses);
+    const elsewhere = `${directory} is not the data directory of a coordinator that answers at ${[...unasked].join(', ')}: give the address of the one on this host`;
+    try {
+      return await this.calls.withFailover(
+        async ({ access, address }, once) => {
+          try {
+            return await callUnary(access, 'bootstrapToken', { proof }, once);
+          } catch (error) {
+            if (!(error instanceof RpcError) || error.reason !== 'PROOF_MISSING') throw error;
+            unasked.delete(address);
+            const { reason } = error;
+            throw unasked.size > 0
+              ? unavailable(reason, elsewhere)
+              : clientError('permissionDenied', elsewhere, { reason });
+          }
+        },
+        { ...PATIENT, ...options },
+      );
+    } finally {
+      await rm(file, { force: true });
+    }
+  }
+
+  /** Oldest first, also those that have ended. */
+  async tokens(options: CallOptions = {}): Promise<readonly AccessToken[]> {
+    const { tokens } = await this.calls.withFailover(
+      ({ access }, once) => callUnary(access, 'listTokens', {}, once),
+      options,
+    );
+    return tokens.map(readAccessToken);
+  }
+
+  /** @throws SynodClientError `notFound` */
+  async revokeToken(id: string, options: CallOptions = {}): Promise<void> {
+    await this.calls.withFailover(({ access }, once) => callUnary(access, 'revokeToken', { id }, once), options);
+  }
+
+  /** Who the cluster takes this client for. */
+  async caller(options: CallOptions = {}): Promise<Caller> {
+    return readGetCallerResponse(
+      await this.calls.withFailover(({ access }, once) => callUnary(access, 'getCaller', {}, once), options),
+    );
+  }
+
+  /** Who was refused since the coordinators started, or in an open cluster would have been. */
+  async report(options: CallOptions = {}): Promise<AccessReport> {
+    return readGetAccessReportResponse(
+      await this.calls.withFailover(({ access }, once) => callUnary(access, 'getAccessReport', {}, once), options),
+    );
+  }
+
+  /** `adminToken` is a new one when tokens are needed from now on and no admin had one; else it is empty. */
+  async set(mode: AccessMode, options: CallOptions = {}): Promise<{ readonly adminToken: string }> {
+    const request = writeSetAccessRequest(checked('SetAccessRequest', { access: mode }));
+    return this.calls.withFailover(({ access }, once) => callUnary(access, 'setAccess', request, once), {
+      ...PATIENT,
+      ...options,
+    });
+  }
+
+  /** Newest first; pages are fetched as they are read. */
+  async *audit(filter: AuditFilter = {}, options: CallOptions = {}): AsyncIterableIterator<AuditRecord> {
+    const request = writeListAuditRequest(checked('ListAuditRequest', filter));
+    do {
+      const page = await this.calls.withFailover(
+        ({ access }, once) => callUnary(access, 'listAudit', request, once),
+        options,
+      );
+      for (const record of page.records.map(readAuditRecord))
+        yield { ...record, formerSchedule: record.formerSchedule && scheduleSpecOf(record.formerSchedule) };
+      request.before = page.nextBefore;
+    } while (request.before !== '0');
+  }
+}

@@ -1,0 +1,114 @@
+import { tokenState } from '@synod/jobs';
+import type { AccessMode, AuditRecord, AuditSubject, NewToken, TokenRecord, TokenRole } from '@synod/jobs';
+import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, WORDS, writeAccessToken, writeQueueSettings } from '@synod/wire';
+import type {
+  WireAccessTokenInput,
+  WireAuditRecordInput,
+  WireCreateTokenRequest,
+  WireListAuditRequest,
+  WireSetAccessRequest,
+} from '@synod/wire';
+import { enumCodec } from './enums.js';
+import { givenSettings } from './queues.js';
+import { QUEUE_RULE } from './rules.js';
+import type { TimingFields } from './schedule-timing.js';
+import { scheduleSpecToWire } from './schedules.js';
+import { Violations } from './violations.js';
+
+// Requests of AccessService, validated, and its answers. Each function that reads throws `invalidRequest` with all violations.
+
+export const accessModes = enumCodec(WORDS.AccessMode);
+const tokenRoles = enumCodec(WORDS.TokenRole);
+const auditSubjects = enumCodec(WORDS.AuditSubject);
+
+const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.@-]+$/, form: 'letters, digits and . _ @ -' };
+const ID_RULE = {
+  maxCharacters: 256,
+  required: true,
+  pattern: /^[0-9a-f]{1,32}$/,
+  form: 'the id of a token, as `synod token list` shows it',
+};
+
+/** A token but for its secret. */
+export type TokenRequest = Omit<NewToken, 'tokenId' | 'hash'>;
+
+export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: number): TokenRequest {
+  const violations = new Violations();
+  const role = tokenRoles.fromWire(request.role);
+  if (role === undefined) violations.add('', 'role', `must be one of ${Object.keys(WORDS.TokenRole).join(', ')}`);
+  const name = violations.text('', 'name', request.name, NAME_RULE);
+  const queues = [...new Set(request.queues)].map((it) =>
+    violations.text('', 'queues', it, { ...QUEUE_RULE, required: true }),
+  );
+  if (queues.length > TOKEN_MAX_QUEUES) violations.add('', 'queues', `may be ${TOKEN_MAX_QUEUES} at most`);
+  if (queues.length > 0 && role === 'admin')
+    violations.add('', 'queues', 'would not hold an admin, who makes tokens: take the role operator');
+  const ttlMs = violations.integer('', 'ttl_ms', Number(request.ttlMs), {
+    min: 1_000,
+    max: TOKEN_TTL_MAX_MS,
+    fallback: 0,
+  });
+  violations.throwIfAny();
+  return {
+    role: role as TokenRole,
+    name: name || String(role),
+    queues,
+    expiresAtMs: ttlMs === 0 ? undefined : nowMs + ttlMs,
+  };
+}
+
+/** A secret that is given in place of its id is refused here, and so stays out of the log. */
+export function tokenIdFromWire({ id }: { readonly id: string }): string {
+  const violations = new Violations();
+  violations.text('', 'id', id, ID_RULE);
+  violations.throwIfAny();
+  return id;
+}
+
+export function accessModeFromWire({ access }: WireSetAccessRequest): AccessMode {
+  const violations = new Violations();
+  const mode = accessModes.fromWire(access);
+  if (mode === undefined) violations.add('', 'access', 'must be open or tokens');
+  violations.throwIfAny();
+  return mode as AccessMode;
+}
+
+export function tokenToWire(token: TokenRecord, nowMs: number): WireAccessTokenInput {
+  return writeAccessToken({ ...token, id: token.tokenId, state: tokenState(token, nowMs) });
+}
+
+/** What is empty or undefined leaves nothing out. */
+export interface AuditQuery {
+  readonly sinceMs: number;
+  readonly subject: AuditSubject | undefined;
+  readonly target: string;
+  readonly principal: string;
+  readonly before: number;
+  readonly limit: number;
+}
+
+export function listAuditFromWire(request: WireListAuditRequest): AuditQuery {
+  const violations = new Violations();
+  const query = {
+    sinceMs: violations.unsigned('', 'since_ms', request.sinceMs),
+    subject: auditSubjects.fromWire(request.subject),
+    target: violations.text('', 'target', request.target, { maxCharacters: 256 }),
+    principal: violations.text('', 'principal', request.principal, { maxCharacters: 256 }),
+    before: violations.unsigned('', 'before', request.before) || Infinity,
+    limit: violations.integer('', 'page_size', request.pageSize, { min: 1, max: 1_000, fallback: 100 }),
+  };
+  violations.throwIfAny();
+  return query;
+}
+
+export function auditRecordToWire(
+  { subject, formerSchedule, formerQueue, ...record }: AuditRecord,
+  timingOf: (text: string) => TimingFields | undefined,
+): WireAuditRecordInput {
+  return {
+    ...record,
+    subject: auditSubjects.toWire[subject],
+    formerSchedule: formerSchedule ? scheduleSpecToWire(formerSchedule, timingOf(formerSchedule.timing)) : null,
+    formerQueue: formerQueue ? writeQueueSettings(givenSettings(formerQueue)) : null,
+  };
+}

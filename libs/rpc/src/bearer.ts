@@ -1,0 +1,36 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { InterceptingCall } from '@grpc/grpc-js';
+import type { Interceptor, Metadata } from '@grpc/grpc-js';
+import { RpcSetupError } from './rpc-error.js';
+
+/** Sends this header with each call of a client. */
+export function withHeader(name: string, value: string): Interceptor {
+  return (options, nextCall) =>
+    new InterceptingCall(nextCall(options), {
+      start: (metadata, listener, next) => {
+        metadata.set(name, value);
+        next(metadata, listener);
+      },
+    });
+}
+
+/** Shows a token with each call. Blanks around it, such as the end of a line of its file, are no part of it. Throws `tokenMalformed`. */
+export function withToken(token: string): Interceptor {
+  if (/^[!-~]+$/.test(token.trim())) return withHeader('authorization', `Bearer ${token.trim()}`);
+  throw new RpcSetupError(
+    { code: 'tokenMalformed' },
+    'A token is one word that begins with synod_, and this has other characters: copy it again.',
+  );
+}
+
+/** The token that a caller shows; undefined without one. */
+export function tokenIn(metadata: Metadata): string | undefined {
+  const [header] = metadata.get('authorization');
+  return typeof header === 'string' ? /^bearer +(.+)$/i.exec(header)?.[1] : undefined;
+}
+
+/** The file by which somebody proves that they can write a coordinator's directory. Who only sees its name doesn't learn the proof. */
+export function bootstrapFile(directory: string, proof: string): string {
+  return join(directory, `bootstrap-${createHash('sha256').update(proof).digest('hex')}`);
+}
