@@ -15,7 +15,7 @@ import {
 import { GuardedAttempt, type AttemptModules } from './attempt.js';
 import type { GuardedWork } from './guarded-work.js';
 import { GuardedRequest, type Requester } from './request-attempt.js';
-import type { LeaseWatch } from './watchdog.js';
+import type { LeaseWatch, WatchedLease } from './watchdog.js';
 
 /** A connection to an agent. */
 export interface AgentLink {
@@ -178,6 +178,7 @@ export class Guard {
     this.#attempts.set(order.key, attempt);
     // An order that lay in the socket while this process was frozen may have outlived its lease: then it never runs.
     this.#endLapsed(this.modules.clock.monotonicMs());
+    for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
     void attempt.run();
   }
 
@@ -206,15 +207,15 @@ export class Guard {
   }
 
   #watchLeases(): void {
-    const { leases } = this.modules;
-    if (leases === undefined) return;
-    const kept = this.#live().flatMap((it) => {
-      const { process } = it.snapshot();
-      if (process === null || process.pid === 0 || process.leaseMs === 0) return [];
-      const { root } = attemptDirectory(this.options.directory, process.key);
-      return [{ untilMs: this.#heardAtMs + process.leaseMs, process, root }];
-    });
-    leases.watch(kept);
+    this.modules.leases?.watch(this.#live().flatMap((it) => this.#leaseOf(it)));
+  }
+
+  /** None for a request, which has no process of its own. */
+  #leaseOf(attempt: GuardedWork): WatchedLease[] {
+    const { key, leaseMs, request } = attempt.order;
+    if (request !== undefined || leaseMs === 0) return [];
+    const { root } = attemptDirectory(this.options.directory, key);
+    return [{ untilMs: this.#heardAtMs + leaseMs, process: attempt.snapshot().process, root }];
   }
 
   /** One timer for all leases: it is set to the first that lapses unless the leader is heard again. */

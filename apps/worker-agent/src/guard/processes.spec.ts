@@ -176,6 +176,15 @@ describe('a lease that lapses while nobody can keep it', () => {
     own.process.kill('SIGKILL');
     await eventually('all are gone', () => sleepers.every((it) => !it.lives()));
   });
+
+  test('ends the attempt when its guard died the moment the command began', async () => {
+    const own = await startGuard(file, temporaryFolder());
+    const pidFile = join(temporaryFolder(), 'pid');
+    const script = `kill -9 ${String(own.process.pid)}; ${sleep(pidFile)} & wait`;
+    (await TestAgent.connect(own.data)).start(shellOrder('sudden', script, { leaseMs: 3_000 }));
+    const left = await sleeper(pidFile);
+    await eventually('it is gone', () => !left.lives());
+  });
 });
 
 test('a command can tell its attempt’s directory', async () => {

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
 import type { AttemptProcess } from '../shared/guard-protocol.js';
@@ -10,13 +10,16 @@ import { signalGroup } from '../shared/process-table.js';
 /** An attempt that has to end at a time by the host's clock. */
 export interface WatchedLease {
   readonly untilMs: number;
-  readonly process: AttemptProcess;
+  /** Null while it is being started: then its processes are found by their mark alone. */
+  readonly process: AttemptProcess | null;
   /** Directory of the attempt. */
   readonly root: string;
 }
 
 /** Ends attempts whose lease has lapsed when their guard can't. */
 export interface LeaseWatch {
+  /** One that is about to start. It is watched when this returns, as the guard may die the moment after its command began. */
+  add(lease: WatchedLease): void;
   /** All there are now. */
   watch(leases: readonly WatchedLease[]): void;
 }
@@ -79,6 +82,11 @@ export class Watchdog implements LeaseWatch {
     this.#table = join(directory, `leases.${process.pid}`);
   }
 
+  add(lease: WatchedLease): void {
+    this.#leases = [...this.#leases, lease];
+    if (existsSync('/proc/uptime')) this.#tell(() => appendFileSync(this.#table, lineOf(lease), { mode: 0o600 }));
+  }
+
   watch(leases: readonly WatchedLease[]): void {
     const isNews = leases.length > 0 || this.#leases.length > 0;
     this.#leases = leases;
@@ -98,9 +106,15 @@ export class Watchdog implements LeaseWatch {
 
   #write(): void {
     this.#isWriting = false;
-    try {
+    this.#tell(() => {
       writeFileSync(`${this.#table}.new`, this.#leases.map(lineOf).join(''), { mode: 0o600 });
       renameSync(`${this.#table}.new`, this.#table);
+    });
+  }
+
+  #tell(write: () => void): void {
+    try {
+      write();
       this.#shell ??= this.#start();
     } catch (error) {
       // Such as a full disk: by the old table it would end what has its lease extended.
@@ -125,7 +139,8 @@ export class Watchdog implements LeaseWatch {
   }
 }
 
-function lineOf({ untilMs, process: { pid, identity, cgroup = '-' }, root }: WatchedLease): string {
+function lineOf({ untilMs, process, root }: WatchedLease): string {
+  const { pid = 0, identity = '-', cgroup = '-' } = process ?? {};
   const start = identity.split('/').at(-1) ?? '';
   return `${Math.ceil((untilMs + LATER_MS) / 10)} ${pid} ${start} ${cgroup} ${familyMark(root)}\n`;
 }
