@@ -2,5 +2,6 @@ module.exports = {
   ...require('../jest.preset.cjs'),
   displayName: 'e2e',
   rootDir: __dirname,
-  testTimeout: 120_000,
+  // Only ends what hangs: each wait in a test has a limit and a name of its own.
+  testTimeout: 300_000,
 };

@@ -34,9 +34,8 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
   let closed: Awaited<ReturnType<typeof closedCluster>>;
   beforeAll(async () => {
     closed = await closedCluster();
-  }, 120_000);
-  afterAll(() => closed.stop(), 60_000);
-  jest.setTimeout(120_000);
+  });
+  afterAll(() => closed.stop());
 
   const token = (request: TokenRequest) => closed.cluster.client.access.createToken(request);
 

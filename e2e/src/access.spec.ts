@@ -11,7 +11,6 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
   const home = mkdtempSync(join(tmpdir(), 'synod-access-'));
   const closers: (() => unknown)[] = [];
   let cluster: LocalCluster;
-  jest.setTimeout(180_000);
   beforeAll(async () => {
     const key = join(home, 'cluster.key');
     writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });

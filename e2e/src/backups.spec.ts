@@ -14,7 +14,7 @@ describe('backups that coordinators make by themselves', () => {
   afterEach(async () => {
     await cluster.stop();
     rmSync(backups, { recursive: true });
-  }, 60_000);
+  });
 
   /** The job is acknowledged seconds before the first backup is made. */
   const startWithJob = async (coordinatorArgs: readonly string[], dirOf?: (id: string) => string): Promise<string> => {
@@ -46,7 +46,7 @@ describe('backups that coordinators make by themselves', () => {
     const copies = cluster.coordinatorIds().map((id) => readFileSync(join(dirOf(id), name)));
     expect(copies.every((copy) => copy.equals(copies[0] as Buffer))).toBe(true);
     expect(await restoredFrom(join(dirOf('c2'), name), jobId)).toBe('waiting');
-  }, 120_000);
+  });
 
   it('a leader that is killed in the midst of one leaves no command behind, and the next leader makes it', async () => {
     // The first one hangs; the others store what they get.
@@ -58,7 +58,7 @@ describe('backups that coordinators make by themselves', () => {
     await until('its end', () => (isRunning(pid) ? undefined : true), 5_000);
     const name = await until('a backup', () => readdirSync(backups).find((it) => it.endsWith('.backup')));
     expect(await restoredFrom(join(backups, name), jobId)).toBe('waiting');
-  }, 120_000);
+  });
 });
 
 /** One that nobody has waited for yet has ended, too. */

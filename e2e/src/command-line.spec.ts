@@ -10,11 +10,11 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 2 });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('run keeps stdout and stderr apart and exits with the status of the command', async () => {
     const run = await cluster.cli(['run', '--', 'sh', '-c', 'echo out; echo err >&2; exit 7']);

@@ -38,7 +38,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     await Promise.all(cluster.agentIds().map((id) => cluster.startAgent(id, args(id))));
     await cluster.workersOnline(2);
     await allPassing();
-  }, 120_000);
+  });
 
   afterAll(async () => {
     LoadUnderTest.abortAll();
@@ -46,7 +46,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     await Promise.all(registries.map((registry) => registry.end('SIGTERM')));
     await cluster.stop();
     await consuls.stop();
-  }, 90_000);
+  });
 
   it('synod-coordinator.service.consul resolves to the coordinators on every agent, address and port', async () => {
     const wanted = cluster.addresses.map((address) => Number(address.split(':')[1])).sort((a, b) => a - b);
@@ -57,7 +57,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
       expect(services.map(({ port }) => port).sort((a, b) => a - b)).toEqual(wanted);
       expect(await resolver.resolve4('synod-coordinator.service.consul')).toContain('127.0.0.1');
     }
-  }, 30_000);
+  });
 
   it(
     `its leader and a client agent killed, then all of it away for ${String(OUTAGE_MS / 1_000)} s, under load: as many jobs a second, nothing reassigned, all registered again`,
@@ -94,7 +94,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     await consuls.ready();
     await allPassing();
     await expectOneAttemptEach(cluster, running);
-  }, 90_000);
+  });
 
   it('both registries of an agent stopped, and a Consul agent that answers nobody, until their checks lapse; then checks that flap: nothing is reassigned, all is registered again', async () => {
     const addresses = (await freePorts(2)).map((port) => `127.0.0.1:${String(port)}`);
@@ -138,7 +138,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     await passing('synod-coordinator', 3);
     await expectOneAttemptEach(cluster, running);
     expect((await third.end('SIGTERM')).code).toBe(0);
-  }, 90_000);
+  });
 
   async function allPassing(): Promise<void> {
     await passing('synod-coordinator', 3);

@@ -50,12 +50,12 @@ itself(
       const south = ['--consul-datacenter', 'south'];
       await cluster.startCoordinator('c1', ['--node-store', 'consul', ...args, ...south]);
       await cluster.startAgent('w1', [...args, ...south]);
-    }, 90_000);
+    });
 
     afterAll(async () => {
       await cluster.stop();
       await consuls.stop();
-    }, 60_000);
+    });
 
     it('an agent that knows Consul alone finds the coordinator and is a passing service, under the prefix', async () => {
       await cluster.workersOnline(1);
@@ -66,12 +66,12 @@ itself(
         });
       }
       expect(await ask('GET', '/v1/health/service/synod-worker')).toEqual([]);
-    }, 60_000);
+    });
 
     it('one of certificate and key is refused with what is missing', async () => {
       const refused = cluster.startAgent('w2', ['--consul', url, '--consul-cert', pem('member.pem')]);
       await expect(refused).rejects.toThrow('--consul-cert needs --consul-key too');
-    }, 30_000);
+    });
 
     async function makeToken(): Promise<string> {
       // ACLs are there a moment after the leader is.

@@ -27,13 +27,13 @@ itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
     const args = ['--id', 'r1', '--listen', registryAddress, '--node-store', 'consul', '--consul', agent.url];
     registry = new AppProcess('registry', 'r1', args, join(cluster.directory, 'logs', 'r1.log'));
     await registry.ready();
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await registry.end('SIGTERM');
     await cluster.stop();
     await agent.kill();
-  }, 60_000);
+  });
 
   it('every process is a passing service', async () => {
     await until('all services pass', async () =>
@@ -43,7 +43,7 @@ itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
         ? true
         : undefined,
     );
-  }, 60_000);
+  });
 
   it('an agent that knows only the registry finds the coordinators through it', async () => {
     const args = ['--id', 'w3', '--data', join(cluster.directory, 'w3'), '--registry', registryAddress];
@@ -51,7 +51,7 @@ itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
     await third.ready();
     await cluster.workersOnline(3);
     expect((await third.end('SIGTERM')).code).toBe(0);
-  }, 60_000);
+  });
 
   it('Consul killed: jobs run on and nothing is reassigned; Consul back and empty: all register again', async () => {
     const { jobId: long } = await cluster.client.submit({ exec: { command: 'sleep', args: ['3'] } });
@@ -67,7 +67,7 @@ itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
     await until('all services pass again', async () =>
       (await passing('synod-coordinator')) === 3 && (await passing('synod-worker')) >= 2 ? true : undefined,
     );
-  }, 120_000);
+  });
 
   async function passing(service: string): Promise<number> {
     const response = await fetch(`${agent.url}/v1/health/service/${service}?passing`);

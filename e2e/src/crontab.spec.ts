@@ -47,12 +47,12 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     await cluster.workersOnline(2);
     out = mkdtempSync(join(tmpdir(), 'synod-crontab-'));
     chmodSync(out, 0o777);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
     rmSync(out, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   /** Writes the file, imports it and returns what is said of its lines. */
   async function imported(name: string, text: string, flags: readonly string[], status = 0): Promise<ImportedLine[]> {
@@ -111,7 +111,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     expect(lines[3]?.detail).toContain('minute');
     expect(told(await imported('crontab', crontab(), flags, 1))).toEqual(changes('unchanged', 'unchanged'));
     expect(await ids()).toEqual(['box-1.crontab.echo', 'box-1.crontab.id']);
-  }, 60_000);
+  });
 
   it('runs the command by its shell, as its user, at home, with its settings and its standard input, on its host', async () => {
     const jobId = await run('box-1.crontab.id');
@@ -122,7 +122,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     ]);
     const job = await cluster.client.get(jobId);
     expect([job.state, job.attempts.map(({ workerId }) => workerId)]).toEqual(['succeeded', ['w2']]);
-  }, 60_000);
+  });
 
   it('MAILTO: a job that fails is told of by mail', async () => {
     mkdirSync(join(out, 'bin'), { recursive: true });
@@ -133,7 +133,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     expect(mail).toContain('To: ops@example.org\nSubject: Synod: a job of box-1.crontab.echo failed\n\n');
     expect(mail).toContain(`synod job logs ${jobId}`);
     expect((await cluster.cli(['job', 'logs', jobId])).stdout).toBe('oh dear\n');
-  }, 60_000);
+  });
 
   it('an edited file changes what differs; what has gone from it is named and left', async () => {
     const edited = crontab()
@@ -143,7 +143,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     const lines = told(await imported('crontab', edited, flags, 1));
     expect(lines).toContain('6 box-1.crontab.id updated');
     expect(lines).toContain('- box-1.crontab.echo left');
-  }, 60_000);
+  });
 
   it('takes over the crontab that Debian installs', async () => {
     const lines = await imported('debian', DEBIAN, ['--system', '--pin', 'any', '--time-zone', 'UTC']);
@@ -155,7 +155,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
       ...{ timing: { cron: '47 6 * * 7', timeZone: 'UTC' }, overlap: 'allowAll', catchUp: 'none' },
       job: { exec: { user: 'root', env: { PATH: '/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin' } } },
     });
-  }, 60_000);
+  });
 
   it('a crontab without a user column is of whoever imports it', async () => {
     const me = userInfo().username;
@@ -165,7 +165,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     expect(told(JSON.parse(ended.stdout) as ImportedLine[])).toEqual([`1 crontab-${me}.id created`]);
     await run(`crontab-${me}.id`);
     expect(await file('me')).toBe(`${me}\n`);
-  }, 60_000);
+  });
 });
 
 function ofPasswd(name: string): [string, string] {

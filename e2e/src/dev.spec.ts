@@ -67,7 +67,7 @@ describe('synod dev', () => {
     expect(again.attempts[0]?.state).toBe('lost');
     client.close();
     expect((await second.end('SIGTERM')).code).toBe(0);
-  }, 120_000);
+  });
 
   it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
     const copies = join(directory, 'copies');
@@ -89,7 +89,7 @@ describe('synod dev', () => {
     expect(run).toMatchObject({ status: 0, stdout: 'copied\n' });
     expect((await agent.end('SIGTERM')).code).toBe(0);
     expect((await coordinator.end('SIGTERM')).code).toBe(0);
-  }, 60_000);
+  });
 
   it('a change in libs/hashing concerns its dependents only', async () => {
     const nx = [
@@ -104,7 +104,7 @@ describe('synod dev', () => {
     expect(affected).toEqual(expect.arrayContaining(['hashing', 'scheduling', 'coordinator']));
     for (const unconcerned of ['cli', 'client', 'consensus', 'storage', 'jobs'])
       expect(affected).not.toContain(unconcerned);
-  }, 60_000);
+  });
 
   function startDev(data: string): AppProcess {
     const args = ['dev', '--data', data, '--base-port', String(basePort)];

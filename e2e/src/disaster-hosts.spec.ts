@@ -18,11 +18,11 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
     let hosts: Hosts;
     let load: SteadyLoad;
 
-    beforeEach(async () => (hosts = await Hosts.open('a', 'b', 'c', 'd', 'e')), 60_000);
+    beforeEach(async () => (hosts = await Hosts.open('a', 'b', 'c', 'd', 'e')));
     afterEach(async () => {
       load.abort();
       await hosts.close();
-    }, 60_000);
+    });
 
     const first = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c1').replaceAll(/ --tls-\S+ \S+/g, '');
     const start = (host: string, id: string, command = first) =>
@@ -130,6 +130,6 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
         .split('\n')
         .map((line) => line.split(' ')[1]);
       expect(new Set(tokens).size).toBe(tokens.length);
-    }, 180_000);
+    });
   },
 );

@@ -9,11 +9,11 @@ describe('a cluster that has lost a majority of its coordinators', () => {
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 3, agents: 1 });
-  }, 60_000);
+  });
 
   afterEach(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   const submit = async (count: number, spec: JobSpec): Promise<string[]> => {
     const jobs = await Promise.all(Array.from({ length: count }, () => cluster.client.submit(spec)));
@@ -49,7 +49,7 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     expect(await statesOf(once)).toEqual(new Set(['failed']));
     const [next = ''] = await submit(1, QUICK);
     expect((await cluster.client.wait(next)).state).toBe('succeeded');
-  }, 120_000);
+  });
 
   it('goes on with one that is left and what another one had, and nobody of the old cluster gets in its way', async () => {
     const done = await submit(20, QUICK);
@@ -80,5 +80,5 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     expect(status.members.map(({ id }) => id)).toEqual(['c3']);
     await Promise.all(['c4', 'c5'].map((id) => cluster.joinCoordinator(id)));
     await cluster.voters('c3', 'c4', 'c5');
-  }, 120_000);
+  });
 });

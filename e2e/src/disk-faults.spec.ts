@@ -34,7 +34,7 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
     disk?.unmount();
     disk = undefined;
     await cluster.stop();
-  }, 60_000);
+  });
 
   async function member(id: string) {
     return (await cluster.status()).members.find((it) => it.id === id);

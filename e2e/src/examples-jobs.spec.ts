@@ -34,12 +34,12 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 8 });
     examples = new Examples(cluster, `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     server.close();
     await cluster.stop();
-  }, 60_000);
+  });
 
   const seen = (name: string) =>
     until(`${name} to be written`, () => (examples.lines(name).length > 0 ? true : undefined));
@@ -66,7 +66,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(
       [examples.lines('fixed'), examples.lines('linear'), examples.lines('jitter')].map((it) => it.length),
     ).toEqual([3, 3, 3]);
-  }, 60_000);
+  });
 
   it('timeouts.yaml: what runs for too long is ended, tried again only where that is of use, and not started too late', async () => {
     const [stubborn, hangs, once, late] = await examples.submit('timeouts.yaml');
@@ -76,7 +76,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect((await attemptsOf(once)).map(({ state }) => state)).toEqual(['timedOut']);
     expect(examples.lines('too-late')).toEqual([]);
     expect(await attemptsOf(late)).toEqual([]);
-  }, 60_000);
+  });
 
   it('cancel.yaml: what runs gets SIGTERM and its grace, then SIGKILL; what waits does not start', async () => {
     const jobIds = await examples.submit('cancel.yaml');
@@ -88,7 +88,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(await attemptsOf(orderly)).toMatchObject([{ state: 'cancelled', signal: '' }]);
     expect(await attemptsOf(ignores)).toMatchObject([{ state: 'cancelled', signal: 'SIGKILL' }]);
     expect([await attemptsOf(notYet), examples.lines('not-yet')]).toEqual([[], []]);
-  }, 60_000);
+  });
 
   it('idempotency.yaml: submitted twice, it gives the ids of the first time and runs once', async () => {
     const first = await examples.submit('idempotency.yaml');
@@ -102,7 +102,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     const refused = await cluster.cli(['submit', other]);
     expect(refused.status).not.toBe(0);
     expect(refused.stderr).toContain('report-of-2026-11-25');
-  }, 60_000);
+  });
 
   it('all jobs of a file or none: one that is refused keeps the others out', async () => {
     const path = join(cluster.directory, 'one-is-bad.yaml');
@@ -114,7 +114,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     const jobs = await cluster.cli(['jobs', '--queue', 'atomic', '--output', 'json']);
     expect(JSON.parse(jobs.stdout)).toEqual([]);
     expect(examples.lines('all-or-none')).toEqual([]);
-  }, 60_000);
+  });
 
   it('on-failure.yaml: a hook and a job are told of what failed or expired', async () => {
     const [failed, expired] = await examples.submit('on-failure.yaml');
@@ -124,7 +124,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     await until('the hook to be told', () => (requests.some(({ path }) => path === '/failed') ? true : undefined));
     expect(requests).toContainEqual({ path: '/failed', body: 'the backup failed', failedJobId: failed });
     expect(examples.lines('never-started')).toEqual([]);
-  }, 60_000);
+  });
 
   it('dead-letters.yaml: what failed is kept by queue, and runs when it is driven again', async () => {
     const jobIds = await examples.submit('dead-letters.yaml');
@@ -140,7 +140,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(new Set(await examples.ended(jobIds))).toEqual(new Set(['succeeded']));
     expect(examples.lines('imported')).toEqual(['x', 'x', 'x']);
     expect(await list()).toEqual([]);
-  }, 60_000);
+  });
 
   it('results.yaml: the last lines and the answer are with the job, also when its worker is gone', async () => {
     const [lastLines, request] = await examples.submit('results.yaml');
@@ -155,7 +155,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(text((await attemptsOf(request))[0]?.result)).toContain('201');
     await cluster.startAgent(attempt?.workerId ?? '');
     await cluster.workersOnline(2);
-  }, 60_000);
+  });
 
   it('placement.yaml: jobs of one key go to one worker, because their queue says so', async () => {
     const jobIds = await examples.submit('placement.yaml');
@@ -164,7 +164,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(new Set(examples.lines('picture-1')).size).toBe(1);
     const show = await cluster.cli(['queue', 'show', 'caches', '--output', 'json']);
     expect(JSON.parse(show.stdout)).toMatchObject({ settings: { placement: 'consistentHash' } });
-  }, 60_000);
+  });
 
   it('labels.yaml: waits for a worker with the label, and runs there', async () => {
     const [jobId = ''] = await examples.submit('labels.yaml');
@@ -179,7 +179,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect((JSON.parse(found.stdout) as { jobId: string }[]).map((job) => job.jobId)).toEqual([jobId]);
     const shown = await cluster.client.get(jobId);
     expect(shown.spec.labels).toEqual({ example: 'labels', team: 'storage' });
-  }, 60_000);
+  });
 
   it('a change by revision is refused when somebody was quicker', async () => {
     const submitted = await cluster.cli(['submit', '--delay', '1h', '--output', 'json', '--', 'true']);
@@ -192,5 +192,5 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(late.status).not.toBe(0);
     expect(late.stderr).toContain('revision');
     expect((await cluster.client.get(jobId)).spec.priority).toBe(7);
-  }, 60_000);
+  });
 });

@@ -13,11 +13,11 @@ describe('job files (3 coordinators, 2 agents)', () => {
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 8 });
     examples = new Examples(cluster);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   const submit = (name: string) => examples.submit(name);
   const lines = (name: string) => examples.lines(name);
@@ -43,7 +43,7 @@ describe('job files (3 coordinators, 2 agents)', () => {
     await cluster.cli(['queue', 'resume', 'priorities']);
     expect(await ended(jobIds)).toEqual(['succeeded', 'succeeded', 'succeeded']);
     expect(lines('priorities')).toEqual(['first', 'second', 'third']);
-  }, 60_000);
+  });
 
   it('delays.yaml: a job runs after its delay and not before; one that nobody starts in time expires', async () => {
     const [delayed, at, expired] = await submit('delays.yaml');
@@ -52,7 +52,7 @@ describe('job files (3 coordinators, 2 agents)', () => {
     expect(waitedMs).toBeGreaterThanOrEqual(1_990);
     expect(lines('at')).toEqual(['ran']);
     expect(lines('expired')).toEqual([]);
-  }, 60_000);
+  });
 
   it('retries.yaml: tries go on until one succeeds, or fails for good and is followed by another job', async () => {
     const [retried, hopeless] = await submit('retries.yaml');
@@ -67,7 +67,7 @@ describe('job files (3 coordinators, 2 agents)', () => {
     expect((await show(hopeless)).attempts).toHaveLength(2);
     await cluster.cli(['queue', 'redrive', 'default']);
     await until('it was driven again', async () => (lines('hopeless').length === 3 ? true : undefined));
-  }, 60_000);
+  });
 
   it('queues.yaml: never more at a time than the queue allows, never faster, and by key', async () => {
     const jobIds = await submit('queues.yaml');
@@ -81,7 +81,7 @@ describe('job files (3 coordinators, 2 agents)', () => {
     expect(starts).toHaveLength(5);
     // A burst of two, then one each half second: the fifth comes 1.5 s after the first; starting a process takes a while, too.
     expect((starts[4] ?? 0) - (starts[0] ?? 0)).toBeGreaterThan(1_200);
-  }, 60_000);
+  });
 
   it('paused.yaml: starts when the queue is resumed', async () => {
     const jobIds = await submit('paused.yaml');
@@ -89,12 +89,12 @@ describe('job files (3 coordinators, 2 agents)', () => {
     expect(await cluster.cli(['queue', 'resume', 'later'])).toMatchObject({ status: 0 });
     expect(await ended(jobIds)).toEqual(['succeeded']);
     expect(lines('later')).toEqual(['ran']);
-  }, 60_000);
+  });
 
   it('many.json: all of its jobs', async () => {
     expect(await ended(await submit('many.json'))).toEqual(['succeeded', 'succeeded']);
     expect([lines('one'), lines('two')]).toEqual([['1'], ['2']]);
-  }, 60_000);
+  });
 });
 
 function mostAtOnce(marks: readonly string[]): number {

@@ -12,18 +12,18 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 1, capacity: 2 });
     marks = join(cluster.directory, 'marks');
     mkdirSync(marks);
-  }, 60_000);
+  });
 
   afterEach(async () => {
     for await (const { jobId } of cluster.client.list({ states: ['running', 'assigned', 'ready', 'waiting'] })) {
       await cluster.client.cancel(jobId);
       await cluster.client.wait(jobId, { timeoutMs: 30_000 });
     }
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   let last = 0;
 
@@ -64,36 +64,36 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
 
   it('a delay', async () => {
     await follow(await submit('--delay', '1h'), ['delay']);
-  }, 60_000);
+  });
 
   it('a queue that is paused', async () => {
     await cluster.cli(['queue', 'pause', 'p', '--reason', 'repairs']);
     await follow(await submit('--queue', 'p'), ['queuePaused']);
-  }, 60_000);
+  });
 
   it('a queue that is full, and others before the job', async () => {
     await cluster.cli(['queue', 'set', 'f', '--max-running', '1']);
     await running('--queue', 'f');
     await submit('--queue', 'f', '--priority', '3');
     await follow(await submit('--queue', 'f'), ['ahead', 'queueFull']);
-  }, 60_000);
+  });
 
   it('a limit key', async () => {
     await cluster.cli(['queue', 'set', 'k', '--max-running-per-key', '1']);
     await running('--queue', 'k', '--limit-key', 'acme');
     await follow(await submit('--queue', 'k', '--limit-key', 'acme'), ['keyFull']);
-  }, 60_000);
+  });
 
   it('a rate', async () => {
     await cluster.cli(['queue', 'set', 'r', '--rate', '1/1h']);
     await running('--queue', 'r');
     await follow(await submit('--queue', 'r'), ['rateLimited']);
-  }, 60_000);
+  });
 
   it('a worker that is cordoned', async () => {
     await cluster.cli(['worker', 'cordon', 'w1']);
     await follow(await submit(), ['workersClosed']);
-  }, 60_000);
+  });
 
   it('workers that are full: another one is started', async () => {
     await running();
@@ -101,5 +101,5 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
     const another = await submit();
     await follow(another, ['workersFull'], { workersFull: () => cluster.startAgent('w2') });
     await cluster.process('w2').end('SIGTERM');
-  }, 60_000);
+  });
 });

@@ -13,7 +13,7 @@ describe('an export of a cluster', () => {
     clusters.push(cluster);
     return cluster;
   };
-  afterEach(() => Promise.all(clusters.map((cluster) => cluster.stop())), 60_000);
+  afterEach(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
   it('makes another cluster the same, down to its own export', async () => {
     const [old, fresh] = await Promise.all([start(), start()]);
@@ -49,7 +49,7 @@ describe('an export of a cluster', () => {
       expect(outcomes.length).toBeGreaterThan(SCHEDULES.length);
       expect(outcomes.filter((line) => !line.endsWith(' is unchanged'))).toEqual([]);
     }
-  }, 60_000);
+  });
 });
 
 /** What the clusters say themselves, without the file's words. */

@@ -26,11 +26,11 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 3, capacity: 8 });
     journal = join(cluster.directory, 'journal');
     appendFileSync(journal, '');
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('500 shell jobs: the leader is killed in the middle, then an agent; every acknowledged job ends', async () => {
     let killedLeader = '';
@@ -53,14 +53,14 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     ).toEqual([]);
     expect(repeated.length).toBeGreaterThan(0);
     expectJournal(jobs, new Set(repeated.map((job) => job.jobId)));
-  }, 180_000);
+  });
 
   it('the killed coordinator catches up and all state hashes are equal', async () => {
     const dead = cluster.coordinatorIds().filter((id) => !cluster.process(id).isRunning);
     expect(dead).toHaveLength(1);
     await Promise.all(dead.map((id) => cluster.startCoordinator(id)));
     expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
-  }, 60_000);
+  });
 
   it('all three coordinators killed with work under way, and restarted: nothing acknowledged is lost, nothing runs twice', async () => {
     for (let index = JOBS; index < JOBS + 60; index += 10) await submitTen(index);
@@ -71,7 +71,7 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     expectJournal(jobs, new Set(jobs.filter((job) => job.attempts.length > 1).map((job) => job.jobId)));
     expect(jobs.slice(JOBS).filter((job) => job.attempts.length > 1)).toEqual([]);
     expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
-  }, 120_000);
+  });
 
   async function submitTen(from: number): Promise<void> {
     const keys = Array.from({ length: 10 }, (_value, offset) => `k${String(from + offset)}`);

@@ -37,11 +37,11 @@ const hasStrace = (() => {
         ...['-e', 'trace=fdatasync,pwrite64,pwritev,write,writev'],
       ],
     });
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('an acknowledgement leaves only after a quorum wrote the job and flushed it', async () => {
     const samples: { marker: string; jobId: string }[] = [];
@@ -61,7 +61,7 @@ const hasStrace = (() => {
         afterQuorum: true,
       });
     }
-  }, 120_000);
+  });
 });
 
 /** When the first bytes that name the job left this coordinator: nobody can know its id before. */

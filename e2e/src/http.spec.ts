@@ -14,8 +14,8 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 1 });
-  }, 60_000);
-  afterAll(() => cluster.stop(), 60_000);
+  });
+  afterAll(() => cluster.stop());
 
   const post = async (base: string, path: string, body: object, headers: Record<string, string> = {}) =>
     fetch(`${base}${path}`, {
@@ -87,7 +87,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     expect(new Set(events.servers).size).toBeGreaterThan(1);
     await cluster.startCoordinator(leader);
     await cluster.allWell();
-  }, 120_000);
+  });
 
   it.each(['leader', 'follower'])(
     'a %s on its own is not ready, and answers with Retry-After; it itself is well',
@@ -127,5 +127,5 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     expect(JSON.parse(await curl(`${host}/v1/jobs?states=succeeded`))).toMatchObject({
       jobs: expect.any(Array) as unknown,
     });
-  }, 60_000);
+  });
 });

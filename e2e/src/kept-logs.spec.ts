@@ -14,9 +14,9 @@ describe('cluster (3 coordinators) that keeps logs', () => {
       ...{ coordinators: 3, agents: 1 },
       coordinatorArgs: ['--keep-logs-mib', '64', '--log-level', 'debug'],
     });
-  }, 60_000);
+  });
 
-  afterEach(() => cluster.stop(), 60_000);
+  afterEach(() => cluster.stop());
 
   it('the whole log of a job is there, with times and through every coordinator, when its worker is gone with its disk', async () => {
     const before = Date.now();
@@ -36,7 +36,7 @@ describe('cluster (3 coordinators) that keeps logs', () => {
       expect(read.stderr).toBe('done\n');
       expect(read.firstTimeMs).toBeGreaterThanOrEqual(before);
     }
-  }, 120_000);
+  });
 });
 
 async function readAll(client: SynodClient, jobId: string) {

@@ -9,13 +9,13 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-  }, 60_000);
+  });
 
   afterEach(async () => {
     LoadUnderTest.abortAll();
     for (const process of cluster.processes.values()) process.kill('SIGCONT');
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('killed by SIGKILL and restarted: nothing acknowledged is lost, nothing runs twice, no read is stale', async () => {
     const load = await LoadUnderTest.start(cluster);
@@ -27,7 +27,7 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
       await cluster.allWell();
     }
     expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-  }, 120_000);
+  });
 
   it('stopped by SIGSTOP: another one leads, and the old one, once it runs on, serves nothing stale and follows', async () => {
     const load = await LoadUnderTest.start(cluster);
@@ -40,7 +40,7 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
       await cluster.allWell();
     }
     expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-  }, 120_000);
+  });
 });
 
 const noNamespaces = namespacesMissing();
@@ -55,13 +55,13 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
     beforeEach(async () => {
       network = await NamespaceNetwork.open(3);
       cluster = await LocalCluster.start({ coordinators: 3, agents: 0, network });
-    }, 60_000);
+    });
 
     afterEach(async () => {
       LoadUnderTest.abortAll();
       network.healAll();
       await cluster.stop();
-    }, 60_000);
+    });
 
     it('the leader cut off from its peers, then from all: another one leads, and none of its own reads is stale', async () => {
       const load = await LoadUnderTest.start(cluster);
@@ -75,7 +75,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
         await cluster.allWell();
       }
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-    }, 120_000);
+    });
 
     it('one-way links: a leader that is heard by none of its peers, or deaf to both, does not stop the cluster', async () => {
       const load = await LoadUnderTest.start(cluster);
@@ -89,7 +89,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
         await cluster.allWell();
       }
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-    }, 120_000);
+    });
 
     it('two of three cannot reach each other, and both reach the third: the cluster goes on with one leader', async () => {
       const load = await LoadUnderTest.start(cluster);
@@ -104,6 +104,6 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
       network.heal(leader, other);
       await cluster.allWell();
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-    }, 120_000);
+    });
   },
 );

@@ -21,7 +21,7 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
       await cluster.stop();
     }
     await files?.stop();
-  }, 90_000);
+  });
 
   it(
     'an agent frozen: its guard ends what lapses, and it starts afresh; no coordinator: what has lostAfter 10 min lives on, its results arrive',

@@ -8,7 +8,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
   afterEach(async () => {
     LoadUnderTest.abortAll();
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('with an empty directory under its old id: refused, with a clear line and status 3, while the others go on', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
@@ -26,7 +26,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     const { members } = await cluster.status();
     expect(members.filter(({ role }) => role === 'unreachable').map(({ id }) => id)).toEqual(['c2']);
     expect(await load.finish(2)).toMatchObject(NOTHING_AMISS);
-  }, 120_000);
+  });
 
   it('after the log was trimmed past it: it fetches a snapshot under load, and stands where the others stand', async () => {
     const coordinatorArgs = ['--log-kept-slots', '100'];
@@ -52,5 +52,5 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     // What it has below this slot came by the snapshot: the log of the others no longer had it.
     expect(back?.trimmedThroughSlot).toBeGreaterThan(before);
     expect(await load.finish()).toMatchObject(NOTHING_AMISS);
-  }, 180_000);
+  });
 });

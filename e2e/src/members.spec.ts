@@ -8,7 +8,7 @@ describe('members that come and go under load', () => {
   afterEach(async () => {
     LoadUnderTest.abortAll();
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('three become five, and three others of them are left in the end: nothing is lost, done twice or refused', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 2, agents: 0 });
@@ -27,7 +27,7 @@ describe('members that come and go under load', () => {
     }
     await cluster.voters(...['c1', 'c2', 'c3', 'c4', 'c5'].filter((id) => !leaving.includes(id)));
     expect(await load.finish(3)).toMatchObject(NOTHING_AMISS);
-  }, 120_000);
+  });
 
   it('a member whose disk is lost is replaced; whoever would cost the quorum stays', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0 });
@@ -43,5 +43,5 @@ describe('members that come and go under load', () => {
     expect((await cluster.cli(['cluster', 'remove', other])).status).toBe(0);
     expect((await cluster.cli(['cluster', 'remove', other])).stdout).toContain('is no member');
     expect(await load.finish(2)).toMatchObject(NOTHING_AMISS);
-  }, 120_000);
+  });
 });

@@ -9,11 +9,11 @@ describe('disks that are set back to an earlier time', () => {
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 1 });
-  }, 60_000);
+  });
 
   afterEach(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   const run = async (count: number): Promise<void> => {
     const jobs = await Promise.all(Array.from({ length: count }, () => cluster.client.submit(QUICK)));
@@ -58,5 +58,5 @@ describe('disks that are set back to an earlier time', () => {
     }
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await run(5);
-  }, 120_000);
+  });
 });

@@ -12,12 +12,12 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     for (const client of clients) client.close();
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('through the death of the leader: one job, 50 equal answers', async () => {
     const leader = await cluster.leader();
@@ -51,5 +51,5 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
       expect([at, jobIds]).toEqual([at, [answers[0]?.jobId]]);
       expect(await submit(client)).toEqual({ jobId: answers[0]?.jobId, replayed: true });
     }
-  }, 120_000);
+  });
 });

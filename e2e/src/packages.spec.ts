@@ -59,12 +59,12 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     env = { ...process.env, npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
     const installed = await command('npm', ['install', '--no-audit', '--no-fund', archive('client'), archive('cli')]);
     expect(installed).toMatchObject({ status: 0 });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await dev?.end('SIGTERM');
     rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const command = (name: string, args: readonly string[]): Promise<Finished> =>
     runToEnd(name, args, { cwd: directory, env });
@@ -112,7 +112,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     // What is wrong in the declarations of Node themselves is not ours.
     const ours = stdout.split('\n').filter((line) => line !== '' && !/^node_modules\/@types\/|^ /.test(line));
     expect(ours).toEqual([]);
-  }, 60_000);
+  });
 
   describe('with `synod dev` from the package', () => {
     let run: SnippetRun;
@@ -150,7 +150,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       symlinkSync(join(ROOT, 'dist'), join(directory, 'dist'));
       const esbuild = join('node_modules', '.bin', 'esbuild');
       symlinkSync(join(ROOT, esbuild), join(directory, esbuild));
-    }, 60_000);
+    });
 
     afterAll(() => Promise.all([run.close(), quicker.close()]));
 

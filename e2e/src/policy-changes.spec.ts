@@ -47,12 +47,12 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     journal = new Journal(join(cluster.directory, 'begun'));
     await Promise.all(['w1', 'w2', 'w3'].map(startAgent));
     await cluster.workersOnline(3);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     for (const load of loads) load.abort();
     await cluster.stop();
-  }, 60_000);
+  });
 
   async function changePolicies(): Promise<void> {
     for (const placement of Object.keys(POLICIES) as PlacementPolicy[]) {
@@ -99,5 +99,5 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     expect(new Set(started)).toEqual(new Set([1]));
     expect(journal.begun.map(({ jobId }) => jobId).sort()).toEqual([...jobIds].sort());
     expect(jobIds.length).toBeGreaterThan(100);
-  }, 120_000);
+  });
 });

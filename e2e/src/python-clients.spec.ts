@@ -46,17 +46,17 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
       PYTHONUNBUFFERED: '1',
     };
     run = new SnippetRun({ directory, env, prelude: `python3() { ${JSON.stringify(PYTHON)} "$@"; }` });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await run.close();
     await cluster.stop();
     rmSync(directory, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   it('made from the page alone, they do what it shows', async () => {
     await expect(run.follow(PAGE)).resolves.toBe(4);
-  }, 60_000);
+  });
 
   it('survive the death of the leader: every job ends well, and none runs twice', async () => {
     const jobsEver = async () =>
@@ -73,5 +73,5 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
     await until('some jobs', async () => ((await jobsEver()) > jobsBefore + 5 ? true : undefined));
     await cluster.process(leader).end('SIGKILL');
     expect({ status: await ended, stdout, stderr }).toEqual({ status: 0, stdout: '2450 1\n', stderr: '' });
-  }, 60_000);
+  });
 });

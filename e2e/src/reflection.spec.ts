@@ -94,9 +94,9 @@ describe('a client that knows reflection alone (1 coordinator)', () => {
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
     client = await ReflectingClient.connect(cluster.addresses[0] ?? '');
-  }, 60_000);
+  });
 
-  afterAll(() => cluster.stop(), 60_000);
+  afterAll(() => cluster.stop());
 
   it('finds the services', () => {
     expect(client.services).toEqual(

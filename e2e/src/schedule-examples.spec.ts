@@ -22,11 +22,11 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 16 });
     out = join(cluster.directory, 'out');
     mkdirSync(out);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   /** Submits an example, with $OUT as a directory of this test. */
   async function submit(name: string, alter = (text: string): string => text): Promise<void> {
@@ -64,7 +64,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(await cluster.client.schedules.backfill('workdays', span)).toEqual({ fired: 3, skipped: 0 });
     await lined('workdays', 3);
     expect(numbers('workdays')).toEqual([1, 4, 5].map((day) => Date.UTC(2026, 4, day, 4)));
-  }, 60_000);
+  });
 
   it('dst.yaml: a night without half past two, and one with two of them, by each rule', async () => {
     await submit('dst.yaml');
@@ -88,7 +88,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       const [next] = await cluster.client.schedules.preview(id, preview);
       expect(next).toBe(id === 'dst-skip' || id === 'dst-both' ? march + 24.5 * hour : march + hour);
     }
-  }, 60_000);
+  });
 
   it('intervals.yaml: with an offset, put off by jitter, and not outside of bounds', async () => {
     await submit('intervals.yaml');
@@ -104,7 +104,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const preview = await cluster.cli(['schedule', 'preview', 'bounded', '-n', '1', '--output', 'json']);
     expect(JSON.parse(preview.stdout)).toMatchObject([{ time: '2099-01-01T00:00:00.000Z' }]);
     expect(lines('bounded')).toEqual([]);
-  }, 60_000);
+  });
 
   it('overlap.yaml: each policy does what it is called', async () => {
     await submit('overlap.yaml');
@@ -134,7 +134,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       { outcome: 'fired', reason: 'due', origin: 'trigger', count: 1 },
       { outcome: 'skipped', reason: 'overlap', origin: 'trigger', count: 2 },
     ]);
-  }, 60_000);
+  });
 
   it('paused.yaml: nothing before it is resumed, and nothing of what passed until then', async () => {
     await submit('paused.yaml');
@@ -146,14 +146,14 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const [passed] = (await show('nightly')).ledger;
     expect(passed).toMatchObject({ outcome: 'notTaken', reason: 'paused', count: 0 });
     expect(first).toBeGreaterThan(passed?.throughMs ?? Infinity);
-  }, 60_000);
+  });
 
   it('on-failure.yaml: the job of a firing is tried again, and another one told', async () => {
     await submit('on-failure.yaml');
     const { jobId } = await cluster.client.schedules.trigger('failing');
     expect(await lined('told', 1)).toEqual([jobId]);
     expect(lines('failing')).toEqual(['x', 'x']);
-  }, 60_000);
+  });
 
   it('catch-up.yaml: what passed while all coordinators were dead, by each policy', async () => {
     const untilMs = Date.now() + 9_000;
@@ -196,7 +196,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       );
       expect(numbers(it?.scheduleId ?? '')).toEqual(ran.map(({ fromMs }) => fromMs));
     }
-  }, 90_000);
+  });
 });
 
 /** Lines of nominal times that came by themselves. */

@@ -15,11 +15,11 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 1 });
-  }, 60_000);
+  });
 
   afterEach(async () => {
     await cluster.stop();
-  }, 60_000);
+  });
 
   /** Waits for so many more firings, whoever leads. */
   async function firings(count: number): Promise<void> {
@@ -64,7 +64,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     expect(jobs.map(({ jobId }) => jobId)).toEqual(expect.arrayContaining(fired));
     // All members have the same state: the ledger too.
     expect(new Set(await cluster.convergedHashes(ids.length)).size).toBe(1);
-  }, 120_000);
+  });
 
   it('runs what a schedule fires, skips what overlaps, and says so in the ledger', async () => {
     const { schedules } = cluster.client;
@@ -78,5 +78,5 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     expect(seen.ledger.map(({ outcome }) => outcome)).toContain('skipped');
     const [first] = seen.ledger.filter(({ jobId }) => jobId !== undefined);
     expect((await cluster.client.wait(first?.jobId ?? '')).state).toBe('succeeded');
-  }, 60_000);
+  });
 });

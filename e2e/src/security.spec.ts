@@ -15,7 +15,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
   afterEach(async () => {
     load?.abort();
     await cluster?.stop();
-  }, 60_000);
+  });
   afterAll(() => {
     rmSync(folder, { recursive: true });
   });
@@ -46,7 +46,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     await load.stop();
     expect(load.failures).toEqual([]);
     await running.client.wait(load.jobIds.at(-1) ?? '');
-  }, 180_000);
+  });
 
   it('certificates and their authority are replaced with no failed request', async () => {
     const files = (id: string, out = folder) => ({
@@ -116,7 +116,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     await load.stop();
     expect(load.failures).toEqual([]);
     await running.client.wait(load.jobIds.at(-1) ?? '');
-  }, 180_000);
+  });
 });
 
 function logsSay(cluster: LocalCluster, text: string, times: number): boolean {

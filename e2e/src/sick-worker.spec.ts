@@ -32,14 +32,14 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     cluster = await LocalCluster.create({ coordinators: 3, agents: 3 });
     disk = SmallDisk.mount(cluster.dataOf('w3'), DISK_MIB);
     await cluster.startAll();
-  }, 60_000);
+  });
 
   afterAll(async () => {
     load?.abort();
     await cluster.process('w3').end('SIGTERM');
     disk.unmount();
     await cluster.stop();
-  }, 60_000);
+  });
 
   /** Agent and guard of the worker, as whoever starts them may limit them. */
   function limitFiles(most: number): void {

@@ -47,13 +47,13 @@ describe('cluster (3 coordinators) with two equal workers', () => {
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await load.stop();
     await Promise.all(workers.map((worker) => worker.stop({ graceMs: 1_000 })));
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('one slowed fourfold: its share falls below 30 % within 10 s and stays there, and comes back within 30 s of its recovery', async () => {
     const shares = new Shares();
@@ -91,7 +91,7 @@ describe('cluster (3 coordinators) with two equal workers', () => {
     expect(after).toBeGreaterThan(0.35);
     expect(after).toBeLessThan(0.65);
     expect(load.failures).toEqual([]);
-  }, 120_000);
+  });
 });
 
 function isBetween(share: number | undefined, low: number, high: number): true | undefined {

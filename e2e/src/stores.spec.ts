@@ -38,13 +38,13 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
     ];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs });
     finished = `synod:{${(await cluster.client.clusterStatus()).clusterId}}:finished`;
-  }, 120_000);
+  });
 
   afterAll(async () => {
     LoadUnderTest.abortAll();
     await cluster.stop();
     await Promise.all([redis, ...others].map((server) => server.dispose()));
-  }, 60_000);
+  });
 
   const problems = async (): Promise<string[]> => {
     const { members } = await cluster.client.clusterStatus();

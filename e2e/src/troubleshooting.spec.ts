@@ -23,7 +23,7 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
       env: { ...process.env, SYNOD_ADDRESS: cluster.addresses.join(',') },
       prelude: `npx() { ${synod} "\${@:2}"; }`,
     });
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await run.close();
@@ -31,7 +31,7 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     await Promise.all(running.map((process) => process.end('SIGKILL')));
     disk?.unmount();
     await cluster.stop();
-  }, 60_000);
+  });
 
   const verdict = async (wanted: RegExp) => {
     await until(`the verdict ${String(wanted)}`, async () =>
@@ -89,5 +89,5 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
   it('can be followed', async () => {
     const [page] = FOLLOWED['troubleshooting.spec.ts'];
     expect(await run.follow(page, troubles)).toBe(Object.keys(troubles).length + 1);
-  }, 120_000);
+  });
 });

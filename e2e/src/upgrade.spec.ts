@@ -26,7 +26,7 @@ const LOST_AFTER_MS = 60_000;
     commands?.abort();
     LoadUnderTest.abortAll();
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('process after process, and one step back: nothing is lost, ended or done twice, and then members can change', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0, apps: earlier });

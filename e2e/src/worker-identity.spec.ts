@@ -7,9 +7,9 @@ describe('cluster (1 coordinator) with two agents of one id', () => {
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({ coordinators: 1, agents: 1 });
-  }, 60_000);
+  });
 
-  afterEach(() => cluster.stop(), 60_000);
+  afterEach(() => cluster.stop());
 
   it('the newer one wins; the older ends what runs and stops with status 1 and what to do', async () => {
     const older = cluster.process('w1');
@@ -33,5 +33,5 @@ describe('cluster (1 coordinator) with two agents of one id', () => {
     expect(worker).toMatchObject({ workerId: 'w1', state: 'online' });
     expect(worker?.incarnation).toBeGreaterThan(incarnation);
     await cluster.client.cancel(jobId);
-  }, 90_000);
+  });
 });

@@ -74,12 +74,12 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 2 });
     jobs = new FencedJobs(cluster, await FencedFiles.start({ journal: join(cluster.directory, 'journal') }));
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await jobs.server.stop();
     await cluster.stop();
-  }, 60_000);
+  });
 
   it('the file server refuses a token below the highest that it has seen, and a write without one', async () => {
     expect(await jobs.server.write('own', '7')).toBe(204);
@@ -105,7 +105,7 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     expect(await jobs.at('w2', stayed)).toEqual(stayed);
     await cluster.startAgent(victim);
     await jobs.clear();
-  }, 60_000);
+  });
 
   it('a follower that hangs costs no job its worker, not even with the shortest patience', async () => {
     const leader = await cluster.leader();
@@ -124,7 +124,7 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     }
     const ended = await Promise.all(ids.map((jobId) => cluster.client.wait(jobId)));
     expect(ended.map(({ attempts }) => attempts.map(({ state }) => state))).toEqual(ids.map(() => ['succeeded']));
-  }, 60_000);
+  });
 
   it('the leader and an agent killed at once: within 7 s, and no overlap', async () => {
     const names = numbered('g', 6);
@@ -138,7 +138,7 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     expect(await jobs.movedAfterMs(moved, killedAtMs)).toBeLessThan(7_000);
     expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
     expect(jobs.server.overlaps(names)).toEqual([]);
-  }, 60_000);
+  });
 });
 
 const noNamespaces = namespacesMissing();
@@ -159,13 +159,13 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
         cluster,
         await FencedFiles.start({ journal: join(cluster.directory, 'journal'), ...place }),
       );
-    }, 60_000);
+    });
 
     afterAll(async () => {
       network.healAll();
       await jobs.server.stop();
       await cluster.stop();
-    }, 60_000);
+    });
 
     /** From all but the file server: an attempt that lived on could still write. */
     const cutOff = (host: string): void =>
@@ -192,7 +192,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       expect(jobs.server.overlaps([...fast, ...slow])).toEqual([]);
       network.healAll();
       await jobs.clear();
-    }, 90_000);
+    });
 
     it('the leader and an agent cut off at once: 2 s more at most, and no overlap', async () => {
       const names = numbered('f', 6);
@@ -209,7 +209,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       network.healAll();
       expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
       await jobs.clear();
-    }, 90_000);
+    });
 
     it('atLeastOnce leaves an attempt alone that is cut off: then only the token keeps its writes out', async () => {
       await jobs.start(['f'], { mode: 'atLeastOnce', lostAfterMs: SHORTEST_MS });
@@ -224,6 +224,6 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
         .filter((write) => write.token < token);
       expect(lateAfterNew.length).toBeGreaterThan(0);
       expect(lateAfterNew.filter(({ accepted }) => accepted)).toEqual([]);
-    }, 60_000);
+    });
   },
 );
