@@ -5,6 +5,7 @@ import { SynodClient } from '@synod/client';
 import { appMain, AppProcess, freePorts, ROOT, runToEnd, until } from './index.js';
 
 interface ClusterFile {
+  readonly adminToken?: string;
   readonly processes: readonly {
     readonly role: string;
     readonly id: string;
@@ -69,6 +70,22 @@ describe('synod dev', () => {
     expect((await second.end('SIGTERM')).code).toBe(0);
   });
 
+  it('with --access tokens has an admin’s in cluster.json, and refuses callers without one', async () => {
+    const data = join(directory, 'closed');
+    const dev = startDev(data, ['--access', 'tokens', '--coordinators', '1', '--agents', '1']);
+    await dev.line('ready');
+    const { adminToken } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
+    const args = [appMain('cli'), 'run', '--address', `127.0.0.1:${String(basePort + 1)}`, '--', 'echo', 'hi'];
+    const [admin, stranger] = await Promise.all(
+      [adminToken, ''].map((SYNOD_TOKEN) => runToEnd(process.execPath, args, { env: { SYNOD_TOKEN } })),
+    );
+    await dev.end('SIGTERM');
+    expect([admin, stranger]).toMatchObject([
+      { status: 0, stdout: 'hi\n' },
+      { status: 1, stdout: '' },
+    ]);
+  });
+
   it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
     const copies = join(directory, 'copies');
     for (const app of ['coordinator', 'worker-agent'] as const) {
@@ -106,8 +123,8 @@ describe('synod dev', () => {
       expect(affected).not.toContain(unconcerned);
   });
 
-  function startDev(data: string): AppProcess {
-    const args = ['dev', '--data', data, '--base-port', String(basePort)];
+  function startDev(data: string, more: readonly string[] = []): AppProcess {
+    const args = ['dev', '--data', data, '--base-port', String(basePort), ...more];
     return new AppProcess('cli', 'dev', args, join(directory, 'dev.log'));
   }
 });

@@ -41,6 +41,16 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`)],
   'cluster export': [],
   'cluster release': [],
+  'cluster access report': [],
+  'cluster access tokens': [],
+  'cluster access open': [],
+  'token create': ['--role', 'reader'],
+  'token bootstrap': ['--data', tmpdir()],
+  'token list': [],
+  'token revoke': ['a1'],
+  audit: [],
+  login: [],
+  whoami: [],
   events: ['--limit', '1'],
   'schedule create': ['s', '--every', '1m', '--', 'true'],
   'schedule edit': ['s', '--every', '2m'],
@@ -57,12 +67,15 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'import crontab': ['-', '--pin', 'any'],
 };
 
-/** Commands that talk to no cluster: they start one, print a script, or make certificates. */
+/** Commands that talk to no cluster: they start one, print a script, keep contexts, or make certificates. */
 export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'dev',
   'cluster restore',
   'cluster recover',
   'completion',
+  'logout',
+  'context list',
+  'context use',
   'tls init',
   'tls issue',
 ]);

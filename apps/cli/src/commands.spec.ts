@@ -65,6 +65,18 @@ const ROWS: Readonly<Record<string, Row>> = {
   'cluster backup': { text: 'holds the cluster: 8 B', json: { bytes: 8 } },
   'cluster export': { text: 'maxRunning: 4', json: { queues: { mail: { maxRunning: 4, paused: true } } } },
   'cluster release': { text: 'released: the cluster goes on', json: { wasHeld: true, failedJobs: 2, schedules: 3 } },
+  'cluster access report': {
+    text: /^c3 gave no answer.*would have refused these.*TOKEN_MISSING/s,
+    json: { access: 'open' },
+  },
+  'cluster access tokens': { text: /^synod_secret\n.*shown this once/, json: { adminToken: 'synod_secret' } },
+  'cluster access open': { text: /^the cluster is open\n$/, json: { access: 'open', adminToken: '' } },
+  'token create': { text: /^synod_secret\n.*its id is a1/, json: { token: 'synod_secret', id: 'a1' } },
+  'token bootstrap': { text: /^synod_secret\n/, json: { token: 'synod_secret', id: 'a1' } },
+  'token list': { text: /a1 +ann +reader +\(all\) +valid/, json: [{ id: 'a1', role: 'reader' }] },
+  'token revoke': { text: 'token a1 is revoked', json: { id: 'a1' } },
+  audit: { text: /token ann \(a1\) +paused queue mail/, json: [{ sequence: 7, subject: 'queue' }] },
+  whoami: { text: 'the cluster is open', json: { access: 'open' } },
   events: {
     before: async () =>
       (cli.cluster.events = [{ type: 'jobFinished', jobId: 'j1', cursor: 'c1', timeMs: '1700000000000' }]),
@@ -73,12 +85,14 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
 };
 
-const SCHEDULES = ['schedule', 'import'];
+const WITH_OWN_SPEC = ['schedule', 'import', 'login'];
 const names = Object.keys(ROWS);
 const line = commandLine;
 
-it('every command has its row here, or schedule.spec.ts', () => {
-  const known = LEAVES.filter((leaf) => !WITHOUT_CLUSTER.has(leaf) && !SCHEDULES.includes(leaf.split(' ')[0] ?? ''));
+it('every command has its row here, or a spec of its own', () => {
+  const known = LEAVES.filter(
+    (leaf) => !WITHOUT_CLUSTER.has(leaf) && !WITH_OWN_SPEC.includes(leaf.split(' ')[0] ?? ''),
+  );
   expect(names.toSorted()).toEqual(known.toSorted());
 });
 

@@ -20,6 +20,7 @@ import {
   type WireSubmitJobRequest,
   type WireWorkerInput,
 } from '@synod/wire';
+import { FAKE_ACCESS } from './fake-access.spec-support.js';
 
 interface Watcher {
   write(response: WireWatchEventsResponseInput): unknown;
@@ -182,6 +183,7 @@ export class FakeCluster {
       ...{ backfillSchedule: unimplemented, previewSchedule: unimplemented },
       listSchedules: unary(async () => ({ schedules: this.schedules })),
     });
+    server.addService(services.AccessService, FAKE_ACCESS);
     server.addService(services.PlacementService, {
       showPlacement: unary(async (request) => {
         this.placements.push(request);

@@ -9,6 +9,7 @@ import type { GoldenCommand } from './golden.spec-support.js';
 import { GOLDEN_LEVEL_2_COMMANDS } from './golden-level-2.spec-support.js';
 import { GOLDEN_LEVEL_3_COMMANDS } from './golden-level-3.spec-support.js';
 import { GOLDEN_LEVEL_5_COMMANDS } from './golden-level-5.spec-support.js';
+import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
@@ -19,6 +20,7 @@ const GOLDEN = [
   ...GOLDEN_LEVEL_3_COMMANDS,
   ...GOLDEN_SCHEDULE_COMMANDS,
   ...GOLDEN_LEVEL_5_COMMANDS,
+  ...GOLDEN_LEVEL_7_COMMANDS,
 ];
 /** What `encodeCommand` gave for these when the format began, a line each. */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')
@@ -54,6 +56,13 @@ describe('a command in the log', () => {
       '["submitJobs",[0,[[0],0],["k"],0,[[["anna@web1"],["/srv/jobs.yaml"]]]]]',
     );
     expect(decodeCommand(bytes).body).toStrictEqual(body);
+  });
+
+  it('has who asked for it at its end', () => {
+    const envelope = { ...first.envelope, caller: { address: '::1', tokenId: 'a1', trusted: false } };
+    const bytes = encodeCommand(envelope);
+    expect(Buffer.from(bytes).toString('utf8').endsWith(',[[["::1"],["a1"],[false]]]]')).toBe(true);
+    expect(decodeCommand(bytes)).toStrictEqual(envelope);
   });
 
   it('of the first release is read as it was meant', () => {

@@ -107,7 +107,7 @@ describe('synod dev', () => {
         new RegExp(`c${i} +127\\.0\\.0\\.1:${basePort + i} +http://127\\.0\\.0\\.1:${basePort + 100 + i}\\n`),
       );
     expect(io.stdout.text).toContain(`http://127.0.0.1:${basePort + 101}/docs`);
-    expect(probed).toEqual([
+    expect(probed).toMatchObject([
       { coordinators: [1, 2, 3].map((i) => `127.0.0.1:${basePort + i}`), workerIds: ['w1', 'w2'] },
     ]);
     io.pressCtrlC();
@@ -244,13 +244,14 @@ describe('plan', () => {
 
   it('gives each process the flags of its app', () => {
     const [c1, , r1, w1] = planCluster(options).map(({ args }) => args.join(' '));
+    const key = '--cluster-key-file /d/cluster.key --allow-unidentified';
     const store = '--node-store consul --consul http://127.0.0.1:8500';
     expect(c1).toBe(
-      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${store}`,
+      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${key} ${store}`,
     );
-    expect(r1).toBe(`--id r1 --listen 127.0.0.1:7400 --coordinators 127.0.0.1:7401,127.0.0.1:7402 ${store}`);
+    expect(r1).toBe(`--id r1 --listen 127.0.0.1:7400 --coordinators 127.0.0.1:7401,127.0.0.1:7402 ${key} ${store}`);
     expect(w1).toContain('--id w1 --data /d/w1 --coordinators 127.0.0.1:7401,127.0.0.1:7402 --registry 127.0.0.1:7400');
-    expect(w1).toContain('--capacity 3 --consul http://127.0.0.1:8500');
+    expect(w1).toContain(`--capacity 3 ${key} --consul http://127.0.0.1:8500`);
   });
 
   it('needs the registry’s port, those of the coordinators and their HTTP ports', () => {
