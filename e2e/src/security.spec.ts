@@ -15,7 +15,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
   afterEach(async () => {
     load?.abort();
     await cluster?.stop();
-  }, 60_000);
+  });
   afterAll(() => {
     rmSync(folder, { recursive: true });
   });
@@ -46,7 +46,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     await load.stop();
     expect(load.failures).toEqual([]);
     await running.client.wait(load.jobIds.at(-1) ?? '');
-  }, 180_000);
+  });
 
   it('certificates and their authority are replaced with no failed request', async () => {
     const files = (id: string, out = folder) => ({
@@ -70,13 +70,20 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     const inUse = join(folder, 'first');
     const security = files('ann', inUse);
     const running = (cluster = await LocalCluster.start({
-      ...{ coordinators: 3, agents: 1, security },
+      ...{ coordinators: 3, agents: 1, security, needsTokens: true },
       argsOf: (id) => {
         const { tlsCertFile, tlsKeyFile, tlsCaFile } = files(id, inUse);
         return ['--tls-cert', tlsCertFile, '--tls-key', tlsKeyFile, '--tls-ca', tlsCaFile];
       },
     }));
-    load = new SteadyLoad({ addresses: running.addresses, clients: 1, intervalMs: 250, spec: SPEC, security });
+    load = new SteadyLoad({
+      addresses: running.addresses,
+      clients: 1,
+      intervalMs: 250,
+      spec: SPEC,
+      security,
+      token: running.token,
+    });
     load.start();
     const expiry = async () => (await running.status()).members.map((it) => it.certificateExpiresAtMs);
     const before = await expiry();
@@ -109,7 +116,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     await load.stop();
     expect(load.failures).toEqual([]);
     await running.client.wait(load.jobIds.at(-1) ?? '');
-  }, 180_000);
+  });
 });
 
 function logsSay(cluster: LocalCluster, text: string, times: number): boolean {
