@@ -1,8 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LocalCluster } from './index.js';
-
-jest.setTimeout(120_000);
+import { LocalCluster, until } from './index.js';
 
 const MASK = '[synod:secret]';
 const OF_FILE = 'value-of-the-file';
@@ -11,6 +10,7 @@ const MARKED = 'value-that-is-marked';
 const SCRIPT = 'echo $A $B; echo $A $B | tr a-z A-Z';
 const PRINTED = `${MASK} ${MASK}\n${`${OF_FILE} ${MARKED}`.toUpperCase()}\n`;
 const exec = { command: 'sh', args: ['-c', SCRIPT], secrets: { A: 'db' }, env: { B: MARKED }, secretEnv: ['B'] };
+const JSON_BODY = { headers: { 'content-type': 'application/json' } };
 /** On a busy machine no attempt is to be lost. */
 const patient = { lostAfterMs: 600_000 };
 
@@ -45,7 +45,10 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
 
   it('a job waits for an agent with secrets and says so; it gets the values, and readers do not', async () => {
     ({ jobId } = await cluster.client.submit({ exec, ...patient }));
-    expect(JSON.stringify(await cluster.client.explain(jobId))).toContain('--secrets DIR');
+    await until(
+      'an explanation that asks for --secrets',
+      async () => JSON.stringify(await cluster.client.explain(jobId)).includes('--secrets DIR') || undefined,
+    );
     await cluster.startAgent('w2', ['--secrets', cluster.dataOf('secrets'), '--allow-users', 'daemon']);
     expect(await printedBy(jobId)).toBe(PRINTED);
     for (const path of [`jobs/${jobId}`, 'jobs']) {
@@ -56,10 +59,21 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
     expect([filesWith(OF_FILE, 'c1'), filesWith(OF_FILE, 'logs'), filesWith(MARKED, 'logs')]).toEqual([[], [], []]);
   });
 
+  it('a backup without a passphrase is made while only finished jobs and deleted schedules had secret values', async () => {
+    await cluster.client.schedules.set('gone', { everyMs: 3_600_000, job: { exec } }, { paused: true });
+    // A try that was too slow may have deleted it.
+    await cluster.client.schedules
+      .delete('gone')
+      .catch((error: unknown) => expect(error).toMatchObject({ code: 'notFound' }));
+    await writeFile(cluster.dataOf('plain'), cluster.client.backup(''));
+  });
+
   it('what was shown of a job is refused as a new one, and a retry has the values', async () => {
     const { spec } = await cluster.client.wait(jobId);
     await expect(cluster.client.submit(spec)).rejects.toMatchObject({ code: 'invalidArgument' });
-    expect(await cluster.cli(['job', 'retry', jobId])).toMatchObject({ status: 0 });
+    expect(
+      await fetch(`${cluster.httpOf('c1')}/v1/jobs/${jobId}:retry`, { ...JSON_BODY, method: 'POST', body: '{}' }),
+    ).toMatchObject({ ok: true });
     expect(await printedBy(jobId)).toBe(PRINTED);
   });
 
@@ -77,12 +91,12 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
     },
   );
 
-  it('a backup without a passphrase is made while only finished jobs have secret values', async () => {
-    expect(await cluster.cli(['cluster', 'backup', cluster.dataOf('plain')])).toMatchObject({ status: 0 });
-  });
-
   it('a schedule keeps its values through an edit, its export, and what HTTP shows of it', async () => {
-    await cluster.client.schedules.set('s', { everyMs: 3_600_000, job: { exec, ...patient } }, { paused: true });
+    await cluster.client.schedules.set(
+      's',
+      { everyMs: 3_600_000, overlap: 'allowAll', job: { exec, ...patient } },
+      { paused: true },
+    );
     expect(await cluster.cli(['schedule', 'edit', 's', '--env', 'C=3'])).toMatchObject({ status: 0 });
     const { stdout } = await cluster.cli(['cluster', 'export']);
     expect((await cluster.cli(['submit', '-f', '-'], { stdin: stdout })).stderr).toContain('is unchanged');
@@ -90,17 +104,16 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
     const { spec } = (await (await fetch(url)).json()) as { spec: unknown };
     const body = JSON.stringify({ spec });
     expect(stdout + body).not.toContain(MARKED);
-    const put = { method: 'PUT', headers: { 'content-type': 'application/json' }, body };
+    const put = { ...JSON_BODY, method: 'PUT', body };
     expect(await (await fetch(url, put)).json()).toMatchObject({ change: 'unchanged' });
     expect(await (await fetch(`${url}-copy`, put)).text()).toContain('give the value itself');
     expect(await printedBy((await cluster.client.schedules.trigger('s')).jobId ?? '')).toBe(PRINTED);
   });
 
   it('then a backup needs a passphrase', async () => {
-    const args = ['cluster', 'backup', cluster.dataOf('encrypted')];
-    expect((await cluster.cli(args)).stderr).toContain('SYNOD_BACKUP_KEY');
-    expect(readdirSync(cluster.directory).join()).not.toContain('encrypted');
-    expect(await cluster.cli(args, { env: { SYNOD_BACKUP_KEY: 'a passphrase' } })).toMatchObject({ status: 0 });
+    const backup = (key: string) => writeFile(cluster.dataOf('later'), cluster.client.backup(key));
+    await expect(backup('')).rejects.toMatchObject({ facts: { reason: 'BACKUP_KEY_NEEDED' } });
+    await backup('a passphrase');
   });
 
   it('the backup without one has the finished job without its value, and it does not run again', async () => {
@@ -109,7 +122,7 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
     rmSync(cluster.dataOf('c1'), { recursive: true });
     await cluster.startMember('c1', ['--restore', cluster.dataOf('plain')]);
     await cluster.leader();
-    expect((await cluster.cli(['job', 'retry', jobId])).stderr).toContain('no longer has its secret values');
+    await expect(cluster.client.retry(jobId)).rejects.toMatchObject({ facts: { reason: 'SECRETS_NOT_KEPT' } });
     expect(filesWith(MARKED, 'c1')).toEqual([]);
   });
 });

@@ -143,6 +143,7 @@ export {
   usesSecrets,
   withoutSecrets,
 } from './secrets.js';
+export { isAuditPage } from './state/audit-table.js';
 export { workerFits } from './worker-fit.js';
 export type { WorkerNeeds } from './worker-fit.js';
 export type { AccessView } from './access/access-view.js';

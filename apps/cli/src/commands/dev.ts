@@ -103,7 +103,10 @@ async function runDev(
   const { taskStore, recordCache } = flags;
   const ofCoordinators = handedOn({ 'task-store': taskStore, 'record-cache': recordCache, access: flags.access });
   // Said even where it is the default: the cluster key of --access tokens would have root run jobs as nobody.
-  const jobUser = flags.jobUser ?? session.io.env['SYNOD_JOB_USER'] ?? (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
+  const jobUser =
+    flags.jobUser ??
+    session.io.env['SYNOD_JOB_USER'] ??
+    (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
   const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), 'job-user': jobUser });
   const cluster = new DevCluster(
     {

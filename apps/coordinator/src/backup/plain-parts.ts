@@ -1,6 +1,7 @@
 import { decodeJobRecords, encodeJobRecords } from '@synod/contracts';
-import { jobWithoutSecrets, SECRET_COLUMN } from '@synod/jobs';
+import { isAuditPage, jobWithoutSecrets, SECRET_COLUMN } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
+import { decodeSnapshotChunk } from '@synod/storage';
 import type { BackupPart } from './backup-file.js';
 
 /**
@@ -10,11 +11,18 @@ import type { BackupPart } from './backup-file.js';
 export function plainPart(part: BackupPart): BackupPart {
   if (part.kind === 'header') return part;
   const { data } = part;
-  if (!Buffer.from(data.buffer, data.byteOffset, data.byteLength).includes(SECRET_COLUMN)) return part;
+  if (!hasMarks(data)) return part;
   if (part.kind === 'history')
     return { ...part, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
+  // Former schedules in the audit have marks, and masks for their values.
+  if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
+    return part;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
     'Jobs or schedules have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
   );
+}
+
+function hasMarks({ buffer, byteOffset, byteLength }: Uint8Array): boolean {
+  return Buffer.from(buffer, byteOffset, byteLength).includes(SECRET_COLUMN);
 }

@@ -1,5 +1,6 @@
 import type { Command, CommandEnvelope } from '../commands.js';
 import type { StoredReply } from '../replies.js';
+import { withoutSecrets } from '../secrets.js';
 import type { JobsState } from '../state/jobs-state.js';
 import { deedOf } from './audit.js';
 import type { AuditRecord } from './audit.js';
@@ -33,7 +34,7 @@ function changedNothing(reply: StoredReply): boolean {
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {
   if (command.type === 'setSchedule' || command.type === 'deleteSchedule') {
     const schedule = state.schedules.get(command.scheduleId);
-    return schedule === undefined ? {} : { formerSchedule: { ...schedule.rules, job: schedule.job } };
+    return schedule === undefined ? {} : { formerSchedule: { ...schedule.rules, job: withoutSecrets(schedule.job) } };
   }
   if (command.type !== 'setQueue' && command.type !== 'resetQueue') return {};
   const formerQueue = state.queues.find(command.queue)?.setup?.settings;

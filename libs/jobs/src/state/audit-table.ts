@@ -106,3 +106,8 @@ export class AuditTable {
 function foldKey({ principal, address, action, target, detail }: Omit<AuditRecord, 'sequence'>): string {
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';
 }
+
+/** Whether a record of an image is a page of the audit. */
+export function isAuditPage(key: string): boolean {
+  return key.startsWith(`${AUDIT_ROWS.letter}/`);
+}
