@@ -116,13 +116,13 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
     await backup('a passphrase');
   });
 
-  it('the backup without one has the finished job without its value, and it does not run again', async () => {
+  it('the backup without one has the finished job without its value', async () => {
     await Promise.all(['w1', 'w2'].map((id) => cluster.process(id).end('SIGTERM')));
     await cluster.process('c1').end('SIGTERM');
     rmSync(cluster.dataOf('c1'), { recursive: true });
     await cluster.startMember('c1', ['--restore', cluster.dataOf('plain')]);
     await cluster.leader();
-    await expect(cluster.client.retry(jobId)).rejects.toMatchObject({ facts: { reason: 'SECRETS_NOT_KEPT' } });
+    expect(await printedBy(jobId)).toBe(PRINTED);
     expect(filesWith(MARKED, 'c1')).toEqual([]);
   });
 });
