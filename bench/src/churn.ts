@@ -111,7 +111,11 @@ class Members {
 
   async changeFor(minutes: number, withKills: boolean): Promise<void> {
     const endsAt = performance.now() + minutes * 60_000;
-    const killing = withKills ? this.killUntil(endsAt) : Promise.resolve();
+    await Promise.all([this.changeUntil(endsAt), withKills ? this.killUntil(endsAt) : undefined]);
+    if (this.present.length === MANY) await this.change();
+  }
+
+  private async changeUntil(endsAt: number): Promise<void> {
     while (performance.now() < endsAt) {
       const nextAt = performance.now() + CHANGE_EVERY_MS;
       await this.change();
@@ -120,8 +124,6 @@ class Members {
         process.stderr.write(`churn: a change took ${String(Math.round(lateMs))} ms more than its time\n`);
       else await pause(-lateMs);
     }
-    await killing;
-    if (this.present.length === MANY) await this.change();
   }
 
   /** One of them dies and is started again; resolves when all are well. */

@@ -238,10 +238,13 @@ export class LocalCluster {
     await until(
       'all members well',
       async () => {
-        const { leaderId, members } = await this.status();
+        const { leaderId, members, verdict } = await this.status();
         const applied = members.map((member) => member.appliedSlot);
         const together = Math.max(...applied) - Math.min(...applied) < MAX_LAG_SLOTS;
-        return leaderId !== '' && members.every((member) => member.happy) && together ? true : undefined;
+        if (leaderId !== '' && members.every((member) => member.happy) && together) return true;
+        throw new Error(
+          `${verdict}; ${members.map((it) => `${it.id} ${it.role} at ${String(it.appliedSlot)}`).join(', ')}`,
+        );
       },
       limitMs,
     );
