@@ -44,6 +44,8 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     const load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 50, spec: TRUE, token });
     closers.push(() => load.abort());
     load.start();
+    // After a read there, c2 knows the token.
+    await clientOf('', 'c2').queues.list();
     await clientOf(token, 'c2').queues.pause('other');
     expect((await cluster.cli(['cluster', 'access', 'report'])).stdout).toMatch(
       /token deploy .* WRONG_ROLE +pauseQueue +1 +c2/,
@@ -83,6 +85,23 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(await tries).toMatchObject(Array(2).fill({ reason: { code: 'unauthenticated' } }));
     expect(await watching).toMatchObject(refusedFor('TOKEN_REVOKED'));
     expect([events.status, await cutOff]).toEqual([200, true]);
+  });
+
+  it('has the leader judge the token of a request that is passed on to it, and records the request', async () => {
+    const follower = (await cluster.leader()) === 'c3' ? 'c2' : 'c3';
+    const { token, id } = await create({ role: 'admin' });
+    await expect(clientOf(token, follower).inviteMember()).resolves.toHaveProperty('token');
+    expect(await cluster.client.access.audit({ principal: id }).next()).toMatchObject({
+      value: { detail: 'invitation' },
+    });
+    // With the key alone, as a coordinator would ask that still takes the cluster for open.
+    const bare = new SynodClient({
+      addresses: [cluster.addressOf('c1')],
+      token: '',
+      security: { clusterKeyFile: join(home, 'cluster.key') },
+    });
+    closers.push(() => bare.close());
+    await expect(bare.removeMember('c2')).rejects.toMatchObject(refusedFor('TOKEN_MISSING'));
   });
 
   it('gives a handler worker the jobs of its token’s queues alone, and ends it with its token', async () => {

@@ -1,4 +1,5 @@
 import { option, UsageError } from '@synod/config';
+import { ACCESS_LEVEL } from '@synod/jobs';
 import { clusterKeyIn, isLoopback, ownCertificate, parseAddress } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 
@@ -19,21 +20,25 @@ export function knowsProcesses(security: RpcSecurity): boolean {
 
 export interface FoundingAccess {
   readonly access?: 'open' | 'tokens' | undefined;
+  readonly featureLevel: number;
   readonly listen: string;
   readonly security: RpcSecurity;
 }
 
 /** Whether a group of so many, founded with these options, needs tokens. */
-export function foundedWithTokens({ access, listen, security }: FoundingAccess, members: number): boolean {
-  if (access === undefined) {
-    return (
-      knowsProcesses(security) && (ownCertificate(security) !== undefined || !isLoopback(parseAddress(listen).host))
+export function foundedWithTokens(
+  { access, featureLevel, listen, security }: FoundingAccess,
+  members: number,
+): boolean {
+  const isLocal = ownCertificate(security) === undefined && isLoopback(parseAddress(listen).host);
+  if (access === 'open' || (access === undefined && (isLocal || !knowsProcesses(security)))) return false;
+  const unusable = (message: string) => new UsageError({ code: 'invalidCombination', option: 'access' }, message);
+  if (members > 1 && !knowsProcesses(security)) {
+    throw unusable(
+      'with --access tokens the coordinators have to know each other: give each a certificate of `synod tls issue`, or all the same --cluster-key-file',
     );
   }
-  if (access === 'tokens' && members > 1 && !knowsProcesses(security)) {
-    const message =
-      'with --access tokens the coordinators have to know each other: give each a certificate of `synod tls issue`, or all the same --cluster-key-file';
-    throw new UsageError({ code: 'invalidCombination', option: 'access' }, message);
-  }
-  return access === 'tokens';
+  if (featureLevel < ACCESS_LEVEL)
+    throw unusable(`tokens need feature level ${ACCESS_LEVEL}: leave out --feature-level-max, or give --access open`);
+  return true;
 }

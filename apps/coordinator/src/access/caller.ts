@@ -12,6 +12,8 @@ export interface Caller extends CommandCaller {
   readonly token: TokenRecord | undefined;
   /** The only queues that it may see; none: all. */
   readonly queues: readonly string[];
+  /** It is a coordinator, or nothing tells it from one. */
+  readonly mayRelay: boolean;
   /** Set when it has lost its right in the middle of the call. */
   readonly endedBy?: Error;
 }

@@ -6,6 +6,7 @@ import type { CallContext, Guard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../leader/read-gate.js';
 import { patienceMs } from '../services/service-context.js';
+import { knowsProcesses } from './access-options.js';
 import { callerOf, setCaller } from './caller.js';
 import type { Caller } from './caller.js';
 import { innerGuard } from './inner-services.js';
@@ -56,9 +57,11 @@ export class Gate {
   private confirmedAtMs = -Infinity;
   /** An open cluster asks for no confirmation. Streams that were let in then get their time from the end of that. */
   private lastOpenAtMs = -Infinity;
+  private readonly takesUnidentified: boolean;
   private readonly cancelTimers: readonly CancelTimer[];
 
   constructor(private readonly modules: GateModules) {
+    this.takesUnidentified = modules.security.allowUnidentified === true || !knowsProcesses(modules.security);
     const confirm = (): void => {
       // A failure shows as the time passes.
       if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
@@ -142,7 +145,6 @@ export class Gate {
     const { digest, permission } = visit;
     if (digest === undefined || permission.public) return false;
     const credentials = this.credentialsOf(visit);
-    if (isProcessFor(permission, credentials)) return false;
     if (this.mode === 'open') return permission.inner === true && credentials.token === undefined;
     return credentials.token === undefined || this.isUnconfirmed;
   }
@@ -184,6 +186,9 @@ export class Gate {
       principal,
       trusted,
       token,
+      mayRelay: identity
+        ? identity.role === 'coordinator'
+        : visit.hasClusterKey || (this.takesUnidentified && this.mode === 'open'),
       tokenId: token?.tokenId ?? '',
       queues: token?.queues ?? [],
     };

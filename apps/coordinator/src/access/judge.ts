@@ -32,8 +32,12 @@ const UNIDENTIFIED = unknown(
   'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may show a token of the role worker instead.',
 );
 
-/** Whether it is one of the cluster's processes that this method is for. */
-export function isProcessFor({ processes = [] }: Permission, { identity, hasClusterKey }: Credentials): boolean {
+/** Whether it is one of the cluster's processes that this method is for. Who shows a token is judged by that alone. */
+export function isProcessFor(
+  { processes = [] }: Permission,
+  { identity, hasClusterKey, showsToken }: Credentials,
+): boolean {
+  if (showsToken) return false;
   return identity === undefined ? hasClusterKey && processes.length > 0 : processes.includes(identity.role);
 }
 

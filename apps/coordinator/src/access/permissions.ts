@@ -80,9 +80,9 @@ const PERMISSIONS: Readonly<Record<Method | 'health' | 'readiness' | 'metrics' |
 
   getClusterStatus: READ,
   getMemberStatus: { ...READ, ...RELAYED },
-  transferLeadership: { ...OPERATE, ...RELAYED },
-  inviteMember: { ...ADMIN, ...RELAYED },
-  removeMember: { ...ADMIN, ...RELAYED },
+  transferLeadership: OPERATE,
+  inviteMember: ADMIN,
+  removeMember: ADMIN,
   makeBackup: { roles: ADMIN.roles },
   releaseCluster: { roles: ADMIN.roles },
 

@@ -1,15 +1,39 @@
-import type { Command, JobsView } from '@synod/jobs';
-import { checkSpeaksAs, rpcError } from '@synod/rpc';
+import type { Command, JobsView, TokenRecord } from '@synod/jobs';
+import { checkSpeaksAs, invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
+import type { AgentSessionModules } from '../agents/agent-session.js';
+import type { ServiceContext } from '../services/service-context.js';
 import { callerOf } from './caller.js';
 
 // An agent's certificate names it. A token names no worker: the first session binds the worker's id to it.
 
-/** The command of a session, as this caller may have it proposed. */
-export function commandOfWorker(command: Command, call: CallContext): Command {
-  const { token, endedBy } = callerOf(call) ?? {};
-  if (endedBy !== undefined) throw endedBy;
-  if (command.type !== 'openAgentSession' || token === undefined) return command;
+/** The highest incarnation keeps a worker's id: one from the far future would keep it long after its token. */
+const MAX_AHEAD_MS = 300_000;
+
+/** What the session of this caller works with: with a token, all that it proposes is checked against that. */
+export function sessionModulesFor(
+  call: CallContext,
+  shared: AgentSessionModules,
+  propose: ServiceContext['propose'],
+): AgentSessionModules {
+  return {
+    ...shared,
+    propose: async (command, timeoutMs) => {
+      const { token, endedBy } = callerOf(call) ?? {};
+      if (endedBy !== undefined) throw endedBy;
+      return token === undefined
+        ? shared.propose(command, timeoutMs)
+        : propose(boundTo(token, command), { sheddable: false, timeoutMs }, call);
+    },
+    // Only a process of the cluster is believed when it says that the cluster is an old copy.
+    foundOutdated: (...found) => {
+      if (callerOf(call)?.token === undefined) shared.foundOutdated(...found);
+    },
+  };
+}
+
+function boundTo(token: TokenRecord, command: Command): Command {
+  if (command.type !== 'openAgentSession') return command;
   const { worker } = command;
   if (worker.runsExec || worker.runsHttp) {
     throw rpcError(
@@ -17,6 +41,14 @@ export function commandOfWorker(command: Command, call: CallContext): Command {
       'WRONG_ROLE',
       'A token is for handlers. An agent needs its certificate, or the cluster key.',
     );
+  }
+  if (worker.incarnation > Date.now() + MAX_AHEAD_MS) {
+    throw invalidArgument([
+      {
+        field: 'hello.incarnation',
+        description: 'is the time of the start in Unix milliseconds, and lies in the future: set the clock',
+      },
+    ]);
   }
   return { ...command, worker: { ...worker, token: { tokenId: token.tokenId, queues: token.queues } } };
 }

@@ -10,6 +10,7 @@ import { callUnary, ClientPool } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
 import { services } from '@synod/wire';
+import type { FoundingAccess } from '../access/access-options.js';
 import { firstStart } from '../members/first-start.js';
 import { membersOf } from '../members/roster.js';
 import { recoverState } from '../state/load-state.js';
@@ -78,14 +79,27 @@ export async function recoverGroup(options: RecoverOptions, modules: RecoverModu
 
 /** A group of one that goes on with the state of another group, under a name that no other has. */
 export function loneIdentity(
-  { id, address, clusterName }: Pick<DurableOptions, 'id' | 'address' | 'clusterName'>,
+  {
+    id,
+    address,
+    clusterName,
+    access,
+  }: Pick<DurableOptions, 'id' | 'address' | 'clusterName'> & Pick<FoundingAccess, 'access'>,
   storageId: string,
   former: FormerGroup,
   wallMs: number,
 ): LogIdentity {
   const succession = succeed(former, `${clusterName}-${randomBytes(6).toString('hex')}`, wallMs);
   const initialMembers = [{ id, address, storageId }];
-  return { formatVersion: 1, groupId: 0, nodeId: id, storageId, initialMembers, ...succession };
+  return {
+    formatVersion: 1,
+    groupId: 0,
+    nodeId: id,
+    storageId,
+    initialMembers,
+    ...succession,
+    ...(access === 'tokens' ? { needsTokens: true } : {}),
+  };
 }
 
 /** The state at the end of all that this member and the others have accepted, and whose it was. */

@@ -14,7 +14,7 @@ import {
 } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { services, WireGetJobLogsResponse, WireHeartbeatRequest, WirePushLogsRequest } from '@synod/wire';
-import { checkHello, commandOfWorker, isOwnHeartbeat } from '../access/worker-calls.js';
+import { checkHello, isOwnHeartbeat, sessionModulesFor } from '../access/worker-calls.js';
 import { AgentSession } from '../agents/agent-session.js';
 import type { AgentSessionModules } from '../agents/agent-session.js';
 import type { AgentSessions } from '../agents/agent-sessions.js';
@@ -22,6 +22,7 @@ import type { Acknowledge, HeartbeatHub } from '../agents/heartbeat-hub.js';
 import type { HeartbeatPace } from '../agents/heartbeat-pace.js';
 import type { LogTails } from '../logs/log-tails.js';
 import { patienceMs } from './service-context.js';
+import type { ServiceContext } from './service-context.js';
 
 export interface AgentServiceModules {
   readonly session: AgentSessionModules;
@@ -30,6 +31,8 @@ export interface AgentServiceModules {
   readonly pace: HeartbeatPace;
   readonly tails: LogTails;
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
+  /** For workers that show a token. */
+  readonly proposeFor: ServiceContext['propose'];
 }
 
 /** Session streams at a time, at most; a cluster of three serves 10,000 workers with one coordinator down. */
@@ -79,7 +82,7 @@ function checkCluster({ clusterId }: WireHeartbeatRequest, own: string): void {
   if (clusterId !== '' && clusterId !== own) throw new RequestRefusedError({ code: 'wrongCluster', clusterId: own });
 }
 
-function sessionHandler({ sessions, session: shared }: AgentServiceModules): AgentHandlers['session'] {
+function sessionHandler({ sessions, session: shared, proposeFor }: AgentServiceModules): AgentHandlers['session'] {
   let streams = 0;
   return bidi(async (stream, call) => {
     if (streams >= MAX_SESSIONS) {
@@ -97,14 +100,7 @@ function sessionHandler({ sessions, session: shared }: AgentServiceModules): Age
           call.fail(error);
         },
       },
-      {
-        ...shared,
-        propose: async (asked, timeoutMs) => {
-          const command = commandOfWorker(asked, call);
-          const refusal = shared.view.access.refusalOf(command, undefined);
-          return refusal === undefined ? shared.propose(command, timeoutMs) : { type: 'refused', refusal };
-        },
-      },
+      sessionModulesFor(call, shared, proposeFor),
     );
     try {
       for await (const request of messagesOf(stream)) {

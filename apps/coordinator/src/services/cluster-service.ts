@@ -75,7 +75,7 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
     transferLeadership: unary(async ({ targetId }, call) => {
       await modules.note(call, 'lead', targetId);
       const relayed = isRelayed(call);
-      return transferLeadership(transferModules(modules), targetId, { relayed, remainingMs: call.remainingMs });
+      return transferLeadership(transferModules(modules, call), targetId, { relayed, remainingMs: call.remainingMs });
     }),
     makeBackup: serverStream(async ({ key }, stream, call) => {
       await modules.note(call, 'backup');
@@ -123,13 +123,13 @@ function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
       there: (leader, deadlineMs) =>
         callUnary(modules.client(leader), name, request as never, {
           deadlineMs,
-          metadata: relayedMetadata(),
+          metadata: relayedMetadata(call),
         }) as Promise<Answer>,
     },
   );
 }
 
-function transferModules(modules: ClusterServiceModules): TransferModules {
+function transferModules(modules: ClusterServiceModules, call: CallContext): TransferModules {
   return {
     coordinatorId: modules.coordinatorId,
     memberIds: [modules.coordinatorId, ...modules.peers().map(({ id }) => id)].sort(),
@@ -137,7 +137,7 @@ function transferModules(modules: ClusterServiceModules): TransferModules {
     transfer: modules.transfer,
     leadershipChange: modules.leadershipChange,
     relay: (leader, targetId, remainingMs) => {
-      const options = { deadlineMs: remainingMs, metadata: relayedMetadata() };
+      const options = { deadlineMs: remainingMs, metadata: relayedMetadata(call) };
       return callUnary(modules.client(leader), 'transferLeadership', { targetId }, options);
     },
   };

@@ -50,6 +50,7 @@ describe('services over gRPC', () => {
     server.addService(
       services.AgentService,
       agentServiceHandlers({
+        proposeFor: () => Promise.reject(new Error('no worker has a token here')),
         session: {
           ...{ coordinatorId: 'c1', clusterId: 'k1', base: 0, view: state.machine, logger: quiet, propose },
           readPoint: () => Promise.resolve(),

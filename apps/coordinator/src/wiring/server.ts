@@ -220,6 +220,7 @@ function addInnerServices(server: RpcServer, modules: ServerModules, context: Se
         heartbeats: agents.heartbeats,
         pace: agents.pace,
         tails: agents.tails,
+        proposeFor: context.propose,
         propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
       }),
     )

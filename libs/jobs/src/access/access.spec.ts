@@ -87,18 +87,33 @@ describe('a token for one queue', () => {
 });
 
 describe('a worker with a token', () => {
-  const handlers = (workerId: string, tokenId: string) =>
-    aWorker(workerId, { runsExec: false, incarnation: 2, token: { tokenId, queues: [] } });
+  const hello = (workerId: string, tokenId: string): Command => ({
+    ...{ type: 'openAgentSession', held: [] },
+    worker: aWorker(workerId, { runsExec: false, token: { tokenId, queues: [] } }),
+  });
+  const close = (workerId: string): Command => ({ type: 'closeWorker', workerId, incarnation: 1, cause: 'left' });
+  const taken = (workerId: string) => refused({ code: 'workerIdTaken', workerId });
+  const OPENED = { type: 'agentSessionOpened' };
 
-  it('never becomes an agent, and takes the id of another token only once that worker has gone', () => {
-    const { driver } = group();
+  it('neither ends an agent nor becomes one', () => {
+    const { driver, as } = group();
     driver.open(aWorker('agent'));
-    driver.command({ type: 'closeWorker', workerId: 'agent', incarnation: 1, cause: 'left' });
-    expect(driver.open(handlers('agent', 'all'))).toEqual(refused({ code: 'workerIdTaken', workerId: 'agent' }));
-    driver.open(handlers('h', 'all'));
-    expect(driver.open(handlers('h', 'red'))).toEqual(refused({ code: 'workerIdTaken', workerId: 'h' }));
-    driver.command({ type: 'closeWorker', workerId: 'h', incarnation: 2, cause: 'left' });
-    expect(driver.open(handlers('h', 'red'))).toEqual({ type: 'agentSessionOpened' });
+    expect(as('all', close('agent'))).toEqual(taken('agent'));
+    driver.command(close('agent'));
+    expect(as('all', hello('agent', 'all'))).toEqual(taken('agent'));
+  });
+
+  it('takes the id of another token once that worker has gone, or its token has ended', () => {
+    const { as } = group();
+    as('all', hello('h', 'all'));
+    expect(as('red', hello('h', 'red'))).toEqual(taken('h'));
+    as('all', close('h'));
+    expect(as('red', hello('h', 'red'))).toEqual(OPENED);
+    as('all', { type: 'revokeToken', tokenId: 'red' });
+    expect(as('red', { type: 'reportAttempts', workerId: 'h', incarnation: 1, reports: [] })).toEqual(
+      refused({ code: 'tokenInvalid' }),
+    );
+    expect(as('all', hello('h', 'all'))).toEqual(OPENED);
   });
 });
 

@@ -2,10 +2,9 @@ import type { Command } from '../commands.js';
 import type { JobSpec } from '../job.js';
 import type { CommandRefusal } from '../replies.js';
 import type { JobsState } from '../state/jobs-state.js';
-import type { WorkerDescription } from '../worker.js';
 import { deedOf } from './audit.js';
 import { coversQueue, tokenState } from './tokens.js';
-import type { CommandCaller } from './tokens.js';
+import type { CommandCaller, TokenRecord } from './tokens.js';
 
 /**
  * Why this caller may not have this command applied. A coordinator asks before it proposes, so that refusals stay out of the log. Apply asks
@@ -16,22 +15,32 @@ export function checkCaller(
   command: Command,
   caller: CommandCaller | undefined,
 ): CommandRefusal | undefined {
-  if (command.type === 'openAgentSession') return checkWorker(state, command.worker);
-  if (caller?.trusted === true || deedOf(command) === undefined) return undefined;
-  const token = state.access.token(caller?.tokenId ?? '');
-  if (token === undefined || tokenState(token, state.timeMs) !== 'valid')
-    return state.access.mode === 'tokens' ? { code: 'tokenInvalid' } : undefined;
-  if (token.queues.length === 0) return undefined;
+  if (caller?.trusted === true) return undefined;
+  const isOfWorker = deedOf(command) === undefined;
+  // What agents and coordinators do has no caller.
+  if (isOfWorker && caller === undefined) return undefined;
+  const token = validToken(state, caller?.tokenId);
+  if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
+  if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
+  if (token === undefined || token.queues.length === 0) return undefined;
   const queue = queuesOf(state, command).find((it) => it !== undefined && !coversQueue(token, it));
   return queue === undefined ? undefined : { code: 'wrongQueue', queue };
 }
 
-/** A worker with a token never gets the id of an agent, nor that of a worker that is online with another token: it would get their jobs. */
-function checkWorker(state: JobsState, { workerId, token }: WorkerDescription): CommandRefusal | undefined {
+function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
+  const token = state.access.token(tokenId);
+  return token !== undefined && tokenState(token, state.timeMs) === 'valid' ? token : undefined;
+}
+
+/** A token speaks for its own workers alone. It may take over the id of a handler worker that has gone, or whose token has ended. */
+function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
+  const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';
   const known = state.workers.get(workerId);
-  if (token === undefined || known === undefined || known.description.token?.tokenId === token.tokenId)
-    return undefined;
-  return known.description.runsExec || known.state === 'online' ? { code: 'workerIdTaken', workerId } : undefined;
+  const owner = known?.description.token?.tokenId;
+  if (known === undefined || owner === tokenId) return undefined;
+  const isFree = known.state !== 'online' || (owner !== undefined && validToken(state, owner) === undefined);
+  const mayTake = command.type === 'openAgentSession' && !known.description.runsExec && isFree;
+  return mayTake ? undefined : { code: 'workerIdTaken', workerId };
 }
 
 /** All queues that a command touches: those that it names, and those of what it changes. */

@@ -77,6 +77,8 @@ async function watchEvents(modules: StreamModules, input: RouteInput): Promise<R
   const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
   // A cursor that is too old is told with a status.
   const first = await responses.next();
+  // Its place among the watches is free again even if the answer is never sent.
+  call.onEnd(() => void responses.return(undefined));
   const events = eventsOf(first.done === true ? [] : [first.value], responses);
   return { status: 200, chunks: sseText(events, { ...modules, signal }), contentType: SSE_TYPE };
 }
