@@ -100,7 +100,11 @@ describe('whatever is sent', () => {
         ...{ job: [{ exec: { command: 'true' } }], settings: [{ maxRunning: 3 }] },
       });
       const judge = new Judge(document);
-      const property = fc.asyncProperty(fuzzer.requests(), (request) => send(bench, request, judge));
+      // Some of the requests have the cluster demand tokens.
+      const authorization = `Bearer ${String((await bench.post('/v1/tokens', { role: 'admin' })).json?.['token'])}`;
+      const property = fc.asyncProperty(fuzzer.requests(), (request) =>
+        send(bench, { ...request, headers: { ...request.headers, authorization } }, judge),
+      );
       await fc.assert(property, { numRuns: REQUESTS, ...(SEED === undefined ? {} : { seed: Number(SEED) }) });
       // It came through to what it is about: most operations did what they are for at least once.
       const done = [...judge.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
