@@ -29,7 +29,8 @@ interface Request {
 }
 
 export interface LeaderLinkModules {
-  readonly open: (leader: NodeId) => ForwardCall;
+  /** Undefined while that leader is none of the members that this node knows. */
+  readonly open: (leader: NodeId) => ForwardCall | undefined;
   /** This node's promise of the moment; it goes with all that a quorum has to confirm. */
   readonly promise: () => HeldPromise | undefined;
   readonly timers: Timers;
@@ -134,6 +135,7 @@ export class LeaderLink {
   private connect(): void {
     if (this.leader === undefined) return;
     const call = this.modules.open(this.leader);
+    if (call === undefined) return this.connectLater();
     this.call = call;
     call.on('data', (response) => {
       this.failures = 0;
@@ -144,16 +146,20 @@ export class LeaderLink {
     const broken = (): void => {
       if (this.call !== call) return;
       this.disconnect();
-      const delayMs = Math.min(RECONNECT_MIN_MS * 2 ** this.failures, RECONNECT_MAX_MS);
-      this.failures += 1;
-      this.modules.logger.debug({ leader: this.leader, delayMs }, 'the link to the leader broke');
-      this.cancelReconnect = this.modules.timers.after(delayMs, () => {
-        this.connect();
-      });
+      this.connectLater();
     };
     call.on('error', broken);
     call.on('end', broken);
     this.modules.ready();
+  }
+
+  private connectLater(): void {
+    const delayMs = Math.min(RECONNECT_MIN_MS * 2 ** this.failures, RECONNECT_MAX_MS);
+    this.failures += 1;
+    this.modules.logger.debug({ leader: this.leader, delayMs }, 'the link to the leader broke');
+    this.cancelReconnect = this.modules.timers.after(delayMs, () => {
+      this.connect();
+    });
   }
 
   private disconnect(): void {

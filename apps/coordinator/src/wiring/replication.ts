@@ -42,7 +42,7 @@ export interface ReplicationModules {
   readonly diskLevel: () => DiskLevel;
   readonly historyWritten: () => Promise<void>;
   readonly send: (message: Message) => void;
-  readonly openForward: (leader: NodeId) => ForwardCall;
+  readonly openForward: (leader: NodeId) => ForwardCall | undefined;
   readonly snapshots: SnapshotPort;
   /** Slots of the snapshots that members fetch from here. */
   readonly servedSlots: () => readonly Slot[];

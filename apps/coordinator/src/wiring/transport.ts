@@ -2,7 +2,7 @@ import { Metadata } from '@grpc/grpc-js';
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { Logger, Timers } from '@synod/base';
 import type { Message, NodeId } from '@synod/consensus';
-import { callOnOwnConnection, ClientPool, messagesOf } from '@synod/rpc';
+import { callOnOwnConnection, ClientPool, messagesOf, unavailable } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type {
@@ -24,7 +24,8 @@ export interface Transport {
   send(message: Message): void;
   /** A node sends messages here, until what this gives is called. */
   heard(from: NodeId, answer: AnswerStranger): () => void;
-  openForward(leader: NodeId): ForwardCall;
+  /** Undefined: no member. One that was being removed may have led to the last. */
+  openForward(leader: NodeId): ForwardCall | undefined;
   jobClient(coordinatorId: NodeId): InstanceType<(typeof services)['JobService']> | undefined;
   /** A member's answer to GetJobLogs, on a connection of its own: its reader may be slow. Undefined: no member. */
   jobLogs(
@@ -68,7 +69,7 @@ export function buildTransport(
   const cluster = new ClientPool(services.ClusterService, modules.security);
   const access = new ClientPool(services.AccessService, modules.security);
   const pools = [paxos, forward, transfers, jobs, cluster, access];
-  const addressOf = (id: NodeId): string => roster.get(id)?.address ?? '';
+  const addressOf = (id: NodeId): string => roster.get(id)?.address ?? noMember(id);
   const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
   const strangers = new Map<NodeId, AnswerStranger>();
   let stopped = false;
@@ -101,7 +102,7 @@ export function buildTransport(
         if (strangers.get(from) === answer) strangers.delete(from);
       };
     },
-    openForward: (leader) => forward.get(addressOf(leader)).forward(),
+    openForward: (leader) => roster.get(leader) && forward.get(addressOf(leader)).forward(),
     jobClient: (id) => (roster.get(id) !== undefined ? jobs.get(addressOf(id)) : undefined),
     jobLogs: (from, request, metadata) =>
       roster.get(from) !== undefined
@@ -127,6 +128,11 @@ export function buildTransport(
       for (const pool of pools) pool.close();
     },
   };
+}
+
+/** To whoever asks it, a member that has left is one that doesn't answer. */
+function noMember(id: NodeId): never {
+  throw unavailable('UNREACHABLE', `${id} is no member of this cluster any more.`);
 }
 
 function whereabouts(address: string): Metadata {
