@@ -116,7 +116,7 @@ describe('attempts of a worker', () => {
     bench.running.get('j1')?.context.log('trying');
     class MailError extends Error {
       override name = 'MailError';
-      readonly headers = 'secret';
+      readonly headers = 'Bearer hunter2';
     }
     bench.running.get('j1')?.fail(new MailError('refused', { cause: new TypeError('no socket') }));
     await bench.settled();
@@ -124,7 +124,7 @@ describe('attempts of a worker', () => {
     const stack = Buffer.from(end?.stderrTail as Uint8Array).toString();
     expect(end).toMatchObject({ errorType: 'MailError', message: 'refused' });
     expect(stack).toMatch(/^MailError: refused\n +at .*runner\.spec[^]*\ncaused by TypeError: no socket\n +at [^]*\n$/);
-    expect(stack).not.toContain('secret');
+    expect(stack).not.toContain('Bearer hunter2');
     const reading = bench.runner.logOf('j1', 1)?.readingFrom(0);
     expect(Buffer.from(reading?.next(1_000)?.data as Uint8Array).toString()).toBe('trying\n');
     expect(reading?.next(10_000)).toMatchObject({ stream: 'LOG_STREAM_STDERR', position: 0, data: end?.stderrTail });
