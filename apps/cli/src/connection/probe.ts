@@ -36,6 +36,7 @@ export interface ProbeSecurity {
 const PATIENCE_MS = 1_000;
 /** TLS 1.3 refuses a caller's missing certificate only after the handshake has ended for the caller. */
 const REFUSAL_PATIENCE_MS = 300;
+const STEP_MS = 50;
 /** How HTTP/2 begins, with an empty SETTINGS frame. */
 const PREFACE = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
@@ -99,7 +100,7 @@ function probeTls(place: Place, security: ProbeSecurity): Promise<Finding> {
     socket.on('secureConnect', () => {
       const refusal = socket.authorizationError as Error | string | null | undefined;
       if (socket.authorized || refusal === null || refusal === undefined)
-        return void setTimeout(() => found('answers'), REFUSAL_PATIENCE_MS).unref();
+        return afterWaiting(socket, REFUSAL_PATIENCE_MS, () => found('answers'));
       const code = typeof refusal === 'string' ? refusal : (refusal as NodeJS.ErrnoException).code;
       if (code === 'CERT_HAS_EXPIRED') found('expired');
       else found(code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? 'wrongName' : 'untrusted');
@@ -133,12 +134,17 @@ function files({ tlsCertFile, tlsKeyFile, tlsCaFile }: ProbeSecurity): Connectio
 function settled(socket: Socket, watch: (found: (finding: Finding) => void) => () => Finding): Promise<Finding> {
   return new Promise((resolve) => {
     const found = (finding: Finding): void => {
-      clearTimeout(timer);
       socket.destroy();
       resolve(finding);
     };
     const whenOver = watch(found);
-    // On a busy machine the answer may be there, and be read only after this timer: so it has one more turn of the event loop.
-    const timer = setTimeout(() => setImmediate(() => found(whenOver())), PATIENCE_MS);
+    afterWaiting(socket, PATIENCE_MS, () => found(whenOver()));
   });
+}
+
+/** Counts in steps, and a late one for no more than the others: time in which this process couldn't read is no silence of the server. */
+function afterWaiting(socket: Socket, patienceMs: number, over: () => void): void {
+  if (socket.destroyed) return;
+  if (patienceMs <= 0) return over();
+  setTimeout(() => afterWaiting(socket, patienceMs - STEP_MS, over), STEP_MS).unref();
 }
