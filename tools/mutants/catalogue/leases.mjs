@@ -129,7 +129,7 @@ export const LEASE_MUTANTS = [
     title: 'a guard launches an order whose lease has lapsed while it lay in the socket',
     quietBecause: 'no order lies in the socket for so long',
     edits: [
-      edit(GUARD, 'this.#endLapsed(this.modules.clock.monotonicMs());\n    void attempt.run();', 'void attempt.run();'),
+      edit(GUARD, 'this.#endLapsed(this.modules.clock.monotonicMs());\n    for (const lease of', 'for (const lease of'),
     ],
     dies: IN_AGENT,
     quiet: QUIET_AGENT,
