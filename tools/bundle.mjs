@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES, copyAssets, copyPackage, importedNativePackages, protoAssets } from './lib/bundle-assets.mjs';
+import { LICENCES_FILE, licencesOf } from './lib/licences.mjs';
 import { ROOT, projects } from './lib/workspace.mjs';
 
 const [app] = process.argv.slice(2);
@@ -39,8 +40,11 @@ const { metafile } = await build({
   plugins: [protoAssets(outdir)],
 });
 
-for (const name of importedNativePackages(metafile)) copyPackage(name, importerOf(name), join(outdir, 'node_modules'));
-copyAssets(manifest.synod?.assets ?? {}, folder, outdir);
+const copied = new Set();
+for (const name of importedNativePackages(metafile))
+  copyPackage(name, importerOf(name), join(outdir, 'node_modules'), copied);
+copyAssets(manifest.synod?.assets ?? {}, folder, outdir, copied);
+writeFileSync(join(outdir, LICENCES_FILE), licencesOf(metafile, copied));
 for (const unit of readdirSync(folder).filter((name) => name.endsWith('.service')))
   copyFileSync(join(folder, unit), join(outdir, unit));
 

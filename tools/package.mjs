@@ -2,16 +2,25 @@
 // Native libraries inside are those of the machine that packs. That of the command line is an npm package too (synod, with the
 // command of that name) and brings the programs that `synod dev` starts.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, relative } from 'node:path';
+import { joinLicences, LICENCES_FILE } from './lib/licences.mjs';
+import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
-
-/** What `synod dev` runs, beside the command line itself. */
-const DEV_APPS = ['coordinator', 'worker-agent', 'registry'];
 
 const [app] = process.argv.slice(2);
 const built = (name) => join(ROOT, 'dist/apps', name);
-for (const name of app === 'cli' ? [app, ...DEV_APPS] : [app ?? '']) {
+for (const name of app === 'cli' ? PROGRAMS : [app ?? '']) {
   if (name !== '' && existsSync(join(built(name), 'package.json'))) continue;
   process.stderr.write('usage: node tools/package.mjs APP, after `npx nx build APP`\n');
   process.exit(2);
@@ -28,7 +37,9 @@ try {
   if (app === 'cli') layCommandLine();
   else cpSync(built(app), target, { recursive: true });
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
-  execFileSync('tar', ['-czf', join(packages, `${name}.tgz`), '-C', staging, name], { stdio: 'inherit' });
+  // Unpacked by root, the files would else belong to whoever has the packer's user id there.
+  const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0'] : [];
+  execFileSync('tar', [...ofRoot, '-czf', join(packages, `${name}.tgz`), '-C', staging, name], { stdio: 'inherit' });
 } finally {
   rmSync(staging, { recursive: true, force: true });
 }
@@ -40,13 +51,18 @@ process.stdout.write(`${relative(ROOT, join(packages, `${name}.tgz`))}\n`);
  */
 function layCommandLine() {
   const apps = join(target, 'apps');
-  for (const it of ['cli', ...DEV_APPS]) {
-    cpSync(built(it), join(apps, it), { recursive: true, filter: (path) => !path.endsWith('.map') });
+  for (const it of PROGRAMS) {
+    cpSync(built(it), join(apps, it), {
+      recursive: true,
+      filter: (path) => !path.endsWith('.map') && !path.endsWith(LICENCES_FILE),
+    });
     const native = join(apps, it, 'node_modules');
     if (!existsSync(native)) continue;
     if (existsSync(join(apps, 'node_modules'))) rmSync(native, { recursive: true });
     else renameSync(native, join(apps, 'node_modules'));
   }
+  const licences = PROGRAMS.map((it) => readFileSync(join(built(it), LICENCES_FILE), 'utf8'));
+  writeFileSync(join(target, LICENCES_FILE), joinLicences(licences));
   writeFileSync(join(target, 'main.cjs'), "#!/usr/bin/env node\nrequire('./apps/cli/main.cjs');\n");
   chmodSync(join(target, 'main.cjs'), 0o755);
   copyFileSync(join(ROOT, 'apps/cli/README.md'), join(target, 'README.md'));

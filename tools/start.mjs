@@ -17,7 +17,7 @@ The cluster stays until Ctrl-C.
   --exit            stop after that job; the status is 0 if the start and the job succeeded
   --data DIR        where the cluster keeps its state (default .synod)
   --base-port PORT  the registry's port; coordinator i gets gRPC PORT+i and HTTP PORT+100+i (default 7400)
-  …                 every other option goes to \`synod dev\`: see \`npx synod dev --help\`
+  …                 every other option goes to \`synod dev\`: see \`npx --no-install synod dev --help\`
 `;
 
 const READY_TIMEOUT_MS = 120_000;
@@ -167,7 +167,7 @@ function showAddresses() {
 
 function submitHint() {
   const usual = basePort === 7400 ? '' : `SYNOD_ADDRESS=${addressList()} `;
-  return `${usual}npx synod run -- echo hello`;
+  return `${usual}npx --no-install synod run -- echo hello`;
 }
 
 /** Runs one job to its end as `synod run` does, and resolves with the job's own status. */

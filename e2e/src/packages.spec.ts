@@ -76,6 +76,12 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     expect(readFileSync(join(client, 'THIRD_PARTY_LICENSES.txt'), 'utf8')).toContain('@grpc/grpc-js');
   });
 
+  it('name the licences of what is bundled, copied, and built into the native library', () => {
+    const text = readFileSync(join(directory, 'node_modules', 'synod', 'THIRD_PARTY_LICENSES.txt'), 'utf8');
+    const wanted = ['\ncommander ', '\nfastify ', '\nlmdb ', 'Swagger UI', 'The OpenLDAP Public License'];
+    expect(wanted.filter((it) => !text.includes(it))).toEqual([]);
+  });
+
   it('are imported as ESM and as CommonJS, and both are the same objects', async () => {
     writeFileSync(
       join(directory, 'both.mjs'),
@@ -141,7 +147,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       const synod = JSON.stringify(join(directory, 'node_modules', '.bin', 'synod'));
       quicker = new SnippetRun({
         ...place,
-        prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$1" = synod ]; then ${synod} "\${@:2}"; else command npx "$@"; fi; }`,
+        prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
         placeholders: { ...http, ...(await leaderIs(basePort)) },
       });
       // The README of the client shows a schema of this library; users install it.

@@ -21,7 +21,7 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     run = new SnippetRun({
       directory: cluster.directory,
       env: { ...process.env, SYNOD_ADDRESS: cluster.addresses.join(',') },
-      prelude: `npx() { ${synod} "\${@:2}"; }`,
+      prelude: `synod() { ${synod} "$@"; }`,
     });
   }, 60_000);
 

@@ -86,12 +86,13 @@ export function protoAssets(outdir) {
 
 /**
  * Copies files of npm packages that a program serves as they are: `synod.assets` in its package.json names, for each folder beside the
- * bundle, a package and files in it. `from`: the folder of the project.
+ * bundle, a package and files in it. `from`: the folder of the project. The folders of the packages are added to `seen`.
  */
-export function copyAssets(assets, from, outdir) {
+export function copyAssets(assets, from, outdir, seen) {
   for (const [place, { package: name, files }] of Object.entries(assets)) {
     const folder = packageFolder(name, from);
     if (folder === undefined) throw new Error(`${name}, of which ${place} is made, is not installed: npm ci`);
+    seen.add(folder);
     for (const file of files) cpSync(join(folder, file), join(outdir, place, basename(file)));
   }
 }

@@ -25,6 +25,21 @@ describe('Node versions', () => {
   });
 });
 
+describe('the prepare script', () => {
+  const checkout = join(TOOLS, '..');
+  it.each([
+    ['npm ci in a checkout', false, 'ci', checkout, ''],
+    ['npm install in a checkout', false, 'install', checkout, ''],
+    ['npx in a checkout', false, 'exec', checkout, ''],
+    ['npm pack', true, 'pack', checkout, ''],
+    ['npm install -g .', true, 'install', checkout, 'true'],
+    ['npm ci in a project that has Synod from git', true, 'ci', '/', ''],
+  ])('%s builds: %s', (_what, builds, command, project, global) => {
+    const env = JSON.stringify({ npm_command: command, npm_config_local_prefix: project, npm_config_global: global });
+    expect(evaluate('lib/packing.mjs', `it.isPacked(${env})`).result).toBe(builds);
+  });
+});
+
 describe('the archives that Consul may come from', () => {
   it('are read from deb822 sources, without disabled, foreign and security ones', () => {
     const text = [

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command of a checkout: `npx synod` at the repository's root. It runs the bundle that `nx build cli` writes.
+// The command of a checkout, and of an install from git. It runs the bundle that `nx build cli` writes.
 'use strict';
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
@@ -8,6 +8,8 @@ const bundle = join(__dirname, '../../../dist/apps/cli/main.cjs');
 if (existsSync(bundle)) {
   require(bundle);
 } else {
-  process.stderr.write('synod: not built yet; run `npm start` or `npx nx build cli` first\n');
+  process.stderr.write(
+    'synod: not built yet; in a checkout run `npm start` first, else install it without --ignore-scripts\n',
+  );
   process.exitCode = 1;
 }

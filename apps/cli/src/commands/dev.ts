@@ -135,5 +135,5 @@ function banner(cluster: DevCluster, data: string): string {
   const usual = addresses.join(',') === '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
   const address = usual ? '' : `--address ${addresses.join(',')} `;
   const api = `  the HTTP API, to read and to try: http://${coordinators[0]?.httpAddress ?? ''}/docs\n`;
-  return `${lines.join('')}  data and logs in ${data}\n${api}  try: npx synod run ${address}-- echo hello\nready\n`;
+  return `${lines.join('')}  data and logs in ${data}\n${api}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;
 }

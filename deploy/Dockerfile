@@ -1,0 +1,43 @@
+# One image for each program. In the root of a checkout:
+#   docker build -f deploy/Dockerfile --target coordinator -t synod-coordinator .
+# The other targets are worker-agent, registry and cli.
+FROM node:24-bookworm-slim AS build
+WORKDIR /src
+COPY . .
+RUN npm ci --ignore-scripts \
+  && for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "$app" || exit 1; done
+
+FROM node:24-bookworm-slim AS base
+LABEL org.opencontainers.image.licenses=Apache-2.0
+# A new volume takes owner and mode from here.
+RUN install -d -o node -g node -m 0700 /data /tls
+COPY LICENSE /opt/synod/
+
+FROM base AS coordinator
+COPY --from=build /src/dist/apps/coordinator /opt/synod/coordinator
+USER node
+ENV SYNOD_DATA=/data
+VOLUME /data
+EXPOSE 7401 7501
+ENTRYPOINT ["node", "/opt/synod/coordinator/main.cjs"]
+
+FROM base AS registry
+COPY --from=build /src/dist/apps/registry /opt/synod/registry
+USER node
+EXPOSE 7400
+ENTRYPOINT ["node", "/opt/synod/registry/main.cjs"]
+
+# Jobs run inside: build on this image to add what they need. Run it with --init, which collects the processes that they leave behind.
+FROM base AS worker-agent
+COPY --from=build /src/dist/apps/worker-agent /opt/synod/worker-agent
+USER node
+ENV SYNOD_DATA=/data
+VOLUME /data
+ENTRYPOINT ["node", "/opt/synod/worker-agent/main.cjs"]
+
+# With all programs, for `synod dev` and `synod cluster restore`.
+FROM base AS cli
+COPY --from=build /src/dist/apps /opt/synod
+USER node
+WORKDIR /home/node
+ENTRYPOINT ["node", "/opt/synod/cli/main.cjs"]

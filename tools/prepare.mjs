@@ -1,0 +1,16 @@
+// npm's `prepare`: builds the programs when npm makes a package of this folder, as for `npm install git+…`, `npm install -g .` and `npm pack`.
+// npm also runs it after each install and before `npx` in a checkout. There it does nothing: `npm start` and `npm test` build what they need.
+import { fail, install, requireNode, run } from './lib/ensure.mjs';
+import { isPacked, PROGRAMS } from './lib/packing.mjs';
+
+if (isPacked(process.env)) {
+  // These are about the package that is being installed, and would reach the install of what builds it.
+  for (const name of ['global', 'location', 'prefix', 'omit', 'dry_run']) delete process.env[`npm_config_${name}`];
+  process.env.npm_config_include = 'dev';
+  requireNode();
+  install();
+  for (const app of PROGRAMS) {
+    const { status } = await run(process.execPath, ['tools/bundle.mjs', app], { stdout: false });
+    if (status !== 0) fail(`${app} could not be built: see the messages above.`);
+  }
+}
