@@ -12,6 +12,7 @@ import { addPlacementCommand } from './commands/placement.js';
 import { addQueueCommand } from './commands/queue.js';
 import { addRunCommand } from './commands/run.js';
 import { addScheduleCommand } from './commands/schedule.js';
+import { addSetupCommand } from './commands/setup.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addWorkerCommand } from './commands/worker.js';
@@ -57,6 +58,7 @@ export function buildCommands(
   addClusterCommand(root, session, dev.appsDir);
   addEventsCommand(root, session);
   addTlsCommand(root, session);
+  addSetupCommand(root, session);
   addDevCommand(root, session, dev);
   addCompletionCommand(root, session);
   finish(root, io);

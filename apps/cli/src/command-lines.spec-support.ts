@@ -38,6 +38,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster transfer': ['--to', 'c1'],
   'cluster invite': [],
   'cluster remove': ['c3'],
+  'cluster restart': ['--dry-run', '--', 'echo', '{id}'],
   'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`)],
   'cluster export': [],
   'cluster release': [],
@@ -65,6 +66,9 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'completion',
   'tls init',
   'tls issue',
+  'tls join',
+  'setup init',
+  'setup join',
 ]);
 
 /** Every command that does something, such as `job show`; `job` alone does nothing. */

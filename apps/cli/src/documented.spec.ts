@@ -15,7 +15,7 @@ const PAGES = [
 ];
 
 /** What is not for this check: it starts processes, writes files, reads a pipe, or is a form rather than a command (or a broken line of docs/cli.md). */
-const NOT_RUN = [/^dev\b/, /^tls init/, /…/, /\.\.\./, / \| /, / -f - /, /\bCOMMAND\b/, /^import$/];
+const NOT_RUN = [/^dev\b/, /^tls (init|join)/, /^setup\b/, /…/, /\.\.\./, / \| /, / -f - /, /\bCOMMAND\b/, /^import$/];
 
 /** The words of a line up to where the shell takes over again: quotes are honoured, substitutions stand for a word. */
 function wordsOf(line: string): string[] {
@@ -42,7 +42,7 @@ function commandLines(page: string): [where: string, words: string[]][] {
         inside = !inside;
         return [];
       }
-      const calls = inside ? line.matchAll(/(?:^|[;|(]\s*|&&\s*)\s*(?:npx )?synod (?=[a-z])(.*)/g) : [];
+      const calls = inside ? line.matchAll(/(?:^|[;|(]\s*|&&\s*)\s*(?:npx --no-install )?synod (?=[a-z])(.*)/g) : [];
       return [...calls]
         .map((call) => call[1] ?? '')
         .filter((rest) => !NOT_RUN.some((pattern) => pattern.test(rest)))

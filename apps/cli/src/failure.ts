@@ -31,6 +31,7 @@ export type CliErrorCode =
   | 'consulMissing'
   | 'childFailed'
   | 'notReady'
+  | 'joinRefused'
   | 'jobUnknown'
   | 'waitedTooLong';
 

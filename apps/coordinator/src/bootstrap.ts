@@ -19,6 +19,8 @@ import {
 } from './options.js';
 import { endProcess } from './death.js';
 import { openMember } from './members/open-member.js';
+import { readAuthority } from './signing/authority-files.js';
+import { signingPlan } from './signing/signing-options.js';
 import { checkStores } from './stores/store-options.js';
 import { Coordinator } from './wiring/coordinator.js';
 
@@ -40,6 +42,8 @@ export async function bootstrap(
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
   const backups = backupPlan(options);
+  const signing = signingPlan(options);
+  if (signing !== undefined) await readAuthority(signing);
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
   followCertificate(security, logger);
   const time = { clock: systemClock, timers: systemTimers, logger };
@@ -71,6 +75,7 @@ export async function bootstrap(
     },
     trim: trimOptions(options),
     backupPlan: backups,
+    signingPlan: signing,
     featureLevel,
     die: (reason, cause) => {
       endProcess(options.id, reason, cause);

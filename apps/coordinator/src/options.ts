@@ -7,12 +7,13 @@ import {
   UsageError,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
-import { formatAddress } from '@synod/base';
+import { formatAddress, MEMBER_ID, parseJoinWord } from '@synod/base';
 import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { BACKUP_OPTIONS } from './backup/backup-options.js';
 import { DEFAULT_TRIM_OPTIONS } from './replica/trim-policy.js';
 import type { TrimOptions } from './replica/trim-policy.js';
+import { SIGNING_OPTIONS } from './signing/signing-options.js';
 import { DEFAULT_HISTORY_LIMITS } from './state/history.js';
 import { STORE_OPTIONS } from './stores/store-options.js';
 
@@ -26,7 +27,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     id: option.string({
       summary: 'Identity in the group; never reused, not even for a machine that replaces this one',
       default: 'c1',
-      pattern: /^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$/,
+      pattern: MEMBER_ID,
       patternText: '1 to 64 of a-z, 0-9 and inner dashes',
     }),
     listen: option.address({ summary: 'Address of the gRPC server', default: '127.0.0.1:7401' }),
@@ -149,6 +150,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     ...CONSUL_OPTIONS,
     ...ZOOKEEPER_OPTIONS,
     ...PEER_OPTIONS,
+    ...SIGNING_OPTIONS,
     ...LOG_OPTIONS,
   },
 });
@@ -191,7 +193,8 @@ export function joining(options: {
   if (token === undefined) {
     throw refuse('join-token', '--join needs --join-token: `synod cluster invite` prints the word');
   }
-  return { join: join.map((address) => formatAddress(parseAddress(address.trim()))), token, replaces };
+  const addresses = join.map((address) => formatAddress(parseAddress(address.trim())));
+  return { join: addresses, token: parseJoinWord(token)?.invitation ?? token, replaces };
 }
 
 /** What a recovery goes by; undefined: there is none. */

@@ -9,6 +9,12 @@ export interface Identity {
   readonly name: string;
 }
 
+/** What the id of a coordinator looks like. */
+export const MEMBER_ID = /^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$/;
+
+export const CERTIFICATE_LIFETIME_MS = 365 * 86_400_000;
+export const AUTHORITY_LIFETIME_MS = 10 * CERTIFICATE_LIFETIME_MS;
+
 const SCHEME = 'synod:';
 const NAMES = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
@@ -46,4 +52,14 @@ export function identityIn(subjectAltNames: string | undefined): Identity | unde
 export function mayBe(identity: Identity, name: string): boolean {
   if (identity.role === 'agent' && identity.name.endsWith('*')) return name.startsWith(identity.name.slice(0, -1));
   return identity.name !== '' && identity.name === name;
+}
+
+/** Others call these: their certificates name hosts. */
+export function isServerRole(role: ProcessRole): boolean {
+  return role === 'coordinator' || role === 'registry';
+}
+
+/** A name of DNS, as a certificate may have it. */
+export function isHostName(text: string): boolean {
+  return /^(?:\*\.)?[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*$/.test(text);
 }

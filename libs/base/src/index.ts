@@ -3,8 +3,22 @@ export { TypedError } from './errors.js';
 export { Heap } from './heap.js';
 export { formatAddress, readHostAndPort } from './host-and-port.js';
 export type { HostAndPort } from './host-and-port.js';
-export { identityIn, identityUri, isIdentityName, mayBe, NOBODY, PROCESS_ROLES } from './identity.js';
+export {
+  AUTHORITY_LIFETIME_MS,
+  CERTIFICATE_LIFETIME_MS,
+  identityIn,
+  identityUri,
+  isHostName,
+  isIdentityName,
+  isServerRole,
+  mayBe,
+  MEMBER_ID,
+  NOBODY,
+  PROCESS_ROLES,
+} from './identity.js';
 export type { Identity, ProcessRole } from './identity.js';
+export { formatJoinWord, JOIN_PATHS, MAX_JOIN_WORD_USES, parseJoinWord } from './join-word.js';
+export type { CertificateDelivery, CertificateOrder, JoinWord } from './join-word.js';
 export type {
   CancelTimer,
   Clock,

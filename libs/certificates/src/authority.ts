@@ -1,8 +1,8 @@
 import 'reflect-metadata';
-import { randomBytes, webcrypto } from 'node:crypto';
+import { createPublicKey, randomBytes, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
-import { identityUri } from '@synod/base';
+import { identityUri, isServerRole } from '@synod/base';
 import type { Identity } from '@synod/base';
 
 /** A certificate with its key, both as PEM. */
@@ -46,8 +46,32 @@ export async function createAuthority(validForMs: number): Promise<Certificate> 
 /** Signs a certificate for one process. It ends with its authority at the latest. Throws when the authority's files can't be used. */
 export async function issueCertificate(
   authority: Pick<Certificate, 'cert' | 'key'>,
-  { hosts, validForMs, ...identity }: CertificateRequest,
+  request: CertificateRequest,
 ): Promise<Certificate> {
+  const keys = await newKeys();
+  return certificate(await sign(authority, request, keys.publicKey), keys);
+}
+
+/** The same for a P-256 key that stays with its owner. `publicKey`: as PEM. */
+export async function signCertificate(
+  authority: Pick<Certificate, 'cert' | 'key'>,
+  request: CertificateRequest,
+  publicKey: string,
+): Promise<Omit<Certificate, 'key'>> {
+  const bytes = createPublicKey(publicKey).export({ type: 'spki', format: 'der' });
+  const cert = await sign(
+    authority,
+    request,
+    await webcrypto.subtle.importKey('spki', bytes, ALGORITHM, true, ['verify']),
+  );
+  return { cert: `${cert.toString('pem')}\n`, expiresAtMs: cert.notAfter.getTime() };
+}
+
+async function sign(
+  authority: Pick<Certificate, 'cert' | 'key'>,
+  { hosts, validForMs, ...identity }: CertificateRequest,
+  publicKey: webcrypto.CryptoKey,
+): Promise<x509.X509Certificate> {
   const issuer = new x509.X509Certificate(authority.cert);
   const signingKey = await webcrypto.subtle.importKey(
     'pkcs8',
@@ -56,15 +80,14 @@ export async function issueCertificate(
     false,
     ['sign'],
   );
-  const keys = await newKeys();
   const now = Date.now();
-  const isServer = identity.role === 'coordinator' || identity.role === 'registry';
+  const isServer = isServerRole(identity.role);
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
   const names = hosts.map((host) => ({ type: isIP(host) === 0 ? ('dns' as const) : ('ip' as const), value: host }));
   const cert = await x509.X509CertificateGenerator.create({
     subject: [{ CN: [identity.name] }, { OU: [identity.role] }],
     issuer: issuer.subjectName,
-    ...{ publicKey: keys.publicKey, signingKey, serialNumber: serialNumber(), signingAlgorithm: ALGORITHM },
+    ...{ publicKey, signingKey, serialNumber: serialNumber(), signingAlgorithm: ALGORITHM },
     notBefore: new Date(now - CLOCK_SKEW_MS),
     notAfter: new Date(Math.min(now + validForMs, issuer.notAfter.getTime())),
     extensions: [
@@ -77,7 +100,7 @@ export async function issueCertificate(
   });
   if (!(await cert.verify({ publicKey: issuer, signatureOnly: true })))
     throw new Error('the key does not belong to the certificate');
-  return certificate(cert, keys);
+  return cert;
 }
 
 function newKeys(): Promise<webcrypto.CryptoKeyPair> {

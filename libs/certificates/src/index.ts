@@ -1,2 +1,2 @@
-export { createAuthority, issueCertificate } from './authority.js';
+export { createAuthority, issueCertificate, signCertificate } from './authority.js';
 export type { Certificate, CertificateRequest } from './authority.js';

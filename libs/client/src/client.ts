@@ -1,3 +1,4 @@
+import { parseJoinWord } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
 import { callUnary } from '@synod/rpc';
 import {
@@ -16,9 +17,17 @@ import type { WireMakeBackupResponse } from '@synod/wire';
 import { addressesOr } from './addresses.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
-import type { ClusterRelease, ClusterStatus, Invitation, LeadershipTransfer, MemberRemoval } from './cluster-types.js';
+import type {
+  CertificateGrant,
+  ClusterRelease,
+  ClusterStatus,
+  Invitation,
+  LeadershipTransfer,
+  MemberRemoval,
+} from './cluster-types.js';
 import { checked } from './convert/checks.js';
 import { specsToWire, specToWire } from './convert/spec.js';
+import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
 import { checkFence, getJob, listJobs } from './jobs.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
@@ -104,6 +113,7 @@ const ENOUGH_MS_A_JOB = 0.5;
 
 /** The coordinators that stay may have to be heard first, and to catch up. */
 const REMOVAL_TRY_MS = 15_000;
+const INVITATION_TRY_MS = 20_000;
 
 /**
  * Submits jobs and follows them. Every call finds a coordinator that answers, and repeats what was lost on the way; a submit
@@ -320,12 +330,23 @@ export class SynodClient {
     return readTransferLeadershipResponse(response);
   }
 
-  /** A word with which other coordinators may join, for `ttlMs`; default an hour. */
-  async inviteMember(ttlMs = 0, options: CallOptions = {}): Promise<Invitation> {
+  /**
+   * A word with which other coordinators may join, for `ttlMs`; default an hour. With `certificate` it is one for `synod tls join`, and rejects with
+   * `failedPrecondition` when no coordinator has the authority's key.
+   */
+  async inviteMember(
+    ttlMs = 0,
+    options: CallOptions & { readonly certificate?: CertificateGrant } = {},
+  ): Promise<Invitation> {
+    // The coordinator may have to ask each of the others for the key.
+    const patience = options.certificate === undefined ? {} : { deadlineMs: INVITATION_TRY_MS };
     const response = await this.calls.withFailover(
-      ({ cluster }, once) => callUnary(cluster, 'inviteMember', { ttlMs }, once),
+      ({ cluster }, once) =>
+        callUnary(cluster, 'inviteMember', { ...options.certificate, ttlMs }, { ...once, ...patience }),
       options,
     );
+    if (options.certificate !== undefined && parseJoinWord(response.token) === undefined)
+      throw clientError('failedPrecondition', 'this coordinator is too old to sign certificates: upgrade it');
     return readInviteMemberResponse(response);
   }
 

@@ -73,9 +73,18 @@ export interface StoreStatus {
 
 /** With which other coordinators may join. */
 export interface Invitation {
-  /** For `--join-token`. */
+  /** For `--join-token`; one that brings a certificate also for `synod tls join`. */
   readonly token: string;
   readonly expiresAtMs: number;
+}
+
+/** Which certificates a join word shall bring along. */
+export interface CertificateGrant {
+  readonly role: 'coordinator' | 'agent' | 'registry' | 'client';
+  /** How many; default one. */
+  readonly uses?: number;
+  /** The one name that they may have; that of agents may end in `*`. Default: any. */
+  readonly name?: string;
 }
 
 /** Who is in the cluster after one was removed. */

@@ -38,6 +38,7 @@ export { isFinal } from './types.js';
 export type {
   Ballot,
   BackupStatus,
+  CertificateGrant,
   ClusterMember,
   ClusterStatus,
   DiskState,

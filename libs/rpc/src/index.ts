@@ -28,7 +28,7 @@ export type { RpcSecurity } from './security.js';
 export { createRpcServer } from './server.js';
 export type { RpcServer, RpcServerOptions } from './server.js';
 export { decodeStatus, encodeStatus, toRpcError } from './status-details.js';
-export { refreshTlsFiles } from './tls-files.js';
+export { certificatesIn, refreshTlsFiles } from './tls-files.js';
 export type { OwnCertificate } from './tls-files.js';
 export { closed, messagesOf, tryWrite, writeWithBackpressure } from './streams.js';
 export { Turnstile } from './turnstile.js';

@@ -157,7 +157,8 @@ function ownCertificate(file: string, cert: Buffer, ca: Buffer | undefined): Own
   return { file, identity: identityIn(own.subjectAltName), expiresAtMs, renewFromMs: expiresAtMs - noticeMs };
 }
 
-function certificatesIn(pem: Buffer | undefined): X509Certificate[] {
+/** All certificates of a PEM file. Throws when one is damaged. */
+export function certificatesIn(pem: Buffer | undefined): X509Certificate[] {
   const blocks = pem?.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((block) => new X509Certificate(block));
 }

@@ -11,6 +11,7 @@ import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addMemberCommands } from './cluster-members.js';
+import { addRestartCommand } from './cluster-restart.js';
 import { adviceFor, clockText, diskText, levelText, size } from './member-advice.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
@@ -38,6 +39,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
     }),
   );
   addMemberCommands(cluster, session);
+  addRestartCommand(cluster, session);
   addBackupCommands(cluster, session, appsDir);
   addExportCommand(cluster, session);
 }

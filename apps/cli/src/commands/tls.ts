@@ -1,24 +1,26 @@
-import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { isIdentityName, PROCESS_ROLES, type ProcessRole } from '@synod/base';
+import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, PROCESS_ROLES, type ProcessRole } from '@synod/base';
 import type { Certificate, CertificateRequest } from '@synod/certificates';
-import { option, UsageError, type UsageCommand } from '@synod/config';
+import { option, type UsageCommand } from '@synod/config';
 import { CliError } from '../failure.js';
 import { checked, withExamples, words } from '../flags.js';
 import type { CliSession } from '../session.js';
-import { readAuthority, refuseOther, refuseToReplace, writeFiles } from '../tls-files.js';
+import {
+  certificateFiles,
+  flagsOf,
+  readAuthority,
+  refuseOther,
+  refuseToReplace,
+  writeCertificate,
+  writeFiles,
+} from '../tls-files.js';
+import { checkedSubject } from '../tls-subject.js';
+import { addTlsJoinCommand } from './tls-join.js';
 
-const DAY_MS = 86_400_000;
-const lifetime = option.durationMs({ summary: '', minMs: 60_000, maxMs: 3_650 * DAY_MS });
+const lifetime = option.durationMs({ summary: '', minMs: 60_000, maxMs: AUTHORITY_LIFETIME_MS });
 const role = option.choice({ summary: '', choices: PROCESS_ROLES });
-const AUTHORITY_LIFETIME_MS = 3_650 * DAY_MS;
-const CERTIFICATE_LIFETIME_MS = 365 * DAY_MS;
-/** Whoever calls a server from its own host may call it so. */
-const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
-const NAME_TEXT = 'up to 128 letters, digits, dots, dashes and underscores';
-const HOST_NAME = /^(?:\*\.)?[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*$/;
 
-/** Certificates without another tool. Nothing here talks to a cluster. */
+/** Certificates without another tool. */
 export function addTlsCommand(root: UsageCommand, session: CliSession): void {
   const tls = root
     .command('tls')
@@ -26,6 +28,7 @@ export function addTlsCommand(root: UsageCommand, session: CliSession): void {
     .description('Makes the certificates with which the processes of a cluster know each other.');
   addInitCommand(tls, session);
   addIssueCommand(tls, session);
+  addTlsJoinCommand(tls, session);
 }
 
 function addInitCommand(tls: UsageCommand, session: CliSession): void {
@@ -90,30 +93,13 @@ function addIssueCommand(tls: UsageCommand, session: CliSession): void {
     ['synod tls issue --ca ca --role client --name ann --out ann', 'for the command line of a person'],
   ]);
   command.action(async (flags: IssueFlags) => {
-    const identity = { role: flags.role, name: flags.name };
-    if (!isIdentityName(identity)) throw unfit('--name', `--name takes ${NAME_TEXT}, not ${shown(flags.name)}`);
-    const hosts = checkedHosts(flags);
+    const subject = checkedSubject(flags.role, flags.name, flags.host);
     const authority = await readAuthority(flags.ca);
-    // A star in the name of a file would be trouble in a shell.
-    const name = flags.name.replace('*', '_');
-    const [cert, key, ca] = [`${name}.pem`, `${name}.key`, 'ca.pem'].map((file) => join(flags.out, file)) as [
-      string,
-      string,
-      string,
-    ];
-    await refuseOther(cert, identity);
-    const issued = await issue(
-      authority,
-      { ...identity, hosts, validForMs: flags.ttl ?? CERTIFICATE_LIFETIME_MS },
-      flags.ca,
-    );
-    await writeFiles(flags.out, {
-      [`${name}.key`]: issued.key,
-      [`${name}.pem`]: issued.cert,
-      'ca.pem': authority.cert,
-    });
-    const made = { cert, key, ca, ...identity, hosts, expiresAtMs: issued.expiresAtMs };
-    await session.show(made, () => `--tls-cert ${cert} --tls-key ${key} --tls-ca ${ca}\n`);
+    const files = certificateFiles(flags.out, subject.name);
+    await refuseOther(files.cert, subject);
+    const issued = await issue(authority, { ...subject, validForMs: flags.ttl ?? CERTIFICATE_LIFETIME_MS }, flags.ca);
+    await writeCertificate(files, { ...issued, ca: authority.cert });
+    await session.show({ ...files, ...subject, expiresAtMs: issued.expiresAtMs }, flagsOf);
   });
 }
 
@@ -129,22 +115,4 @@ async function issue(
     const message = `ca.pem and ca.key in ${directory} can't sign certificates: ${(error as Error).message}`;
     throw new CliError('fileMalformed', message);
   }
-}
-
-function checkedHosts({ role: to, host = [] }: IssueFlags): readonly string[] {
-  const serves = to === 'coordinator' || to === 'registry';
-  if (serves && host.length === 0)
-    throw unfit('--host', `others call a ${to}: give --host with the names and addresses of its host`);
-  const wrong = host.find((it) => isIP(it) === 0 && !HOST_NAME.test(it));
-  if (wrong !== undefined)
-    throw unfit('--host', `--host takes names and IP addresses without a port, not ${shown(wrong)}`);
-  return serves ? [...new Set([...host, ...LOCAL_HOSTS])] : host;
-}
-
-function unfit(flag: string, message: string): UsageError {
-  return new UsageError({ code: 'invalidValue', option: flag }, message);
-}
-
-function shown(text: string): string {
-  return JSON.stringify(text.slice(0, 80));
 }

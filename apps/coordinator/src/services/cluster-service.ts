@@ -4,14 +4,23 @@ import type { NodeId } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import { callUnary, invalidArgument, RpcError, serverStream, unary, writeWithBackpressure } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
-import type { ClusterServiceClient, services, WireBackupStatusInput, WireMemberInput } from '@synod/wire';
+import type {
+  ClusterServiceClient,
+  services,
+  WireBackupStatusInput,
+  WireInviteMemberRequest,
+  WireMemberInput,
+} from '@synod/wire';
 import { joinedBackups } from '../backup/backup-status.js';
 import type { MemberKeeper } from '../members/member-keeper.js';
 import { atLeader } from './at-leader.js';
+import { endOfWord, inviteWithCertificate, wantsCertificate } from './invite.js';
+import type { InviteModules } from './invite.js';
 import { RELAYED_KEY } from './job-service.js';
 import { hearsMajority, ownMember } from './member-status.js';
 import type { OwnIdentity, OwnStatus } from './member-status.js';
 import { releaseCluster, wireHold } from './release-cluster.js';
+import { patienceMs } from './service-context.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
 import { lacksRoom, verdict } from './verdict.js';
@@ -19,6 +28,7 @@ import { lacksRoom, verdict } from './verdict.js';
 export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules, 'transfer' | 'leadershipChange'> {
   readonly clock: Clock;
   readonly keeper: Pick<MemberKeeper, 'invite' | 'remove'>;
+  readonly signer: InviteModules['signer'];
   readonly clusterId: string;
   readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs' | 'workers'>;
   readonly base: number;
@@ -37,8 +47,6 @@ export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules
 
 /** How long another coordinator may take to say how it is. */
 const PEER_DEADLINE_MS = 1_000;
-const DEFAULT_TTL_MS = 3_600_000;
-const MAX_TTL_MS = 7 * 24 * 3_600_000;
 
 export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers<(typeof services)['ClusterService']> {
   return {
@@ -79,14 +87,7 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
       for await (const data of modules.backup(key)) await writeWithBackpressure(stream, { data });
     }),
     releaseCluster: unary(({ dryRun }) => releaseCluster(modules, dryRun)),
-    inviteMember: unary((request, call) =>
-      asked(modules, call, 'inviteMember', request, async () => {
-        const ttlMs = Number(request.ttlMs) || DEFAULT_TTL_MS;
-        if (ttlMs > MAX_TTL_MS) throw invalidArgument([{ field: 'ttl_ms', description: 'a week at most' }]);
-        const expiresAtMs = modules.clock.wallMs() + ttlMs;
-        return { token: await modules.keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
-      }),
-    ),
+    inviteMember: unary((request, call) => invite(modules, request, call)),
     removeMember: unary((request, call) =>
       asked(modules, call, 'removeMember', request, async () => {
         if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
@@ -98,10 +99,29 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
   };
 }
 
+function invite(modules: ClusterServiceModules, request: WireInviteMemberRequest, call: CallContext) {
+  const { clock, keeper, signer } = modules;
+  const intoGroup = (caller: Pick<CallContext, 'metadata' | 'remainingMs'>) =>
+    asked(modules, caller, 'inviteMember', { ttlMs: request.ttlMs }, async () => {
+      const expiresAtMs = endOfWord(request, clock.wallMs());
+      return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
+    });
+  if (!wantsCertificate(request)) return intoGroup(call);
+  const others = call.metadata.get(RELAYED_KEY).length > 0 ? [] : modules.peers().map(({ id }) => id);
+  const remainingMs = patienceMs(call.remainingMs);
+  const ask = (other: NodeId) => {
+    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata() };
+    return callUnary(modules.client(other), 'inviteMember', request, options);
+  };
+  // Who has the key asks the leader, even when another has asked it.
+  const itself = { metadata: new Metadata(), remainingMs };
+  return inviteWithCertificate({ clock, signer, others, ask, intoGroup: () => intoGroup(itself) }, request);
+}
+
 /** The leader's answer to a call of this service. */
 function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   modules: ClusterServiceModules,
-  call: CallContext,
+  call: Pick<CallContext, 'metadata' | 'remainingMs'>,
   name: Name,
   request: Parameters<ClusterServiceClient[Name]>[0],
   here: () => Promise<Answer>,

@@ -12,6 +12,8 @@ import { DiskWatch } from '../replica/disk-watch.js';
 import { whyNoLeader } from '../replica/fitness.js';
 import type { TrimOptions } from '../replica/trim-policy.js';
 import type { DeathCause } from '../replica/replica-host.js';
+import { Signer } from '../signing/signer.js';
+import type { SigningPlan } from '../signing/signing-options.js';
 import { recoverState } from '../state/load-state.js';
 import type { BackupPlan } from '../backup/backup-options.js';
 import { buildAgents } from './agents.js';
@@ -55,6 +57,8 @@ export interface CoordinatorModules {
   readonly trim?: TrimOptions | undefined;
   /** The backups that it makes by itself; undefined: none. */
   readonly backupPlan?: BackupPlan | undefined;
+  /** How it signs certificates for join words; undefined: it doesn't. */
+  readonly signingPlan?: SigningPlan | undefined;
   /** Ends the process at once. */
   readonly die: (reason: string, cause: DeathCause) => void;
 }
@@ -83,12 +87,17 @@ const HAND_OVER_MS = 2_000;
 /** All parts of one coordinator, from its open data directory to its server. */
 export class Coordinator {
   private readonly parts: Parts;
+  private readonly signer: Signer | undefined;
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
 
   constructor(private readonly modules: CoordinatorModules) {
-    this.parts = buildParts(modules, { starting: () => !this.started, stopping: () => this.stopping !== undefined });
+    this.signer = buildSigner(modules);
+    this.parts = buildParts(
+      { ...modules, signer: this.signer },
+      { starting: () => !this.started, stopping: () => this.stopping !== undefined },
+    );
     const { roster } = modules.durable;
     roster.onChange(() => {
       if (this.started && roster.get(roster.selfId) === undefined) this.turnAway();
@@ -115,6 +124,7 @@ export class Coordinator {
         await Promise.all([history.written(), replication.imageWriter.written()]);
       },
     });
+    await this.signer?.start();
     const bound = await server.listen(listen);
     transport.start({
       disconnected: (peer) => {
@@ -164,7 +174,7 @@ export class Coordinator {
     const backupsStopped = backups?.keeper.stop();
     agents.sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
     try {
-      await Promise.all([server.stop(STOP_GRACE_MS), http?.stop(STOP_GRACE_MS), backupsStopped]);
+      await Promise.all([server.stop(STOP_GRACE_MS), http?.stop(STOP_GRACE_MS), this.signer?.stop(), backupsStopped]);
     } finally {
       replication.reads.stop();
       replication.gateway.stop();
@@ -214,10 +224,17 @@ export class Coordinator {
   }
 }
 
+function buildSigner(modules: CoordinatorModules): Signer | undefined {
+  if (modules.signingPlan === undefined) return undefined;
+  const { roster } = modules.durable;
+  const memberAddresses = () => roster.members.map(({ address }) => address);
+  return new Signer(modules.signingPlan, { ...modules, id: roster.selfId, memberAddresses });
+}
+
 /** Where it is in its life. */
 type Phase = Pick<HttpModules, 'starting' | 'stopping'>;
 
-function buildParts(modules: CoordinatorModules, phase: Phase): Parts {
+function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer'>, phase: Phase): Parts {
   const { durable, security, directory, clock, timers, logger, featureLevel, die } = modules;
   const { log, image, history, logArchive, roster } = durable;
   const time = { clock, timers, logger };

@@ -34,6 +34,7 @@ import { queueServiceHandlers } from '../services/queue-service.js';
 import type { ServiceContext } from '../services/service-context.js';
 import { scheduleServiceHandlers } from '../services/schedule-service.js';
 import { workerServiceHandlers } from '../services/worker-service.js';
+import type { Signer } from '../signing/signer.js';
 import type { History } from '../state/history.js';
 import type { Agents } from './agents.js';
 import { backupSource } from './backups.js';
@@ -52,6 +53,8 @@ export interface ServerModules {
   readonly history: History;
   readonly roster: Roster;
   readonly keeper: MemberKeeper;
+  /** Undefined without the authority's key. */
+  readonly signer: Signer | undefined;
   readonly snapshots: SnapshotSource;
   readonly address: string;
   readonly version: string;
@@ -284,7 +287,7 @@ function clusterHandlers(modules: ServerModules, context: ServiceContext) {
     client: (peer) => modules.transport.clusterClient(peer),
     transfer: (to) => replication.host.transferLeadership(to),
     leadershipChange: () => replication.board.nextChange(modules.timers),
-    ...{ clock: modules.clock, keeper: modules.keeper, base: log.identity.base ?? 0 },
+    ...{ clock: modules.clock, keeper: modules.keeper, signer: modules.signer, base: log.identity.base ?? 0 },
     propose: (command) => replication.propose(command, { sheddable: false }),
     readPoint: () => context.reads.pass(READ_PATIENCE_MS),
     backup: backupSource(modules),

@@ -2710,6 +2710,18 @@ const schema: unknown = {
                 "ttlMs": {
                   "type": "uint64",
                   "id": 1
+                },
+                "role": {
+                  "type": "string",
+                  "id": 2
+                },
+                "uses": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "name": {
+                  "type": "string",
+                  "id": 4
                 }
               }
             },

@@ -4,8 +4,14 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface InviteMemberRequest {
   'ttlMs'?: (number | string | Long) | undefined;
+  'role'?: (string) | undefined;
+  'uses'?: (number) | undefined;
+  'name'?: (string) | undefined;
 }
 
 export interface InviteMemberRequest__Output {
   'ttlMs': (string);
+  'role': (string);
+  'uses': (number);
+  'name': (string);
 }

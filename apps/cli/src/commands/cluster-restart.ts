@@ -1,0 +1,74 @@
+import { spawn } from 'node:child_process';
+import { setTimeout as pause } from 'node:timers/promises';
+import { SynodClientError, type ClusterMember } from '@synod/client';
+import { option, UsageError, type UsageCommand } from '@synod/config';
+import { CliError } from '../failure.js';
+import { checked, withExamples } from '../flags.js';
+import { shellWord } from '../output/job-text.js';
+import { restartInTurn, restartOrder, weakness } from '../rolling-restart.js';
+import type { CliSession } from '../session.js';
+
+const patience = option.durationMs({ summary: '', minMs: 1_000, maxMs: 86_400_000 });
+const DEFAULT_TIMEOUT_MS = 300_000;
+const LOOK_INTERVAL_MS = 200;
+
+export function addRestartCommand(cluster: UsageCommand, session: CliSession): void {
+  const command = cluster
+    .command('restart')
+    .summary('restart the coordinators one after the other')
+    .description(
+      'Runs a command of yours on this host for each coordinator, the leader last. It does so only while all coordinators take part, and goes on ' +
+        'when the restarted one is back and has caught up. Stops at the first command that fails.',
+    )
+    .argument('<command...>', 'behind --: restarts one coordinator, for which {host} or {id} stands')
+    .option('--timeout <duration>', 'how long to wait for each; default 5m', checked('--timeout', patience))
+    .option('--dry-run', 'print the commands, and run none');
+  withExamples(command, [
+    ['synod cluster restart -- ssh {host} systemctl restart synod-coordinator', 'jobs are taken and run all the while'],
+  ]);
+  command.action(async (words: string[], flags: { timeout?: number; dryRun?: boolean }) => {
+    if (!words.some((word) => /\{(host|id)\}/.test(word)))
+      throw new UsageError({ code: 'invalidValue' }, 'the command has to name its coordinator by {host} or {id}');
+    const status = await session.client.clusterStatus();
+    const members = restartOrder(status);
+    const steps = members.map((member) => ({ id: member.id, command: filled(words, member) }));
+    if (flags.dryRun === true) return session.show(steps, (all) => all.map((it) => `${lineOf(it.command)}\n`).join(''));
+    if (weakness(status) !== '') session.note(`waiting, as ${weakness(status)}`);
+    await restartInTurn(members, flags.timeout ?? DEFAULT_TIMEOUT_MS, {
+      status: () => session.client.clusterStatus().catch(unlessUnanswered),
+      restart: (member) => run(session, filled(words, member)),
+      pause: () => pause(LOOK_INTERVAL_MS),
+      monotonicMs: () => performance.now(),
+    });
+    return session.show(steps, (all) => `restarted, and caught up: ${all.map(({ id }) => id).join(', ')}\n`);
+  });
+}
+
+/** What the cluster says of a member goes into a command line, and often into a shell behind it: it has to be a plain name. */
+function filled(words: readonly string[], { id, address }: ClusterMember): string[] {
+  const host = address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+  if (![id, host].every((name) => /^[\w:][\w.:-]*$/.test(name)))
+    throw new CliError('notReady', `${shellWord(id)} at ${shellWord(address)} can't be named in a command`);
+  return words.map((word) => word.replaceAll('{host}', host).replaceAll('{id}', id));
+}
+
+function lineOf(words: readonly string[]): string {
+  return words.map(shellWord).join(' ');
+}
+
+function unlessUnanswered(error: unknown): undefined {
+  if (error instanceof SynodClientError && ['unavailable', 'deadlineExceeded'].includes(error.code)) return undefined;
+  throw error;
+}
+
+async function run(session: CliSession, words: readonly string[]): Promise<void> {
+  const [program = '', ...args] = words;
+  session.note(lineOf(words));
+  // What it prints goes to stderr: stdout is for the result.
+  const child = spawn(program, args, { stdio: ['inherit', 2, 2], env: { ...session.io.env } });
+  const fault = await new Promise<string>((resolve) => {
+    child.once('error', ({ message }) => resolve(message));
+    child.once('exit', (code, signal) => resolve(code === 0 ? '' : (signal ?? `status ${String(code)}`)));
+  });
+  if (fault !== '') throw new CliError('childFailed', `${program} failed (${fault}): no further one is restarted`);
+}

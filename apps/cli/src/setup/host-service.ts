@@ -1,0 +1,73 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { chmod, chown, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { stringify } from 'yaml';
+import { CliError } from '../failure.js';
+import { writeWhole, type Owner } from '../whole-file.js';
+
+/** Where the unit files look for options. */
+export const CONFIG_DIRECTORY = '/etc/synod';
+
+const APPS = { coordinator: 'coordinator', agent: 'worker-agent', registry: 'registry' } as const;
+export type ServiceRole = keyof typeof APPS;
+
+/** A unit of systemd on this host that is about to get its options. */
+export class HostService {
+  readonly unit: string;
+  readonly configFile: string;
+  /** Of its certificate, for its user alone. */
+  readonly directory: string;
+  private owner: Owner | undefined;
+
+  constructor(role: ServiceRole) {
+    this.unit = `synod-${APPS[role]}`;
+    this.directory = join(CONFIG_DIRECTORY, APPS[role]);
+    this.configFile = `${this.directory}.yaml`;
+  }
+
+  /** Makes its directory. Throws, with nothing changed, unless it is installed and has no options yet. */
+  async prepare(): Promise<void> {
+    const { unit, configFile, directory } = this;
+    if (process.getuid?.() !== 0)
+      throw new CliError('fileUnreadable', `this writes to ${CONFIG_DIRECTORY} and starts ${unit}: run it as root`);
+    if (existsSync(configFile))
+      throw new CliError('fileExists', `${unit} is set up already: edit ${configFile}, then systemctl restart ${unit}`);
+    const facts = await run('systemctl', 'show', '--property=LoadState,User', unit);
+    if (!/^LoadState=loaded$/m.test(facts))
+      throw new CliError('buildMissing', `systemd has no unit ${unit}: install the .deb of Synod, or that unit file`);
+    const user = /^User=(.+)$/m.exec(facts)?.[1] ?? 'root';
+    this.owner = { uid: Number(await run('id', '-u', user)), gid: Number(await run('id', '-g', user)) };
+    // Whatever the umask is, the service's user has to get through.
+    if ((await mkdir(CONFIG_DIRECTORY, { recursive: true })) !== undefined) await chmod(CONFIG_DIRECTORY, 0o755);
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await chown(directory, this.owner.uid, this.owner.gid);
+  }
+
+  async configure(options: object): Promise<void> {
+    await writeWhole(this.configFile, [Buffer.from(stringify(options))], this.configFile, this.owner);
+  }
+
+  /** Now, and whenever the host starts. */
+  async start(): Promise<void> {
+    await run('systemctl', 'enable', '--now', this.unit);
+  }
+
+  isActive(): Promise<boolean> {
+    return run('systemctl', 'is-active', this.unit).then(
+      () => true,
+      () => false,
+    );
+  }
+}
+
+async function run(program: string, ...args: string[]): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args)).stdout;
+  } catch (error) {
+    const { stderr = '', message } = error as Error & { stderr?: string };
+    const why = (stderr || message).trim().replaceAll('\n', ' ');
+    throw new CliError('childFailed', `${[program, ...args].join(' ')} failed: ${why}`);
+  }
+}

@@ -1,0 +1,29 @@
+import { formatAddress } from '@synod/base';
+import type { CertificateFiles } from '../tls-files.js';
+import type { Subject } from '../tls-subject.js';
+
+export const PORTS = { registry: 7400, coordinator: 7401, http: 7501 } as const;
+
+export function tlsOptions({ cert, key, ca }: CertificateFiles): object {
+  return { 'tls-cert': cert, 'tls-key': key, 'tls-ca': ca };
+}
+
+/** At which others reach a port of this server. */
+export function addressOf({ hosts: [host = ''] }: Subject, port: number): string {
+  return formatAddress({ host, port });
+}
+
+/** The keys of its configuration file that say who a process is, and where. */
+export function serviceOptions(subject: Subject, files: CertificateFiles, consul: string | undefined): object {
+  const { role, name: id, hosts } = subject;
+  if (role !== 'coordinator' && role !== 'registry') return { id, consul, ...tlsOptions(files) };
+  const port = PORTS[role];
+  return {
+    id,
+    listen: formatAddress({ host: hosts[0]?.includes(':') === true ? '::' : '0.0.0.0', port }),
+    advertise: addressOf(subject, port),
+    consul,
+    ...(role === 'coordinator' && consul !== undefined ? { 'node-store': 'consul' } : {}),
+    ...tlsOptions(files),
+  };
+}

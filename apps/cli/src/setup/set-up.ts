@@ -1,0 +1,112 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, MEMBER_ID, type JoinWord } from '@synod/base';
+import { UsageError } from '@synod/config';
+import { stringify } from 'yaml';
+import { CliError } from '../failure.js';
+import { ask, orderCertificate } from '../joining/order-certificate.js';
+import {
+  certificateFiles,
+  refuseToReplace,
+  writeCertificate,
+  writeFiles,
+  type CertificateFiles,
+} from '../tls-files.js';
+import { checkedSubject, subjectHere, type Subject } from '../tls-subject.js';
+import { CONFIG_DIRECTORY, HostService, type ServiceRole } from './host-service.js';
+import { addressOf, PORTS, serviceOptions, tlsOptions } from './service-options.js';
+
+export interface SetupFlags {
+  readonly name?: string;
+  readonly host?: readonly string[];
+  readonly consul?: string;
+  readonly replaces?: string;
+  readonly start: boolean;
+}
+
+export interface SetupOutcome {
+  readonly unit: string;
+  readonly id: string;
+  readonly config: string;
+  readonly started: boolean;
+}
+
+/** Address and certificate for the command line on the first host. */
+export const ADMIN_CONFIG = join(CONFIG_DIRECTORY, 'admin.yaml');
+
+const READY_PATIENCE_MS = 120_000;
+const LOOK_INTERVAL_MS = 200;
+
+/** A new authority, and a cluster of one coordinator that has its key. */
+export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
+  const subject = subjectOf('coordinator', flags);
+  const service = new HostService('coordinator');
+  await service.prepare();
+  const keyFile = join(service.directory, 'ca.key');
+  await refuseToReplace(keyFile);
+  const { createAuthority, issueCertificate } = await import('@synod/certificates');
+  const authority = await createAuthority(AUTHORITY_LIFETIME_MS);
+  const issue = async (to: Subject, directory: string): Promise<CertificateFiles> => {
+    const made = certificateFiles(directory, to.name);
+    const issued = await issueCertificate(authority, { ...to, validForMs: CERTIFICATE_LIFETIME_MS });
+    await writeCertificate(made, { ...issued, ca: authority.cert });
+    return made;
+  };
+  const files = await issue(subject, service.directory);
+  const admin = await issue(checkedSubject('client', 'admin'), join(CONFIG_DIRECTORY, 'admin'));
+  const address = addressOf(subject, PORTS.coordinator);
+  await writeFiles(CONFIG_DIRECTORY, { 'admin.yaml': stringify({ address, ...tlsOptions(admin) }) });
+  await writeFiles(service.directory, { 'ca.key': authority.key });
+  await service.configure({ ...serviceOptions(subject, files, flags.consul), 'tls-ca-key': keyFile });
+  return finish(service, subject, flags);
+}
+
+/** The service that the word is for, in the cluster that gave it. */
+export async function setUpJoining(word: JoinWord, flags: SetupFlags): Promise<SetupOutcome> {
+  const { role, invitation } = word;
+  const { replaces, consul } = flags;
+  if (role === 'client') throw unfit('word', 'this word is for a client, which is no service: use synod tls join');
+  if (role !== 'coordinator' && replaces !== undefined)
+    throw unfit('--replaces', `--replaces is for coordinators, and this word is for the role ${role}`);
+  const subject = subjectOf(role, flags);
+  const service = new HostService(role);
+  await service.prepare();
+  const files = certificateFiles(service.directory, subject.name);
+  const { coordinators, ...delivery } = await orderCertificate(word, subject);
+  await writeCertificate(files, delivery);
+  const cluster =
+    role === 'coordinator' ? { join: coordinators, 'join-token': invitation, replaces } : { coordinators };
+  await service.configure({ ...serviceOptions(subject, files, consul), ...cluster });
+  return finish(service, subject, flags);
+}
+
+function subjectOf(role: ServiceRole, { name, host }: SetupFlags): Subject {
+  const subject = subjectHere(role, name, host);
+  if (role === 'agent' ? !subject.name.endsWith('*') : MEMBER_ID.test(subject.name)) return subject;
+  throw unfit('--name', `${subject.name} can't be its id: give a --name of a-z, 0-9 and inner dashes`);
+}
+
+async function finish(service: HostService, subject: Subject, { start }: SetupFlags): Promise<SetupOutcome> {
+  if (start) await service.start();
+  if (start && subject.role === 'coordinator') await untilReady(service, subject);
+  return { unit: service.unit, id: subject.name, config: service.configFile, started: start };
+}
+
+/** The command that is typed next needs it. */
+async function untilReady(service: HostService, { name }: Subject): Promise<void> {
+  const files = certificateFiles(service.directory, name);
+  const tls = { cert: await readFile(files.cert), key: await readFile(files.key), ca: await readFile(files.ca) };
+  const advice = `journalctl -u ${service.unit} says why; its options are in ${service.configFile}`;
+  for (const endMs = performance.now() + READY_PATIENCE_MS; performance.now() < endMs;) {
+    const answer = await ask(`127.0.0.1:${PORTS.http}`, { ...tls, path: '/readyz' }).catch(() => undefined);
+    if (answer?.status === 200) return;
+    if (!(await service.isActive())) throw new CliError('childFailed', `${service.unit} has ended: ${advice}`);
+    await pause(LOOK_INTERVAL_MS);
+  }
+  throw new CliError('notReady', `${service.unit} runs, and is not ready yet: ${advice}`);
+}
+
+function unfit(option: string, message: string): UsageError {
+  return new UsageError({ code: 'invalidValue', option }, message);
+}

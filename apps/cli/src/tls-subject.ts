@@ -1,0 +1,40 @@
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+import { isHostName, isIdentityName, isServerRole, type Identity, type ProcessRole } from '@synod/base';
+import { UsageError } from '@synod/config';
+
+/** Whom a certificate is for, and where others reach it. */
+export interface Subject extends Identity {
+  readonly hosts: readonly string[];
+}
+
+/** Whoever calls a server from its own host may call it so. */
+const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
+const NAME_TEXT = 'up to 128 letters, digits, dots, dashes and underscores';
+
+/** Of `--name` and `--host`. Throws UsageError. */
+export function checkedSubject(role: ProcessRole, name: string, hosts: readonly string[] = []): Subject {
+  if (!isIdentityName({ role, name })) throw unfit('--name', `--name takes ${NAME_TEXT}, not ${shown(name)}`);
+  if (name === 'ca') throw unfit('--name', 'ca.pem and ca.key are the files of the authority: give another --name');
+  const serves = isServerRole(role);
+  if (serves && hosts.length === 0)
+    throw unfit('--host', `others call a ${role}: give --host with the names and addresses of its host`);
+  const wrong = hosts.find((it) => isIP(it) === 0 && !isHostName(it));
+  if (wrong !== undefined)
+    throw unfit('--host', `--host takes names and IP addresses without a port, not ${shown(wrong)}`);
+  return { role, name, hosts: serves ? [...new Set([...hosts, ...LOCAL_HOSTS])] : hosts };
+}
+
+/** The same for a process of this host, whose name stands for what isn't given. */
+export function subjectHere(role: ProcessRole, name?: string, hosts?: readonly string[]): Subject {
+  const [short = ''] = hostname().toLowerCase().split('.');
+  return checkedSubject(role, name ?? short, hosts ?? (isServerRole(role) ? [hostname()] : []));
+}
+
+function unfit(flag: string, message: string): UsageError {
+  return new UsageError({ code: 'invalidValue', option: flag }, message);
+}
+
+function shown(text: string): string {
+  return JSON.stringify(text.slice(0, 80));
+}

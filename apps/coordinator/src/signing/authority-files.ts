@@ -1,0 +1,36 @@
+import { createHash, createPrivateKey } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import { UsageError } from '@synod/config';
+import { certificatesIn } from '@synod/rpc';
+import type { SigningPlan } from './signing-options.js';
+
+/** All but the fingerprint is PEM. */
+export interface Authority {
+  readonly cert: string;
+  readonly key: string;
+  readonly fingerprint: string;
+  /** All certificates of `--tls-ca`: two while an authority is replaced. */
+  readonly trusted: string;
+}
+
+/** As the files are now, so that they can be replaced while the coordinator runs. Throws UsageError. */
+export async function readAuthority({ caFile, keyFile }: SigningPlan): Promise<Authority> {
+  try {
+    if (((await stat(keyFile)).mode & 0o077) !== 0) throw new Error('others may read it; chmod 600 closes it');
+    const key = createPrivateKey(await readFile(keyFile));
+    if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('it is no P-256 key');
+    const all = certificatesIn(await readFile(caFile));
+    const own = all.find((it) => it.ca && it.checkPrivateKey(key));
+    if (own === undefined) throw new Error(`it belongs to no authority in ${caFile}`);
+    return {
+      cert: own.toString(),
+      key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+      fingerprint: createHash('sha256').update(own.raw).digest('hex'),
+      // Not the file itself, which may hold a key too.
+      trusted: all.map((it) => it.toString()).join(''),
+    };
+  } catch (cause) {
+    const message = `--tls-ca-key ${keyFile} can't sign certificates: ${(cause as Error).message}`;
+    throw new UsageError({ code: 'invalidValue', option: 'tls-ca-key' }, message);
+  }
+}

@@ -1,0 +1,50 @@
+import { formatAddress } from '@synod/base';
+import { option, UsageError } from '@synod/config';
+import { parseAddress } from '@synod/rpc';
+
+/** From the port of gRPC to that at which certificates are signed. */
+const JOIN_PORT_OFFSET = 200;
+
+export const SIGNING_OPTIONS = {
+  tlsCaKey: option.string({
+    summary:
+      'PEM key of an authority in --tls-ca: this coordinator signs certificates for those who have a word of `synod cluster invite --role`. ' +
+      'Only its owner may read it',
+    valueName: 'file',
+    group: 'Security',
+  }),
+  joinListen: option.address({
+    summary: `Where it does so; default: the host of --listen, and its port + ${JOIN_PORT_OFFSET}`,
+    group: 'Security',
+  }),
+};
+
+export interface SigningPlan {
+  readonly caFile: string;
+  readonly keyFile: string;
+  readonly listen: string;
+}
+
+/** Undefined: this coordinator signs nothing. Throws UsageError. */
+export function signingPlan(options: {
+  readonly listen: string;
+  readonly joinListen: string | undefined;
+  readonly tlsCa: string | undefined;
+  readonly tlsCaKey: string | undefined;
+}): SigningPlan | undefined {
+  const { tlsCa: caFile, tlsCaKey: keyFile, joinListen } = options;
+  if (keyFile === undefined) {
+    if (joinListen === undefined) return undefined;
+    throw refusal('--join-listen is where certificates are signed: it needs --tls-ca-key');
+  }
+  if (caFile === undefined) throw refusal('--tls-ca-key needs --tls-ca, with the certificate of that authority');
+  if (joinListen !== undefined) return { caFile, keyFile, listen: joinListen };
+  const { host, port } = parseAddress(options.listen);
+  if (port + JOIN_PORT_OFFSET > 65_535)
+    throw refusal(`--listen ${options.listen} leaves no port ${JOIN_PORT_OFFSET} above it: give --join-listen`);
+  return { caFile, keyFile, listen: formatAddress({ host, port: port === 0 ? 0 : port + JOIN_PORT_OFFSET }) };
+}
+
+function refusal(message: string): UsageError {
+  return new UsageError({ code: 'invalidCombination', option: 'tls-ca-key' }, message);
+}
