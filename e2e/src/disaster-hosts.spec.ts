@@ -5,6 +5,7 @@ import { namespacesMissing, SteadyLoad, until } from './index.js';
 import { Hosts } from './harness/hosts.js';
 import { commandOf } from './harness/snippets.js';
 
+const DEPLOYMENT = 'docs/deployment.md';
 const DISASTER = 'docs/disaster.md';
 const OPERATIONS = 'docs/operations.md';
 const AGENT = 'node synod-worker-agent-1/main.cjs --data /var/lib/synod-agent';
@@ -24,7 +25,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await hosts.close();
     }, 60_000);
 
-    const first = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c1').replaceAll(/ --tls-\S+ \S+/g, '');
+    const first = commandOf(DEPLOYMENT, 'node synod-coordinator-*/main.cjs --id c1').replaceAll(/ --tls-\S+ \S+/g, '');
     const start = (host: string, id: string, command = first) =>
       hosts.start(host, command.replace('--id c1', `--id ${id}`).replace('--advertise a', `--advertise ${host}`));
     const startAgain = (host: string, id: string) => start(host, id, first.replace(/ --initial-members \S+/, ''));

@@ -105,13 +105,7 @@ export class Hosts {
   }
 
   private remove(): void {
-    for (const pid of this.names.flatMap((name) => this.network.pidsOn(this.placeOf(name)))) {
-      try {
-        process.kill(pid, 'SIGKILL');
-      } catch {
-        // It has ended meanwhile.
-      }
-    }
+    for (const name of this.names) this.network.killAllOn(this.placeOf(name));
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
   }
 

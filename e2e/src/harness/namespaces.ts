@@ -168,6 +168,16 @@ export class NamespaceNetwork implements FaultyNetwork {
     return pids.split('\n').filter(Boolean).map(Number);
   }
 
+  killAllOn(host: string): void {
+    for (const pid of this.pidsOn(host)) {
+      try {
+        process.kill(pid, 'SIGKILL');
+      } catch {
+        // It has ended meanwhile.
+      }
+    }
+  }
+
   private namespaceOf(host: string): string {
     return `${this.prefix}-${host}`;
   }

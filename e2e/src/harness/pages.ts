@@ -18,6 +18,7 @@ export const FOLLOWED = {
     'README.md',
   ],
   'troubleshooting.spec.ts': ['docs/troubleshooting.md'],
+  'deployment.spec.ts': ['docs/deployment.md'],
   'python-clients.spec.ts': ['docs/clients.md'],
 } as const;
 

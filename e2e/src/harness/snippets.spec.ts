@@ -82,6 +82,10 @@ describe('the documentation', () => {
     expect(silent).toEqual([]);
   });
 
+  it('never lets npx fetch a package of the name synod', () => {
+    expect(pages().filter((page) => /npx +synod/.test(readFileSync(join(ROOT, page), 'utf8')))).toEqual([]);
+  });
+
   it('has no block to be run that no test runs', () => {
     const withBlocks = snippets.filter(({ found }) => found.some(isRun)).map(({ page }) => page);
     expect(Object.values<readonly string[]>(FOLLOWED).flat().toSorted()).toEqual(withBlocks.toSorted());

@@ -9,6 +9,7 @@ import { ROOT } from './processes.js';
  * what a block is:
  * - `sh`: is run, and has to end with status 0, or that of `sh status=4`; `sh background` goes on beside the blocks that follow; `sh elsewhere` needs a host or a
  *   program that a test doesn't have, and is only checked for syntax;
+ * - `sh on=a,b`: is run on each of these hosts, by `deployment.spec.ts`;
  * - `text output`: what the block before it prints on stdout, where `…` stands for anything;
  * - `LANGUAGE file=NAME`: is written to that file, for blocks that follow;
  * - `text` and `mermaid`: are only to be looked at.
@@ -25,7 +26,7 @@ export interface Snippet {
 
 const LOOKED_AT = new Set(['text', 'mermaid']);
 /** What may stand behind `sh`. */
-const PLACE = /^(background|elsewhere|status=\d+)$/;
+const PLACE = /^(background|elsewhere|status=\d+|on=[a-z,]+)$/;
 
 const FENCE = /^```(.*)$/;
 
