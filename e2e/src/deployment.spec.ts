@@ -46,13 +46,13 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       const agent = `consul agent ${kind} -bind ${hosts.ipOf(host)} -hcl 'disable_update_check = true'`;
       await hosts.run(host, `ln -s /run/shared/*.deb .; touch functions; ${agent} > consul.log 2>&1 &`);
     }
-  }, 180_000);
+  });
 
   afterAll(async () => {
     load?.abort();
     client?.close();
     await hosts.close();
-  }, 60_000);
+  });
 
   /** As a reader would: words that were printed are pasted, and a shell keeps its functions. Gives what the last block printed. */
   async function follow(heading: string): Promise<string> {
@@ -97,9 +97,9 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
     const created = await hosts.run('a', 'synod token create --role operator --output json');
     const admin = (file: string) => hosts.pathOf('a', `/etc/synod/admin/${file}`);
-    const files = { tlsCertFile: admin('admin.pem'), tlsKeyFile: admin('admin.key'), tlsCaFile: admin('ca.pem') };
-    const security = { ...files, token: (JSON.parse(created) as { token: string }).token };
-    const connection = { addresses: COORDINATORS.map((host) => hosts.addressOf(host)), security };
+    const security = { tlsCertFile: admin('admin.pem'), tlsKeyFile: admin('admin.key'), tlsCaFile: admin('ca.pem') };
+    const { token } = JSON.parse(created) as { token: string };
+    const connection = { addresses: COORDINATORS.map((host) => hosts.addressOf(host)), security, token };
     const cluster = (client = new SynodClient(connection));
     const members = () =>
       until(

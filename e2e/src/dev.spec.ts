@@ -5,6 +5,7 @@ import { SynodClient } from '@synod/client';
 import { appMain, AppProcess, freePorts, ROOT, runToEnd, until } from './index.js';
 
 interface ClusterFile {
+  readonly adminToken?: string;
   readonly processes: readonly {
     readonly role: string;
     readonly id: string;
@@ -67,7 +68,23 @@ describe('synod dev', () => {
     expect(again.attempts[0]?.state).toBe('lost');
     client.close();
     expect((await second.end('SIGTERM')).code).toBe(0);
-  }, 120_000);
+  });
+
+  it('with --access tokens has an admin’s in cluster.json, and refuses callers without one', async () => {
+    const data = join(directory, 'closed');
+    const dev = startDev(data, ['--access', 'tokens', '--coordinators', '1', '--agents', '1']);
+    await dev.line('ready');
+    const { adminToken } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
+    const args = [appMain('cli'), 'run', '--address', `127.0.0.1:${String(basePort + 1)}`, '--', 'echo', 'hi'];
+    const [admin, stranger] = await Promise.all(
+      [adminToken, ''].map((SYNOD_TOKEN) => runToEnd(process.execPath, args, { env: { SYNOD_TOKEN } })),
+    );
+    await dev.end('SIGTERM');
+    expect([admin, stranger]).toMatchObject([
+      { status: 0, stdout: 'hi\n' },
+      { status: 1, stdout: '' },
+    ]);
+  });
 
   it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
     const copies = join(directory, 'copies');
@@ -89,7 +106,7 @@ describe('synod dev', () => {
     expect(run).toMatchObject({ status: 0, stdout: 'copied\n' });
     expect((await agent.end('SIGTERM')).code).toBe(0);
     expect((await coordinator.end('SIGTERM')).code).toBe(0);
-  }, 60_000);
+  });
 
   it('a change in libs/hashing concerns its dependents only', async () => {
     const nx = [
@@ -104,10 +121,10 @@ describe('synod dev', () => {
     expect(affected).toEqual(expect.arrayContaining(['hashing', 'scheduling', 'coordinator']));
     for (const unconcerned of ['cli', 'client', 'consensus', 'storage', 'jobs'])
       expect(affected).not.toContain(unconcerned);
-  }, 60_000);
+  });
 
-  function startDev(data: string): AppProcess {
-    const args = ['dev', '--data', data, '--base-port', String(basePort)];
+  function startDev(data: string, more: readonly string[] = []): AppProcess {
+    const args = ['dev', '--data', data, '--base-port', String(basePort), ...more];
     return new AppProcess('cli', 'dev', args, join(directory, 'dev.log'));
   }
 });

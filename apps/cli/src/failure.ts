@@ -33,6 +33,9 @@ export type CliErrorCode =
   | 'notReady'
   | 'joinRefused'
   | 'jobUnknown'
+  | 'contextUnknown'
+  | 'recordUnknown'
+  | 'tokenUnknown'
   | 'waitedTooLong';
 
 /** What the command line itself finds wrong. The message is one line that says what to do. */

@@ -1,4 +1,3 @@
-import { Metadata } from '@grpc/grpc-js';
 import type { Clock } from '@synod/base';
 import type { NodeId } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
@@ -16,7 +15,7 @@ import type { MemberKeeper } from '../members/member-keeper.js';
 import { atLeader } from './at-leader.js';
 import { endOfWord, inviteWithCertificate, wantsCertificate } from './invite.js';
 import type { InviteModules } from './invite.js';
-import { RELAYED_KEY } from './job-service.js';
+import { isRelayed, relayedMetadata } from './relayed.js';
 import { hearsMajority, ownMember } from './member-status.js';
 import type { OwnIdentity, OwnStatus } from './member-status.js';
 import { releaseCluster, wireHold } from './release-cluster.js';
@@ -37,7 +36,9 @@ export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules
   readonly backup: (key: string) => AsyncIterable<Buffer>;
   /** Null when this coordinator has no part in backups by schedule. */
   readonly ownBackups: () => WireBackupStatusInput | null;
-  readonly propose: (command: Command) => Promise<CommandReply>;
+  readonly propose: (command: Command, call: CallContext) => Promise<CommandReply>;
+  /** Writes into the audit what is asked for. */
+  readonly note: (call: CallContext, request: string, target?: string) => Promise<void>;
   readonly own: () => OwnStatus;
   readonly peers: () => readonly { readonly id: string; readonly address: string }[];
   /** Those that are about to join. */
@@ -79,58 +80,74 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
         backup,
       };
     }),
-    transferLeadership: unary(({ targetId }, call) => {
-      const relayed = call.metadata.get(RELAYED_KEY).length > 0;
+    transferLeadership: unary(async ({ targetId }, call) => {
+      await modules.note(call, 'lead', targetId);
+      const relayed = isRelayed(call);
       return transferLeadership(transferModules(modules), targetId, { relayed, remainingMs: call.remainingMs });
     }),
-    makeBackup: serverStream(async ({ key }, stream) => {
+    makeBackup: serverStream(async ({ key }, stream, call) => {
+      await modules.note(call, 'backup');
       for await (const data of modules.backup(key)) await writeWithBackpressure(stream, { data });
     }),
-    releaseCluster: unary(({ dryRun }) => releaseCluster(modules, dryRun)),
-    inviteMember: unary((request, call) => invite(modules, request, call)),
-    removeMember: unary((request, call) =>
-      asked(modules, call, 'removeMember', request, async () => {
+    releaseCluster: unary(({ dryRun }, call) =>
+      releaseCluster({ ...modules, propose: (command) => modules.propose(command, call) }, dryRun),
+    ),
+    inviteMember: unary(async (request, call) => {
+      await modules.note(call, 'invitation', `${request.role} ${request.name}`.trim());
+      return invite(modules, request, call);
+    }),
+    removeMember: unary(async (request, call) => {
+      await modules.note(call, 'removal', request.id);
+      return asked(modules, askerOf(call), 'removeMember', request, async () => {
         if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
         const wasMember = await modules.keeper.remove(request.id);
         const others = modules.peers().map(({ id }) => id);
         return { wasMember, memberIds: [modules.coordinatorId, ...others].sort() };
-      }),
-    ),
+      });
+    }),
   };
 }
 
 function invite(modules: ClusterServiceModules, request: WireInviteMemberRequest, call: CallContext) {
   const { clock, keeper, signer } = modules;
-  const intoGroup = (caller: Pick<CallContext, 'metadata' | 'remainingMs'>) =>
+  const intoGroup = (caller: Asker) =>
     asked(modules, caller, 'inviteMember', { ttlMs: request.ttlMs }, async () => {
       const expiresAtMs = endOfWord(request, clock.wallMs());
       return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
     });
-  if (!wantsCertificate(request)) return intoGroup(call);
-  const others = call.metadata.get(RELAYED_KEY).length > 0 ? [] : modules.peers().map(({ id }) => id);
+  if (!wantsCertificate(request)) return intoGroup(askerOf(call));
+  const others = isRelayed(call) ? [] : modules.peers().map(({ id }) => id);
   const remainingMs = patienceMs(call.remainingMs);
   const ask = (other: NodeId) => {
     const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata() };
     return callUnary(modules.client(other), 'inviteMember', request, options);
   };
   // Who has the key asks the leader, even when another has asked it.
-  const itself = { metadata: new Metadata(), remainingMs };
+  const itself = { relayed: false, remainingMs };
   return inviteWithCertificate({ clock, signer, others, ask, intoGroup: () => intoGroup(itself) }, request);
+}
+
+interface Asker {
+  readonly relayed: boolean;
+  readonly remainingMs: number;
+}
+
+function askerOf(call: CallContext): Asker {
+  return { relayed: isRelayed(call), remainingMs: call.remainingMs };
 }
 
 /** The leader's answer to a call of this service. */
 function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   modules: ClusterServiceModules,
-  call: Pick<CallContext, 'metadata' | 'remainingMs'>,
+  { relayed, remainingMs }: Asker,
   name: Name,
   request: Parameters<ClusterServiceClient[Name]>[0],
   here: () => Promise<Answer>,
 ): Promise<Answer> {
   const { coordinatorId, clock, leadershipChange } = modules;
-  const relayed = call.metadata.get(RELAYED_KEY).length > 0;
   return atLeader(
     { coordinatorId, clock, leadershipChange, leader: () => modules.own().leader },
-    { relayed, remainingMs: call.remainingMs },
+    { relayed, remainingMs },
     {
       here,
       there: (leader, deadlineMs) =>
@@ -140,12 +157,6 @@ function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
         }) as Promise<Answer>,
     },
   );
-}
-
-export function relayedMetadata(): Metadata {
-  const metadata = new Metadata();
-  metadata.set(RELAYED_KEY, '1');
-  return metadata;
 }
 
 function transferModules(modules: ClusterServiceModules): TransferModules {
