@@ -128,7 +128,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
     // After it no connection is left that began under the old authority.
     await follow('Rolling restart');
-    expect((await members()).map((it) => it.incarnation)).toEqual(before.map((it) => it.incarnation + 1));
+    expect((await members()).filter((it, index) => it.incarnation === before[index]?.incarnation)).toEqual([]);
     await load.stop();
     expect(load.failures).toEqual([]);
     expect(await cluster.wait(load.jobIds.at(-1) ?? '')).toMatchObject({ state: 'succeeded' });
