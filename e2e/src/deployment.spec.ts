@@ -72,7 +72,8 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
   const textOf = (host: string, path: string) => readFileSync(hosts.pathOf(host, path), 'utf8');
   const folderOf = (host: string) => `/etc/synod/${AGENTS.includes(host) ? 'worker-agent' : 'coordinator'}`;
-  const certificates = () => HOSTS.map((host) => textOf(host, `${folderOf(host)}/${host}.pem`));
+  const idOf = (host: string) => (AGENTS.includes(host) ? host : `c-${host}`);
+  const certificates = () => HOSTS.map((host) => textOf(host, `${folderOf(host)}/${idOf(host)}.pem`));
   const inConsul = (service: string, nodes: readonly string[]) =>
     until(
       `${service} in Consul`,

@@ -15,7 +15,18 @@ const PAGES = [
 ];
 
 /** What is not for this check: it starts processes, writes files, reads a pipe, or is a form rather than a command (or a broken line of docs/cli.md). */
-const NOT_RUN = [/^dev\b/, /^tls (init|join)/, /^setup\b/, /--config \/etc/, /…/, /\.\.\./, / \| /, / -f - /, /\bCOMMAND\b/, /^import$/];
+const NOT_RUN = [
+  /^dev\b/,
+  /^tls (init|join)/,
+  /^setup\b/,
+  /--config \/etc/,
+  /…/,
+  /\.\.\./,
+  / \| /,
+  / -f - /,
+  /\bCOMMAND\b/,
+  /^import$/,
+];
 
 /** The words of a line up to where the shell takes over again: quotes are honoured, substitutions stand for a word. */
 function wordsOf(line: string): string[] {

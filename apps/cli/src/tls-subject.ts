@@ -10,6 +10,10 @@ export interface Subject extends Identity {
 
 /** Whoever calls a server from its own host may call it so. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
+/** Discovery knows all processes by their ids alone, and a host may have one of each role. */
+const NAME_PREFIXES = { coordinator: 'c-', registry: 'r-', agent: '', client: '' } as const;
+export const NAME_HELP =
+  'its --id; default: the short name of this host, behind c- for a coordinator and r- for a registry';
 const NAME_TEXT = 'up to 128 letters, digits, dots, dashes and underscores';
 
 /** Of `--name` and `--host`. Throws UsageError. */
@@ -28,7 +32,7 @@ export function checkedSubject(role: ProcessRole, name: string, hosts: readonly 
 /** The same for a process of this host, whose name stands for what isn't given. */
 export function subjectHere(role: ProcessRole, name?: string, hosts?: readonly string[]): Subject {
   const [short = ''] = hostname().toLowerCase().split('.');
-  return checkedSubject(role, name ?? short, hosts ?? (isServerRole(role) ? [hostname()] : []));
+  return checkedSubject(role, name ?? NAME_PREFIXES[role] + short, hosts ?? (isServerRole(role) ? [hostname()] : []));
 }
 
 function unfit(flag: string, message: string): UsageError {

@@ -4,6 +4,7 @@ import { checked, withExamples, words } from '../flags.js';
 import { givenWord, WORD_HELP } from '../joining/given-word.js';
 import type { CliSession } from '../session.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
+import { NAME_HELP } from '../tls-subject.js';
 
 const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/synod-coordinator | synod login --config ${ADMIN_CONFIG}`;
 
@@ -39,7 +40,7 @@ export function addSetupCommand(root: UsageCommand, session: CliSession): void {
 
 function withHostFlags(command: Command): Command {
   return command
-    .option('--name <name>', 'its --id; default: the name of this host, up to its first dot')
+    .option('--name <name>', NAME_HELP)
     .option(
       '--host <host,…>',
       'names and IP addresses of a coordinator or registry, of which others use the first; default: the name of this host',

@@ -4,7 +4,7 @@ import { givenWord, WORD_HELP } from '../joining/given-word.js';
 import { orderCertificate } from '../joining/order-certificate.js';
 import type { CliSession } from '../session.js';
 import { certificateFiles, flagsOf, makeDirectory, refuseOther, subjectsIn, writeCertificate } from '../tls-files.js';
-import { subjectHere } from '../tls-subject.js';
+import { NAME_HELP, subjectHere } from '../tls-subject.js';
 
 interface JoinFlags {
   readonly out: string;
@@ -22,7 +22,7 @@ export function addTlsJoinCommand(tls: UsageCommand, session: CliSession): void 
     )
     .argument('<word>', WORD_HELP)
     .requiredOption('--out <dir>', 'where the files go; made if it isn’t there')
-    .option('--name <name>', 'its --id; for a client any name. Default: the name of this host, up to its first dot')
+    .option('--name <name>', NAME_HELP)
     .option(
       '--host <host,…>',
       'at which others reach a coordinator or registry; default: the name of this host',
