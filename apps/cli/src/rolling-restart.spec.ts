@@ -49,7 +49,7 @@ describe('a rolling restart', () => {
   it.each<Change>([DOWN, { diskState: 'full' }, { needsSnapshot: true }, { learner: true }])(
     'restarts nobody while one of three is %j',
     async (c3) => {
-      expect(await roll([], c3)).toEqual({ restarted: [], code: expect.any(String) });
+      expect(await roll([], c3)).toEqual({ restarted: [], code: expect.any(String) as string });
     },
   );
 });
