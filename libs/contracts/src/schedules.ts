@@ -9,6 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
+import { withoutSecrets } from '@synod/jobs';
 import { WORDS, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
 import type {
   GivenTiming,
@@ -236,7 +237,7 @@ export function scheduleToWire(
 
 export function scheduleSpecToWire(spec: ScheduleSpec, timing: TimingFields | undefined): WireScheduleSpecInput {
   const given = { ...spec, timing: timing && givenTiming(timing), job: undefined };
-  return { ...writeScheduleSpec(given), job: jobSpecToWire(spec.job) };
+  return { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(spec.job)) };
 }
 
 export function timingToWire(timing: TimingFields): WireTimingInput {

@@ -130,6 +130,20 @@ export type {
 } from './state-machine-port.js';
 export type { NodeRecord, WorkerDescription, WorkerRecord, WorkerScheduling, WorkerState } from './worker.js';
 export { matchesFilter } from './job-filter.js';
+export { SECRET_COLUMN } from './record/cells.js';
+export {
+  jobWithoutSecrets,
+  lacksSecrets,
+  namesSecrets,
+  SECRET_MASK,
+  SECRET_MASK_BASE64,
+  SECRETS_LABEL,
+  SECRETS_LABELS,
+  secretValues,
+  usesSecrets,
+  withoutSecrets,
+} from './secrets.js';
+export { isAuditPage } from './state/audit-table.js';
 export { workerFits } from './worker-fit.js';
 export type { WorkerNeeds } from './worker-fit.js';
 export type { AccessView } from './access/access-view.js';

@@ -151,3 +151,12 @@ export const LOSS_IS_NEWS_MS = 24 * 3_600_000;
 export const TOKEN_MAX_QUEUES = 100;
 /** Ten years. */
 export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
+
+/** Files of secrets that a task names, and variables or headers that it marks as secret: of each. */
+export const SECRETS_MAX = 64;
+
+/**
+ * A worker label that clients add to a job with secrets. Coordinators that know of secrets drop it. Older ones refuse its name, where they would
+ * ignore the fields, show the values, and run the job without its files.
+ */
+export const NEEDS_SECRETS_LABEL = '!secrets';

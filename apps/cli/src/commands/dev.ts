@@ -26,6 +26,8 @@ interface DevFlags {
   readonly access?: string;
   readonly taskStore?: string;
   readonly recordCache?: string;
+  readonly secrets?: string;
+  readonly jobUser?: string;
   readonly capacity?: number;
   readonly restart?: boolean;
 }
@@ -71,6 +73,8 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--zookeeper <servers>', 'ZooKeeper, for --node-store zookeeper', '127.0.0.1:2181')
     .option('--task-store <url>', 'Redis or Valkey that gets the records of all finished jobs')
     .option('--record-cache <url>', 'memcached before it: memcached://host:port,…')
+    .option('--secrets <dir>', 'directory with the secrets that jobs may name, a file for each')
+    .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
     .option(
       '--access <choice>',
       'of a new cluster: open (default), or tokens, with an adminToken in cluster.json',
@@ -97,13 +101,22 @@ async function runDev(
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
   const { taskStore, recordCache } = flags;
-  const ofCoordinators = Object.entries({
-    'task-store': taskStore,
-    'record-cache': recordCache,
-    access: flags.access,
-  }).flatMap(([name, url]) => (url === undefined ? [] : [`--${name}`, url]));
+  const ofCoordinators = handedOn({ 'task-store': taskStore, 'record-cache': recordCache, access: flags.access });
+  // Said even where it is the default: the cluster key of --access tokens would have root run jobs as nobody.
+  const jobUser =
+    flags.jobUser ??
+    session.io.env['SYNOD_JOB_USER'] ??
+    (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
+  const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), 'job-user': jobUser });
   const cluster = new DevCluster(
-    { ...flags, ofCoordinators, data: resolve(flags.data), capacity: flags.capacity, restart: flags.restart === true },
+    {
+      ...flags,
+      ofCoordinators,
+      ofAgents,
+      data: resolve(flags.data),
+      capacity: flags.capacity,
+      restart: flags.restart === true,
+    },
     { ...modules, env: session.io.env, note: (line) => session.note(line) },
   );
   session.io.beService();
@@ -130,6 +143,10 @@ async function runDev(
     stopListening();
     dropReader();
   }
+}
+
+function handedOn(values: Readonly<Record<string, string | undefined>>): readonly string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 }
 
 function banner(cluster: DevCluster, data: string): string {

@@ -26,6 +26,8 @@ export interface DevOptions {
   readonly zookeeper: string;
   /** Options of the coordinators that `dev` hands on. */
   readonly ofCoordinators: readonly string[];
+  /** The same of the agents. */
+  readonly ofAgents?: readonly string[];
   /** Attempts at the same time of each agent; undefined leaves it to the agent. */
   readonly capacity: number | undefined;
 }
@@ -71,7 +73,7 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
         role: 'worker-agent' as const,
         id,
         app: 'worker-agent',
-        args: [...args, ...key, ...outside],
+        args: [...args, ...key, ...outside, ...(options.ofAgents ?? [])],
         address: '',
       };
     }),

@@ -1020,6 +1020,20 @@ const schema: unknown = {
                 "limits": {
                   "type": "ExecLimits",
                   "id": 7
+                },
+                "secrets": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 8
+                },
+                "secretEnv": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 9
+                },
+                "secretStdin": {
+                  "type": "bool",
+                  "id": 10
                 }
               }
             },
@@ -1116,6 +1130,20 @@ const schema: unknown = {
                 "maxRedirects": {
                   "type": "uint32",
                   "id": 7
+                },
+                "secrets": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 8
+                },
+                "secretHeaders": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 9
+                },
+                "secretBody": {
+                  "type": "bool",
+                  "id": 10
                 }
               }
             },
@@ -1140,6 +1168,10 @@ const schema: unknown = {
                 "payload": {
                   "type": "bytes",
                   "id": 2
+                },
+                "secretPayload": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },
