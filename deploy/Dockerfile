@@ -30,8 +30,9 @@ ENTRYPOINT ["node", "/opt/synod/registry/main.cjs"]
 # Jobs run inside: build on this image to add what they need. Run it with --init, which collects the processes that they leave behind.
 FROM base AS worker-agent
 COPY --from=build /src/dist/apps/worker-agent /opt/synod/worker-agent
-USER node
-ENV SYNOD_DATA=/data
+# The agent is root and its jobs are not, so that they can't read its key.
+RUN chown root:root /data /tls
+ENV SYNOD_DATA=/data SYNOD_JOB_USER=node SYNOD_ALLOW_USERS=node
 VOLUME /data
 ENTRYPOINT ["node", "/opt/synod/worker-agent/main.cjs"]
 

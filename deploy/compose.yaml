@@ -15,6 +15,17 @@ x-coordinator: &coordinator
   read_only: true
   cap_drop: [ALL]
   stop_grace_period: 20s
+  healthcheck:
+    test:
+      - CMD
+      - node
+      - -e
+      - |
+        const read = (name) => fs.readFileSync('/tls/' + name);
+        const tls = { cert: read(os.hostname() + '.pem'), key: read(os.hostname() + '.key'), ca: read('ca.pem') };
+        https.get('https://127.0.0.1:7501/readyz', tls, ({ statusCode }) => process.exit(statusCode === 200 ? 0 : 1));
+    interval: 5s
+    start_period: 1m
   environment:
     SYNOD_LISTEN: 0.0.0.0:7401
     SYNOD_INITIAL_MEMBERS: c1=c1:7401,c2=c2:7401,c3=c3:7401
@@ -40,7 +51,7 @@ services:
       - |
         synod() { node /opt/synod/cli/main.cjs "$$@"; }
         [ -e /ca/ca.key ] || synod tls init --out /ca
-        chown node:node /out/*
+        chown node:node /out/c? /out/admin
         for id in c1 c2 c3; do synod tls issue --ca /ca --role coordinator --name $$id --host $$id --out /out/$$id; done
         for id in w1 w2; do synod tls issue --ca /ca --role agent --name $$id --out /out/$$id; done
         synod tls issue --ca /ca --role client --name admin --out /out/admin
@@ -55,16 +66,19 @@ services:
 
   c1:
     <<: *coordinator
+    hostname: c1
     command: --id c1 --advertise c1:7401 --tls-cert /tls/c1.pem --tls-key /tls/c1.key
     volumes: ['c1:/data', 'c1-tls:/tls:ro']
 
   c2:
     <<: *coordinator
+    hostname: c2
     command: --id c2 --advertise c2:7401 --tls-cert /tls/c2.pem --tls-key /tls/c2.key
     volumes: ['c2:/data', 'c2-tls:/tls:ro']
 
   c3:
     <<: *coordinator
+    hostname: c3
     command: --id c3 --advertise c3:7401 --tls-cert /tls/c3.pem --tls-key /tls/c3.key
     volumes: ['c3:/data', 'c3-tls:/tls:ro']
 

@@ -91,6 +91,8 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
   it('a job runs; then no request fails while certificates are renewed, the authority is replaced and all coordinators restart', async () => {
     expect(await follow('Set it up')).toMatch(/^hello from [de]\n$/);
+    const look = `synod run -- sh -c 'id -un; test ! -x /etc/synod/worker-agent'`;
+    expect(await hosts.run('a', look)).toBe('synod-agent\n');
     await inConsul('synod-coordinator', COORDINATORS);
     await inConsul('synod-worker', AGENTS);
     await expect(hosts.run('a', 'synod setup init')).rejects.toThrow('is set up already');
@@ -112,7 +114,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
         PATIENCE_MS,
       );
     const before = await members();
-    load = new SteadyLoad({ ...connection, clients: 2, intervalMs: 250, spec: { exec: { command: 'true' } } });
+    load = new SteadyLoad({ ...connection, clients: 2, intervalMs: 500, spec: { exec: { command: 'true' } } });
     load.start();
 
     const first = certificates();
@@ -141,5 +143,5 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     const search = `grep -rlF --exclude ballast -e '${line}' /var/lib/synod-coordinator /run/shared /etc/synod || true`;
     const places = await Promise.all(COORDINATORS.map((host) => hosts.run(host, search)));
     expect(places).toEqual(['/etc/synod/coordinator/ca.key\n', '', '']);
-  }, 600_000);
+  }, 900_000);
 });

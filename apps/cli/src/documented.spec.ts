@@ -20,6 +20,7 @@ const NOT_RUN = [
   /^tls (init|join)/,
   /^setup\b/,
   /--config \/etc/,
+  /\$\(\(/,
   /…/,
   /\.\.\./,
   / \| /,

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { chmod, chown, mkdir } from 'node:fs/promises';
+import { chmod, chown, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
@@ -9,6 +9,12 @@ import { writeWhole, type Owner } from '../whole-file.js';
 
 /** Where the unit files look for options. */
 export const CONFIG_DIRECTORY = '/etc/synod';
+
+const JOB_USER = 'synod-agent';
+const AS_ROOT = `# Written by synod setup. Jobs run as the job-user of the agent's options, who can't read its key.
+[Service]
+User=root
+`;
 
 const APPS = { coordinator: 'coordinator', agent: 'worker-agent', registry: 'registry' } as const;
 export type ServiceRole = keyof typeof APPS;
@@ -21,7 +27,7 @@ export class HostService {
   readonly directory: string;
   private owner: Owner | undefined;
 
-  constructor(role: ServiceRole) {
+  constructor(private readonly role: ServiceRole) {
     this.unit = `synod-${APPS[role]}`;
     this.directory = join(CONFIG_DIRECTORY, APPS[role]);
     this.configFile = `${this.directory}.yaml`;
@@ -37,7 +43,8 @@ export class HostService {
     const facts = await run('systemctl', 'show', '--property=LoadState,User', unit);
     if (!/^LoadState=loaded$/m.test(facts))
       throw new CliError('buildMissing', `systemd has no unit ${unit}: install the .deb of Synod, or that unit file`);
-    const user = /^User=(.+)$/m.exec(facts)?.[1] ?? 'root';
+    const user = this.role === 'agent' ? 'root' : (/^User=(.+)$/m.exec(facts)?.[1] ?? 'root');
+    if (this.role === 'agent') await run('id', JOB_USER);
     this.owner = { uid: Number(await run('id', '-u', user)), gid: Number(await run('id', '-g', user)) };
     // Whatever the umask is, the service's user has to get through.
     if ((await mkdir(CONFIG_DIRECTORY, { recursive: true })) !== undefined) await chmod(CONFIG_DIRECTORY, 0o755);
@@ -46,7 +53,14 @@ export class HostService {
   }
 
   async configure(options: object): Promise<void> {
-    await writeWhole(this.configFile, [Buffer.from(stringify(options))], this.configFile, this.owner);
+    const isAgent = this.role === 'agent';
+    const text = stringify({ ...options, ...(isAgent ? { 'job-user': JOB_USER, 'allow-users': [JOB_USER] } : {}) });
+    await writeWhole(this.configFile, [Buffer.from(text)], this.configFile, this.owner);
+    if (!isAgent) return;
+    const additions = `/etc/systemd/system/${this.unit}.service.d`;
+    await mkdir(additions, { recursive: true });
+    await writeFile(join(additions, '10-setup.conf'), AS_ROOT);
+    await run('systemctl', 'daemon-reload');
   }
 
   /** Now, and whenever the host starts. */
