@@ -137,6 +137,10 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     expect(await cluster.wait(load.jobIds.at(-1) ?? '')).toMatchObject({ state: 'succeeded' });
     expect(followed).toEqual(blocks);
 
+    // b has no key and asks a.
+    const word = await hosts.run('a', 'synod cluster invite --context default --address b:7401 --role coordinator');
+    expect(word).toContain('/coordinator/1/a:7601/');
+
     // A line of the authority's key is in no data directory, log or backup.
     await hosts.run('a', 'synod cluster backup /run/shared/cluster.backup');
     const [, , line = ''] = textOf('a', '/run/home/new-ca/ca.key').split('\n');

@@ -98,7 +98,7 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
     }),
     removeMember: unary(async (request, call) => {
       await modules.note(call, 'removal', request.id);
-      return asked(modules, askerOf(call), 'removeMember', request, async () => {
+      return asked(modules, call, 'removeMember', request, async () => {
         if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
         const wasMember = await modules.keeper.remove(request.id);
         const others = modules.peers().map(({ id }) => id);
@@ -110,44 +110,35 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
 
 function invite(modules: ClusterServiceModules, request: WireInviteMemberRequest, call: CallContext) {
   const { clock, keeper, signer } = modules;
-  const intoGroup = (caller: Asker) =>
-    asked(modules, caller, 'inviteMember', { ttlMs: request.ttlMs }, async () => {
-      const expiresAtMs = endOfWord(request, clock.wallMs());
-      return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
-    });
-  if (!wantsCertificate(request)) return intoGroup(askerOf(call));
+  const here = async () => {
+    const expiresAtMs = endOfWord(request, clock.wallMs());
+    return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
+  };
+  if (!wantsCertificate(request)) return asked(modules, call, 'inviteMember', request, here);
   const others = isRelayed(call) ? [] : modules.peers().map(({ id }) => id);
   const remainingMs = patienceMs(call.remainingMs);
   const ask = (other: NodeId) => {
-    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata() };
+    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
     return callUnary(modules.client(other), 'inviteMember', request, options);
   };
   // Who has the key asks the leader, even when another has asked it.
-  const itself = { relayed: false, remainingMs };
-  return inviteWithCertificate({ clock, signer, others, ask, intoGroup: () => intoGroup(itself) }, request);
-}
-
-interface Asker {
-  readonly relayed: boolean;
-  readonly remainingMs: number;
-}
-
-function askerOf(call: CallContext): Asker {
-  return { relayed: isRelayed(call), remainingMs: call.remainingMs };
+  const intoGroup = () => asked(modules, call, 'inviteMember', { ttlMs: request.ttlMs }, here, false);
+  return inviteWithCertificate({ clock, signer, others, ask, intoGroup }, request);
 }
 
 /** The leader's answer to a call of this service. */
 function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   modules: ClusterServiceModules,
-  { relayed, remainingMs }: Asker,
+  call: CallContext,
   name: Name,
   request: Parameters<ClusterServiceClient[Name]>[0],
   here: () => Promise<Answer>,
+  relayed = isRelayed(call),
 ): Promise<Answer> {
   const { coordinatorId, clock, leadershipChange } = modules;
   return atLeader(
     { coordinatorId, clock, leadershipChange, leader: () => modules.own().leader },
-    { relayed, remainingMs },
+    { relayed, remainingMs: call.remainingMs },
     {
       here,
       there: (leader, deadlineMs) =>
