@@ -3,6 +3,11 @@
 import { fail, install, requireNode, run } from './lib/ensure.mjs';
 import { isPacked, PROGRAMS } from './lib/packing.mjs';
 
+// npm would report success, and leave a link to its temporary clone.
+const { _PACOTE_NO_PREPARE_: fromGit, npm_config_global: isGlobal, npm_config_install_links: copies } = process.env;
+if (fromGit !== undefined && isGlobal === 'true' && copies !== 'true')
+  fail('npm installs globally from git only with one more flag: npm install -g --install-links git+…');
+
 if (isPacked(process.env)) {
   // These are about the package that is being installed, and would reach the install of what builds it.
   for (const name of ['global', 'location', 'prefix', 'omit', 'dry_run']) delete process.env[`npm_config_${name}`];
