@@ -14,6 +14,7 @@ import { addPlacementCommand } from './commands/placement.js';
 import { addQueueCommand } from './commands/queue.js';
 import { addRunCommand } from './commands/run.js';
 import { addScheduleCommand } from './commands/schedule.js';
+import { addSetupCommand } from './commands/setup.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addTokenCommand } from './commands/token.js';
@@ -63,6 +64,7 @@ export function buildCommands(
   addTokenCommand(root, session);
   addLoginCommands(root, session);
   addTlsCommand(root, session);
+  addSetupCommand(root, session);
   addDevCommand(root, session, dev);
   addCompletionCommand(root, session);
   finish(root, io);

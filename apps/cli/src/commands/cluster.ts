@@ -12,6 +12,7 @@ import { addAccessCommand } from './cluster-access.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addMemberCommands } from './cluster-members.js';
+import { addRestartCommand } from './cluster-restart.js';
 import { adviceFor, clockText, diskText, levelText, size } from './member-advice.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
@@ -39,6 +40,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
     }),
   );
   addMemberCommands(cluster, session);
+  addRestartCommand(cluster, session);
   addBackupCommands(cluster, session, appsDir);
   addExportCommand(cluster, session);
   addAccessCommand(cluster, session);

@@ -164,5 +164,5 @@ function banner(cluster: DevCluster, data: string): string {
   const api = `  the HTTP API, to read and to try: http://${coordinators[0]?.httpAddress ?? ''}/docs\n`;
   const read = `require(${JSON.stringify(join(data, 'cluster.json'))}).adminToken`;
   const token = cluster.needsTokens ? `  it needs tokens: export SYNOD_TOKEN=$(node -p ${shellWord(read)})\n` : '';
-  return `${lines.join('')}  data and logs in ${data}\n${api}${token}  try: npx synod run ${address}-- echo hello\nready\n`;
+  return `${lines.join('')}  data and logs in ${data}\n${api}${token}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;
 }

@@ -3,14 +3,23 @@ import type { NodeId } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import { callUnary, invalidArgument, RpcError, serverStream, unary, writeWithBackpressure } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
-import type { ClusterServiceClient, services, WireBackupStatusInput, WireMemberInput } from '@synod/wire';
+import type {
+  ClusterServiceClient,
+  services,
+  WireBackupStatusInput,
+  WireInviteMemberRequest,
+  WireMemberInput,
+} from '@synod/wire';
 import { joinedBackups } from '../backup/backup-status.js';
 import type { MemberKeeper } from '../members/member-keeper.js';
 import { atLeader } from './at-leader.js';
+import { endOfWord, inviteWithCertificate, wantsCertificate } from './invite.js';
+import type { InviteModules } from './invite.js';
 import { isRelayed, relayedMetadata } from './relayed.js';
 import { hearsMajority, ownMember } from './member-status.js';
 import type { OwnIdentity, OwnStatus } from './member-status.js';
 import { releaseCluster, wireHold } from './release-cluster.js';
+import { patienceMs } from './service-context.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
 import { lacksRoom, verdict } from './verdict.js';
@@ -18,6 +27,7 @@ import { lacksRoom, verdict } from './verdict.js';
 export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules, 'transfer' | 'leadershipChange'> {
   readonly clock: Clock;
   readonly keeper: Pick<MemberKeeper, 'invite' | 'remove'>;
+  readonly signer: InviteModules['signer'];
   readonly clusterId: string;
   readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs' | 'workers'>;
   readonly base: number;
@@ -38,8 +48,6 @@ export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules
 
 /** How long another coordinator may take to say how it is. */
 const PEER_DEADLINE_MS = 1_000;
-const DEFAULT_TTL_MS = 3_600_000;
-const MAX_TTL_MS = 7 * 24 * 3_600_000;
 
 export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers<(typeof services)['ClusterService']> {
   return {
@@ -85,13 +93,8 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
       releaseCluster({ ...modules, propose: (command) => modules.propose(command, call) }, dryRun),
     ),
     inviteMember: unary(async (request, call) => {
-      await modules.note(call, 'invitation');
-      return asked(modules, call, 'inviteMember', request, async () => {
-        const ttlMs = Number(request.ttlMs) || DEFAULT_TTL_MS;
-        if (ttlMs > MAX_TTL_MS) throw invalidArgument([{ field: 'ttl_ms', description: 'a week at most' }]);
-        const expiresAtMs = modules.clock.wallMs() + ttlMs;
-        return { token: await modules.keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
-      });
+      await modules.note(call, 'invitation', `${request.role} ${request.name}`.trim());
+      return invite(modules, request, call);
     }),
     removeMember: unary(async (request, call) => {
       await modules.note(call, 'removal', request.id);
@@ -105,6 +108,24 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
   };
 }
 
+function invite(modules: ClusterServiceModules, request: WireInviteMemberRequest, call: CallContext) {
+  const { clock, keeper, signer } = modules;
+  const here = async () => {
+    const expiresAtMs = endOfWord(request, clock.wallMs());
+    return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
+  };
+  if (!wantsCertificate(request)) return asked(modules, call, 'inviteMember', request, here);
+  const others = isRelayed(call) ? [] : modules.peers().map(({ id }) => id);
+  const remainingMs = patienceMs(call.remainingMs);
+  const ask = (other: NodeId) => {
+    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
+    return callUnary(modules.client(other), 'inviteMember', request, options);
+  };
+  // Who has the key asks the leader, even when another has asked it.
+  const intoGroup = () => asked(modules, call, 'inviteMember', { ttlMs: request.ttlMs }, here, false);
+  return inviteWithCertificate({ clock, signer, others, ask, intoGroup }, request);
+}
+
 /** The leader's answer to a call of this service. */
 function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   modules: ClusterServiceModules,
@@ -112,9 +133,9 @@ function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
   name: Name,
   request: Parameters<ClusterServiceClient[Name]>[0],
   here: () => Promise<Answer>,
+  relayed = isRelayed(call),
 ): Promise<Answer> {
   const { coordinatorId, clock, leadershipChange } = modules;
-  const relayed = isRelayed(call);
   return atLeader(
     { coordinatorId, clock, leadershipChange, leader: () => modules.own().leader },
     { relayed, remainingMs: call.remainingMs },
