@@ -114,7 +114,6 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       }
       await cluster.allWell();
     },
-    120_000,
   );
 
   it('curl, as in the README: submits, follows, lists', async () => {

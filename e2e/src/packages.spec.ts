@@ -160,14 +160,10 @@ describe('the npm packages, installed in an empty folder without a registry', ()
 
     afterAll(() => Promise.all([run.close(), quicker.close()]));
 
-    it.each(FOLLOWED['packages.spec.ts'])(
-      '%s can be followed',
-      async (page) => {
-        // npx takes most of a second for each of a hundred commands: one page shows that it works.
-        const place = page === 'docs/quick-start.md' ? run : quicker;
-        expect(await place.follow(page)).toBeGreaterThan(0);
-      },
-      90_000,
-    );
+    it.each(FOLLOWED['packages.spec.ts'])('%s can be followed', async (page) => {
+      // npx takes most of a second for each of a hundred commands: one page shows that it works.
+      const place = page === 'docs/quick-start.md' ? run : quicker;
+      expect(await place.follow(page)).toBeGreaterThan(0);
+    });
   });
 });

@@ -1,4 +1,3 @@
-import type { Metadata } from '@grpc/grpc-js';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { equalBallots } from '@synod/consensus';
 import type { Ballot } from '@synod/consensus';

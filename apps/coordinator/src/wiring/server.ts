@@ -185,7 +185,8 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
     .addService(services.ClusterService, handlers.ClusterService)
     .addService(services.AccessService, handlers.AccessService)
     .addService(services.RegistryService, registryServiceHandlers(modules.nodeStore));
-  addInnerServices(server, modules, context);
+  addAgentService(server, modules, context);
+  addPaxosService(server, modules);
   replication.board.onChange(({ leader, serving }) => {
     const usable = serving || (leader !== undefined && leader !== log.identity.nodeId);
     for (const name of ['', 'synod.v1.JobService', 'synod.v1.AgentService']) server.setServing(name, usable);
@@ -193,78 +194,83 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
   return server;
 }
 
-/** What agents and other coordinators use. */
-function addInnerServices(server: RpcServer, modules: ServerModules, context: ServiceContext): void {
+/** What workers use. */
+function addAgentService(server: RpcServer, modules: ServerModules, context: ServiceContext): void {
+  const { log, replication, agents } = modules;
+  const { clusterId, nodeId } = log.identity;
+  server.addService(
+    services.AgentService,
+    agentServiceHandlers({
+      session: {
+        coordinatorId: nodeId,
+        clusterId,
+        base: log.identity.base ?? 0,
+        view: context.view,
+        logger: modules.logger,
+        propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
+        readPoint: () => context.reads.pass(READ_PATIENCE_MS),
+        foundOutdated: (workerId, found) => {
+          if (!agents.sessions.noteOutdated(found)) return;
+          modules.logger.error(
+            { worker: workerId, found },
+            'a worker has served a later cluster than this: see its status',
+          );
+        },
+        opened: (session) => agents.sessions.opened(session),
+      },
+      sessions: agents.sessions,
+      heartbeats: agents.heartbeats,
+      pace: agents.pace,
+      tails: agents.tails,
+      proposeFor: context.propose,
+      propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
+    }),
+  );
+}
+
+/** What other coordinators use. */
+function addPaxosService(server: RpcServer, modules: ServerModules): void {
   const { log, replication, agents } = modules;
   const { host, proposals, board, comparison } = replication;
   const { clusterId, nodeId } = log.identity;
-  server
-    .addService(
-      services.AgentService,
-      agentServiceHandlers({
-        session: {
-          coordinatorId: nodeId,
-          clusterId,
-          base: log.identity.base ?? 0,
-          view: context.view,
-          logger: modules.logger,
-          propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
-          readPoint: () => context.reads.pass(READ_PATIENCE_MS),
-          foundOutdated: (workerId, found) => {
-            if (!agents.sessions.noteOutdated(found)) return;
-            modules.logger.error(
-              { worker: workerId, found },
-              'a worker has served a later cluster than this: see its status',
-            );
-          },
-          opened: (session) => agents.sessions.opened(session),
-        },
-        sessions: agents.sessions,
-        heartbeats: agents.heartbeats,
-        pace: agents.pace,
-        tails: agents.tails,
-        proposeFor: context.propose,
-        propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
-      }),
-    )
-    .addService(
-      services.PaxosService,
-      paxosServiceHandlers({
-        receive: (message) => {
-          host.receive(message);
-        },
-        peerDisconnected: (peer) => {
-          host.peerDisconnected(peer);
-        },
-        logger: modules.logger,
-        serving: () => host.serving,
-        ballot: () => board.current?.ballot ?? ZERO_BALLOT,
-        leader: () => board.current?.leader,
-        proposals,
-        read: (promise) => host.read(promise),
-        heard: (workerId, incarnation, load) => {
-          if (agents.liveness.heardFrom(workerId, incarnation, load)) agents.plannerLoop.wake();
-        },
-        gone: (workerId, incarnation) => {
-          agents.liveness.disconnected(workerId, incarnation);
-        },
-        workersHeard: (workerId) => agents.heardWorkers.known(workerId),
-        nodesRenewed: modules.nodesRenewed,
-        compareStates: (member, hashes) => comparison.report(member, hashes),
-        ...{ clusterId, groupId: GROUP_ID, snapshots: modules.catchUp.server, history: modules.catchUp.serveHistory },
-        isMember: (id) => id !== nodeId && modules.roster.get(id) !== undefined,
-        exchangeOpened: (from, address, answer) => {
-          if (address !== '') modules.roster.foundAt(from, address);
-          return modules.transport.heard(from, answer);
-        },
-        storageIdOf: (peer) => storageIdOf(modules, peer),
-        backup: (name) => modules.backups?.store.read(name),
-        ...{ roster: modules.roster, base: log.identity.base ?? 0 },
-        formerClusterIds: log.identity.formerClusterIds ?? [],
-        needsTokens: () => modules.access.gate.mode === 'tokens',
-        join: (request, call) => joinAtLeader(modules, request, call),
-      }),
-    );
+  server.addService(
+    services.PaxosService,
+    paxosServiceHandlers({
+      receive: (message) => {
+        host.receive(message);
+      },
+      peerDisconnected: (peer) => {
+        host.peerDisconnected(peer);
+      },
+      logger: modules.logger,
+      serving: () => host.serving,
+      ballot: () => board.current?.ballot ?? ZERO_BALLOT,
+      leader: () => board.current?.leader,
+      proposals,
+      read: (promise) => host.read(promise),
+      heard: (workerId, incarnation, load) => {
+        if (agents.liveness.heardFrom(workerId, incarnation, load)) agents.plannerLoop.wake();
+      },
+      gone: (workerId, incarnation) => {
+        agents.liveness.disconnected(workerId, incarnation);
+      },
+      workersHeard: (workerId) => agents.heardWorkers.known(workerId),
+      nodesRenewed: modules.nodesRenewed,
+      compareStates: (member, hashes) => comparison.report(member, hashes),
+      ...{ clusterId, groupId: GROUP_ID, snapshots: modules.catchUp.server, history: modules.catchUp.serveHistory },
+      isMember: (id) => id !== nodeId && modules.roster.get(id) !== undefined,
+      exchangeOpened: (from, address, answer) => {
+        if (address !== '') modules.roster.foundAt(from, address);
+        return modules.transport.heard(from, answer);
+      },
+      storageIdOf: (peer) => storageIdOf(modules, peer),
+      backup: (name) => modules.backups?.store.read(name),
+      ...{ roster: modules.roster, base: log.identity.base ?? 0 },
+      formerClusterIds: log.identity.formerClusterIds ?? [],
+      needsTokens: () => modules.access.gate.mode === 'tokens',
+      join: (request, call) => joinAtLeader(modules, request, call),
+    }),
+  );
 }
 
 /** A coordinator that joins may ask anybody. */

@@ -62,13 +62,8 @@ export function buildTransport(
   address: string,
   modules: { readonly security: RpcSecurity; readonly timers: Timers; readonly logger: Logger },
 ): Transport {
-  const paxos = new ClientPool(services.PaxosService, modules.security, { ownConnection: true });
-  const forward = new ClientPool(services.PaxosService, modules.security);
-  const transfers = new ClientPool(services.PaxosService, modules.security, { ownConnection: true });
-  const jobs = new ClientPool(services.JobService, modules.security);
-  const cluster = new ClientPool(services.ClusterService, modules.security);
-  const access = new ClientPool(services.AccessService, modules.security);
-  const pools = [paxos, forward, transfers, jobs, cluster, access];
+  const pools = clientPools(modules.security);
+  const { paxos, forward, transfers, jobs, cluster, access } = pools;
   const addressOf = (id: NodeId): string => roster.get(id)?.address ?? noMember(id);
   const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
   const strangers = new Map<NodeId, AnswerStranger>();
@@ -87,7 +82,7 @@ export function buildTransport(
       senders.set(peer.id, { address: peer.address, sender });
       sender.start();
     }
-    for (const pool of pools) pool.retain(others.map((peer) => peer.address));
+    for (const pool of Object.values(pools)) pool.retain(others.map((peer) => peer.address));
   };
   return {
     send: (message) => {
@@ -125,8 +120,19 @@ export function buildTransport(
     stop: () => {
       stopped = true;
       for (const { sender } of senders.values()) sender.stop();
-      for (const pool of pools) pool.close();
+      for (const pool of Object.values(pools)) pool.close();
     },
+  };
+}
+
+function clientPools(security: RpcSecurity) {
+  return {
+    paxos: new ClientPool(services.PaxosService, security, { ownConnection: true }),
+    forward: new ClientPool(services.PaxosService, security),
+    transfers: new ClientPool(services.PaxosService, security, { ownConnection: true }),
+    jobs: new ClientPool(services.JobService, security),
+    cluster: new ClientPool(services.ClusterService, security),
+    access: new ClientPool(services.AccessService, security),
   };
 }
 
