@@ -80,6 +80,17 @@ describe('the tries of one call', () => {
     expect(await givenUpAfterMs(() => rpcError('UNAVAILABLE', 'CONNECT_TIMEOUT', 'nobody'))).toBeLessThan(5_000);
   });
 
+  it('nobody is called unreachable before it was tried, however long the first try took', async () => {
+    const time = new VirtualClock();
+    const once = ({ address }: Coordinator) => {
+      time.advance(4_000);
+      return address === 'c3'
+        ? Promise.resolve('answer')
+        : Promise.reject(rpcError('UNAVAILABLE', 'UNREACHABLE', 'nobody'));
+    };
+    expect(await callsOn(['c1', 'c2', 'c3'], withoutPauses(time)).withFailover(once)).toBe('answer');
+  });
+
   it('a call that is given up is not cancelled: a server closes a connection on which many are', async () => {
     const given = new AbortController();
     let options: object = {};

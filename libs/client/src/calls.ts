@@ -198,7 +198,9 @@ export class Outage {
     const said = this.said?.message ?? '';
     this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
     this.channels.moveOnFrom(coordinator);
-    const unreachable = !this.everAnswered() && this.said === undefined && !this.isBusy;
+    // The first try also pays for this process's own start, which on a busy host may take all of the time.
+    const isAllTried = this.failedTries > addresses.length;
+    const unreachable = isAllTried && !this.everAnswered() && this.said === undefined && !this.isBusy;
     const giveUpMs = unreachable ? Math.min(this.deadlineMs, this.settings.connectDeadlineMs) : this.deadlineMs;
     const leftMs = giveUpMs - sinceMs;
     if (leftMs <= 0) throw this.givenUp(this.said ?? fault);

@@ -74,7 +74,7 @@ export interface SynodClientOptions {
   readonly token?: string | undefined;
   /** Whole time for one call with all its retries; default 30,000. */
   readonly deadlineMs?: number;
-  /** How long to look for a first coordinator; default: as long as `deadlineMs`. */
+  /** How long to look for a first coordinator, though each is tried; default: as long as `deadlineMs`. */
   readonly connectDeadlineMs?: number;
   /** Who submits, for people who look at the jobs later: a name of the program, or `anna@web1`. Default: nobody is named. */
   readonly submitter?: string;
