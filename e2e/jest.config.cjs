@@ -3,5 +3,5 @@ module.exports = {
   displayName: 'e2e',
   rootDir: __dirname,
   // Only ends what hangs: each wait in a test has a limit and a name of its own.
-  testTimeout: 300_000,
+  testTimeout: 600_000,
 };

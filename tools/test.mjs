@@ -20,8 +20,10 @@ const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(proce
 const FIRST = ['workspace', 'proto', 'build'];
 const THEN = [
   { steps: ['packages', 'integration'], niceness: 0 },
-  { steps: ['format', 'typecheck', 'lint', 'simulation', 'mutants', 'unit'], niceness: 5 },
+  { steps: ['format', 'typecheck', 'lint', 'simulation', 'mutants'], niceness: 10 },
 ];
+/** These compute, and start real processes too. */
+const LAST = ['unit'];
 
 /** Steps that run what `build` makes, so that it comes before them even if it isn't asked for. */
 const RUN_BUILDS = ['simulation', 'integration'];
@@ -80,6 +82,7 @@ async function runSteps(chosen) {
   };
   await inOrder({ steps: FIRST, niceness: 0 });
   await Promise.all(THEN.map(inOrder));
+  await inOrder({ steps: LAST, niceness: 0 });
 }
 
 async function runStep(name, niceness) {

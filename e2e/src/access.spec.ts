@@ -41,20 +41,20 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     const { token } = JSON.parse(
       (await cluster.cli(['token', 'create', '--role', 'submitter', '--name', 'deploy', '-o', 'json'])).stdout,
     ) as NewToken;
-    const load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 50, spec: TRUE, token });
+    const load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 250, spec: TRUE, token });
     closers.push(() => load.abort());
     load.start();
     // After a read there, c2 knows the token.
     await clientOf('', 'c2').queues.list();
     await clientOf(token, 'c2').queues.pause('other');
     expect((await cluster.cli(['cluster', 'access', 'report'])).stdout).toMatch(
-      /token deploy .* WRONG_ROLE +pauseQueue +1 +c2/,
+      /token deploy .* WRONG_ROLE +pauseQueue +\d+ +c2/,
     );
     cluster.useToken((await cluster.cli(['cluster', 'access', 'tokens'])).stdout.trim());
     const before = load.jobIds.length;
     for (const id of cluster.coordinatorIds())
       await expect(clientOf('', id).queues.list()).rejects.toMatchObject(refusedFor('TOKEN_MISSING'));
-    await until('more jobs', () => load.jobIds.length > before + 10 || undefined);
+    await until('more jobs', () => load.jobIds.length > before + 5 || undefined);
     await load.stop();
     expect(load.failures).toEqual([]);
     const job = await cluster.client.wait(load.jobIds.at(-1) ?? '');

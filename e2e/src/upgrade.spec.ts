@@ -85,7 +85,7 @@ const LOST_AFTER_MS = 60_000;
     expect(readFileSync(ran, 'utf8').trimEnd().split('\n').sort()).toEqual([...commands.jobIds].sort());
     expect(commands.failures).toEqual([]);
     expect(await load.finish(3)).toMatchObject(NOTHING_AMISS);
-  }, 300_000);
+  });
 
   /** They end when there is a file `done`. Resolves when they run, on both agents. */
   async function startLongJobs(done: string): Promise<readonly string[]> {

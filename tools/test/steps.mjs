@@ -13,8 +13,8 @@ const SIMULATIONS = [
   ['--world', 'rolling-restart', '--runs', '3', '--seed', '21'],
 ];
 /**
- * Spec files of e2e that say how long something takes at most: no other of them runs beside them. The others wait far more than they compute, and
- * more of them run than there are processors.
+ * Spec files of e2e that say how long something takes at most: no other of them runs beside them. Each of the others has whole clusters, and
+ * gets a processor at least.
  */
 const ALONE = ['consul-outages', 'disk-faults', 'flush-trace', 'long-outage', 'slow-worker', 'worker-loss'];
 const BUILT = ['cli', 'coordinator', 'worker-agent', 'registry', 'simulator', 'bench'];
@@ -77,7 +77,7 @@ async function integration(step, filters) {
     ...unknown.map((name) => `e2e/src/${name}.spec.ts is not there: see ALONE in tools/test/steps.mjs`),
   );
   const alone = `/(${ALONE.join('|')})\\.spec\\.ts$`;
-  await step.jest(config, ['--maxWorkers=3', '--testPathIgnorePatterns', alone]);
+  await step.jest(config, [`--maxWorkers=${Math.min(3, availableParallelism())}`, '--testPathIgnorePatterns', alone]);
   return step.jest(config, ['--runInBand', '--testPathPatterns', alone]);
 }
 
