@@ -89,7 +89,8 @@ describe('on the command line', () => {
     await cli.io.stderr.until('err\n');
     cli.cluster.explained = { state: 'JOB_STATE_READY', summary: 'its worker was lost' };
     await cli.io.stderr.until('its worker was lost');
-    expect(cli.io.stderr.text).toBe('err\nsynod: job j2: ready: its worker was lost\n');
+    // The first look may come before the output.
+    expect(cli.io.stderr.text.split('err\n')[1]).toBe('synod: job j2: ready: its worker was lost\n');
     await cancelAll();
     await seen;
   });

@@ -36,9 +36,13 @@ async function tell(session: CliSession, over: Promise<void>, look: () => Promis
 }
 
 /** How a job stands, with its id; undefined when it has ended, or runs and `isSeen`: whoever sees its output needs no word that it runs. */
-export async function jobStanding({ client }: CliSession, jobId: string, isSeen = false): Promise<string | undefined> {
+export async function jobStanding(
+  { client }: CliSession,
+  jobId: string,
+  isSeen = (): boolean => false,
+): Promise<string | undefined> {
   const found = await client.explain(jobId);
-  if (isFinal(found.state) || (isSeen && found.state === 'running')) return undefined;
+  if (isFinal(found.state) || (isSeen() && found.state === 'running')) return undefined;
   return `job ${jobId}: ${standingText(found)}`;
 }
 

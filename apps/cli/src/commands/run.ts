@@ -90,7 +90,7 @@ class JobRun {
     const silence = new SilenceLimit(SILENCE_MS);
     const output = this.copyOutput(silence);
     const ended = client.wait(this.jobId, { signal: this.leaving.signal });
-    const job = await tellWhile(this.session, ended, () => jobStanding(this.session, this.jobId, this.hasOutput));
+    const job = await tellWhile(this.session, ended, () => jobStanding(this.session, this.jobId, () => this.hasOutput));
     silence.set();
     await output;
     silence.clear();
