@@ -34,7 +34,8 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
       '--zookeeper',
       `${zooKeeper}/test`,
       '--history-jobs',
-      '100',
+      // More than end during the longest outage: what history has dropped never reaches Redis.
+      '100000',
     ];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs });
     finished = `synod:{${(await cluster.client.clusterStatus()).clusterId}}:finished`;
