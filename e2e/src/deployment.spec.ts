@@ -117,6 +117,12 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     load = new SteadyLoad({ ...connection, clients: 2, intervalMs: 500, spec: { exec: { command: 'true' } } });
     load.start();
 
+    for (const access of ['open', 'tokens']) {
+      await hosts.run('a', `synod cluster access ${access}`);
+      await load.firstAnswersSince(performance.now());
+      expect(await cluster.access.caller()).toMatchObject({ access });
+    }
+
     const first = certificates();
     await follow('Renew certificates');
     expect(certificates().filter((it) => first.includes(it))).toEqual([]);
