@@ -91,6 +91,8 @@ class Members {
   private readonly away: string[];
   /** Nobody is killed while its place is about to change hands. */
   private leaving: readonly string[] = [];
+  /** Nor is one told to leave that is being started again. */
+  private killed: string | undefined;
 
   constructor(private readonly cluster: LocalCluster) {
     const all = Array.from({ length: PLACES }, (_, index) => `c${String(index + 1)}`);
@@ -131,8 +133,10 @@ class Members {
     const candidates = this.present.filter((id) => !this.leaving.includes(id));
     const id = anyOf(candidates);
     this.kills += 1;
+    this.killed = id;
     await this.cluster.process(id).end('SIGKILL');
     await this.cluster.startMember(id);
+    this.killed = undefined;
     await this.cluster.allWell();
   }
 
@@ -151,8 +155,9 @@ class Members {
   }
 
   private async shrink(): Promise<void> {
-    const leaving = [anyOf(this.present)];
-    leaving.push(anyOf(this.present.filter((id) => !leaving.includes(id))));
+    const alive = this.present.filter((id) => id !== this.killed);
+    const leaving = [anyOf(alive)];
+    leaving.push(anyOf(alive.filter((id) => !leaving.includes(id))));
     this.leaving = leaving;
     for (const id of leaving) {
       await this.cluster.client.removeMember(id, { deadlineMs: 60_000 });
