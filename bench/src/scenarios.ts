@@ -6,6 +6,7 @@ import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
 import { measureLarge } from './large.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
+import { measureNotifications } from './notifications.js';
 import { measureOutput } from './output.js';
 import { measureSustained } from './life/sustained.js';
 import { measureLog } from './log/log.js';
@@ -85,6 +86,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',
     byDefault: false,
     measure: measureFailover,
+  },
+  notifications: {
+    summary: 'a failing schedule told of by webhook, Slack and mail, also while the leader is killed',
+    byDefault: false,
+    measure: ({ kills }) => measureNotifications(kills),
   },
   churn: {
     summary: 'three members become five and five three, every 10 s under load, with and without kills',

@@ -6,22 +6,25 @@ import { Authority, until } from './index.js';
 // Who may call what, written down apart from the coordinator's own table. Whatever is added to the schemas is expected to be refused to all,
 // until it is named here.
 const names = (text: string): string[] => text.trim().split(/\s+/);
-const PUBLIC = names('health readiness openapi');
-const OF_NO_QUEUE = names('getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes');
+const PUBLIC = names('health readiness openapi logOut');
+const OF_NO_QUEUE = names(
+  'logIn getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes',
+);
 const READER = [
   ...OF_NO_QUEUE,
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
-  previewSchedule getQueue listQueues showPlacement simulatePlacement`),
+  previewSchedule getQueue listQueues showPlacement simulatePlacement
+  countJobs getStats getJobLines getCalendar listNotifications`),
 ];
 const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob changeJob setSchedule deleteSchedule
-  pauseSchedule resumeSchedule triggerSchedule backfillSchedule`),
+  pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
 ];
 const OPERATOR = [
   ...SUBMITTER,
   ...names(`setQueue pauseQueue resumeQueue resetQueue redriveQueue setWorkerScheduling transferLeadership
-  getAccessReport listAudit`),
+  getAccessReport listAudit setNotification deleteNotification testNotification redriveNotification`),
 ];
 const WORKER = names('getCaller checkFence session heartbeat pushLogs');
 const ADMIN = [
@@ -78,7 +81,9 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
   it('shows and changes nothing of another queue', async () => {
     const red = await token({ role: 'operator', queues: ['red'] });
     // Lists leave out what is of others. A preview of a bare expression is of no queue.
-    const filtered = names('listJobs listQueues listSchedules watchEvents previewSchedule');
+    const filtered = names(
+      'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
+    );
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
       ...only([...OF_NO_QUEUE, ...filtered], 'WRONG_QUEUE', 'WRONG_ROLE'),
       leaks: false,
@@ -119,7 +124,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     expect(found.refused.filter(({ method }) => part.includes(method))).toEqual([]);
   });
 
-  it('has no connection for a certificate that has expired, or is of another authority, whatever its token', async () => {
+  it('has no connection of gRPC for a certificate that has expired, or is of another authority, whatever its token', async () => {
     const other = await Authority.create();
     const strangers = {
       CERT_HAS_EXPIRED: closed.callerWith(await closed.authority.issue('client', 'late', -60_000)),
@@ -128,12 +133,31 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     other.remove();
     for (const [reason, caller] of Object.entries(strangers)) {
       const statuses = new Set<string>();
-      const routes = closed.entrances.filter(({ verb }) => verb !== 'gRPC').length;
-      for (const entrance of closed.entrances)
+      for (const entrance of closed.entrances.filter(({ verb }) => verb === 'gRPC'))
         statuses.add((await knock(caller, entrance, closed.cluster.token)).status);
       expect(statuses).toEqual(new Set(['UNAVAILABLE']));
-      // A connection for each route, and one at least for all of gRPC.
-      await until(reason, () => closed.refusals().filter((it) => it.reason === reason).length > routes || undefined);
+      await until(reason, () => closed.refusals().find((it) => it.reason === reason));
     }
+  });
+
+  it('counts and changes for a token only the jobs of its queues', async () => {
+    const red = await token({ role: 'operator', queues: ['red'] });
+    const json = async (method: string, path: string, body?: Buffer): Promise<unknown> =>
+      JSON.parse((await closed.ann.http(method, path, red.token, body)).text);
+    await closed.cluster.client.submit({ queue: 'blue', exec: { command: 'true' } });
+    expect(await json('GET', '/v1/jobs:count')).toMatchObject({ total: '0' });
+    expect(await json('GET', '/v1/stats')).toMatchObject({ total: { cancelled: 0 } });
+    expect(await json('POST', '/v1/jobs:cancel', Buffer.from('{"dryRun": true}'))).toMatchObject({ jobIds: [] });
+  });
+
+  it('asks a browser for no certificate while tokens are needed, keeps its token in a cookie, and shuts it out when they are not', async () => {
+    const browser = closed.callerWith(await closed.authority.issue('client', 'none', -60_000));
+    const { cookie = '' } = await browser.http('POST', '/v1/session', (await token({ role: 'reader' })).token);
+    expect(cookie).toMatch(/; HttpOnly; SameSite=Strict; Secure$/);
+    const me = () => browser.http('GET', '/v1/me', '', undefined, { cookie: cookie.split(';')[0] });
+    const { methods } = JSON.parse((await me()).text) as { methods: string[] };
+    expect(methods.sort()).toEqual([...READER, 'listAudit'].sort());
+    await closed.cluster.client.access.set('open');
+    expect([(await me()).status, (await me()).status]).toEqual(['403', 'UNAVAILABLE']);
   });
 });

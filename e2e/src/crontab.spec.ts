@@ -1,7 +1,7 @@
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { LocalCluster, until } from './index.js';
+import { LocalCluster, Receivers, until } from './index.js';
 
 interface ImportedLine {
   readonly line: number | null;
@@ -37,11 +37,13 @@ PATH=/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin
 
 describe('synod import crontab (1 coordinator, 2 agents, one of them labelled with its host)', () => {
   let cluster: LocalCluster;
+  let receivers: Receivers;
   /** Where jobs of any user may write. */
   let out: string;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
+    receivers = await Receivers.start();
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0, coordinatorArgs: ['--smtp', receivers.smtp] });
     await cluster.startAgent('w1');
     await cluster.startAgent('w2', ['--labels', `host=${HOST}`]);
     await cluster.workersOnline(2);
@@ -51,6 +53,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
 
   afterAll(async () => {
     await cluster.stop();
+    await receivers.stop();
     rmSync(out, { recursive: true, force: true });
   });
 
@@ -125,13 +128,9 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
   });
 
   it('MAILTO: a job that fails is told of by mail', async () => {
-    mkdirSync(join(out, 'bin'), { recursive: true });
-    writeFileSync(join(out, 'bin', 'sendmail'), `#!/bin/sh\ncat > ${out}/mail.new; mv ${out}/mail.new ${out}/mail\n`);
-    chmodSync(join(out, 'bin', 'sendmail'), 0o755);
     const jobId = await run('box-1.crontab.echo');
-    const mail = await file('mail');
-    expect(mail).toContain('To: ops@example.org\nSubject: Synod: a job of box-1.crontab.echo failed\n\n');
-    expect(mail).toContain(`synod job logs ${jobId}`);
+    const { body } = await receivers.first('ops@example.org', 'Subject: [Synod] Schedule box-1.crontab.echo failed');
+    expect(body).toContain(`${cluster.httpOf('c1')}/jobs/${jobId}`);
     expect((await cluster.cli(['job', 'logs', jobId])).stdout).toBe('oh dear\n');
   });
 

@@ -19,3 +19,5 @@ export { SteadyLoad } from './harness/steady-load.js';
 export type { Acknowledgement } from './harness/steady-load.js';
 export { until } from './harness/until.js';
 export { Authority } from './harness/authority.js';
+export { failAndKill, failOnce, THREE_RECEIVERS } from './harness/killed-notifier.js';
+export { Receivers } from './harness/receivers.js';

@@ -3,14 +3,14 @@
 import protobuf from 'protobufjs';
 
 /** What the client library reads, with all messages inside. */
-const READ =
-  `Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
+const READ = `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification
+  Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
   GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);
 
 /** What the client library asks for, and what coordinators and agents say; likewise. */
-const WRITTEN =
-  `JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
+const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
+  JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
   TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
   CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
 
@@ -42,6 +42,7 @@ const UNSET = {
   'HttpTask.method': 'GET',
   'KeyMove.from': undefined,
   'KeyMove.to': undefined,
+  'PastTime.jobState': undefined,
   'ShowPlacementResponse.chosen': undefined,
   'ShowPlacementResponse.owner': undefined,
   'TriggerScheduleResponse.jobId': undefined,
@@ -55,6 +56,7 @@ const UNKNOWN = {
   'FiringDecision.outcome': 'skipped',
   'GetJobLogsResponse.stream': 'stdout',
   'Job.waitReason': undefined,
+  'LogLine.stream': 'stdout',
   'Member.role': 'unreachable',
   'ScheduleSpec.catchUp': 'latest',
   'ScheduleSpec.overlap': 'skip',

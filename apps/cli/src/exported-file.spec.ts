@@ -7,7 +7,7 @@ import { toJson, toYaml } from './output/json.js';
 
 const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => ({
   ...{ queue: 'mail', settings, paused: false, pauseReason: '', revision: 1, waiting: 0, ready: 0, running: 0 },
-  ...{ deadLetters: 0, waitingForKey: 0, tokens: undefined, nextTokenMs: undefined, ...more },
+  ...{ deadLetters: 0, waitingForKey: 0, tokens: undefined, nextTokenMs: undefined, oldestReadyMs: undefined, ...more },
 });
 
 const scheduleOf = (spec: Partial<ScheduleSpec>, more: Partial<Schedule> = {}): Schedule => ({

@@ -32,6 +32,7 @@ export type CliErrorCode =
   | 'childFailed'
   | 'notReady'
   | 'joinRefused'
+  | 'mailRefused'
   | 'jobUnknown'
   | 'contextUnknown'
   | 'recordUnknown'

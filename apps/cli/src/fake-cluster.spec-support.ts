@@ -20,6 +20,7 @@ import {
   type WireSubmitJobRequest,
   type WireWorkerInput,
 } from '@synod/wire';
+import { fakeNotifications, JOB_SET_ANSWERS } from './fake-insights.spec-support.js';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
 
 interface Watcher {
@@ -119,6 +120,7 @@ export class FakeCluster {
         this.changes.push({ change: jobId, priority, queue, ifRevision });
         return { revision: 2 };
       }),
+      ...JOB_SET_ANSWERS,
       explainJob: unary(async () => this.explained),
       checkFence: unary(async ({ jobId, fencingToken }) => {
         const { state, attempts } = this.find(jobId);
@@ -177,10 +179,11 @@ export class FakeCluster {
         return limit > 5 ? { redriven: 5, more: true } : { redriven: limit, more: false };
       }),
     });
+    server.addService(services.NotificationService, fakeNotifications([]));
     server.addService(services.ScheduleService, {
       ...{ setSchedule: unimplemented, getSchedule: unimplemented, deleteSchedule: unimplemented },
       ...{ pauseSchedule: unimplemented, resumeSchedule: unimplemented, triggerSchedule: unimplemented },
-      ...{ backfillSchedule: unimplemented, previewSchedule: unimplemented },
+      ...{ backfillSchedule: unimplemented, previewSchedule: unimplemented, getCalendar: unimplemented },
       listSchedules: unary(async () => ({ schedules: this.schedules })),
     });
     server.addService(services.AccessService, FAKE_ACCESS);

@@ -1,10 +1,12 @@
-import { createRpcServer, notFound, rpcError, unary, type RpcServer } from '@synod/rpc';
+import { createRpcServer, notFound, rpcError, unary, unimplemented, type RpcServer } from '@synod/rpc';
 import {
   services,
   type WireFiringDecisionInput,
+  type WireNotificationInput,
   type WireScheduleInput,
   type WireSetScheduleRequest,
 } from '@synod/wire';
+import { fakeNotifications } from './fake-insights.spec-support.js';
 
 /** A coordinator that knows schedules, on loopback; nothing fires. */
 export class FakeSchedules {
@@ -12,6 +14,7 @@ export class FakeSchedules {
   /** What was asked for, in order: the method and the request. */
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
+  readonly notifications: WireNotificationInput[] = [];
   ledger: WireFiringDecisionInput[] = [];
   /** What somebody else does in the moment before a schedule is set. */
   beforeSet: (() => void) | undefined;
@@ -20,6 +23,7 @@ export class FakeSchedules {
 
   async start(): Promise<this> {
     const server = createRpcServer({ security: { insecure: false }, reflection: false });
+    server.addService(services.NotificationService, fakeNotifications(this.notifications));
     server.addService(services.ScheduleService, {
       setSchedule: unary(async (request) => {
         const { scheduleId, ifRevision } = request;
@@ -60,6 +64,7 @@ export class FakeSchedules {
         this.asked.push(['backfill', request]);
         return { fired: 2, skipped: 1 };
       }),
+      getCalendar: unimplemented,
       previewSchedule: unary(async (request) => {
         this.asked.push(['preview', request]);
         return { nominalMs: [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 2, 30, 0, 30)] };

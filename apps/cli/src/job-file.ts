@@ -17,6 +17,8 @@ import {
   scalar,
 } from './job-file-fields.js';
 import type { Fields } from './job-file-fields.js';
+import { parseNotifications } from './job-file-notifications.js';
+import type { NotificationOfFile } from './job-file-notifications.js';
 import { parseSchedules } from './job-file-schedules.js';
 import type { ScheduleOfFile } from './job-file-schedules.js';
 import { parseExec, parseHttp } from './job-file-tasks.js';
@@ -31,12 +33,13 @@ export const FILE_NAME = /\.(ya?ml|json)$/i;
 const JOB_KEYS: readonly string[] = ['exec', 'http', 'handler', 'payload', 'secretPayload', ...keysOf('JobSpec')];
 
 /** Keys of a document that is more than jobs. */
-const WHOLE_KEYS = ['queues', 'schedules', 'jobs'] as const;
+const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
 
 /** What a file holds. */
 export interface JobFile {
   readonly queues: readonly QueueOfFile[];
   readonly schedules: readonly ScheduleOfFile[];
+  readonly notifications: readonly NotificationOfFile[];
   readonly jobs: readonly JobSpec[];
   /** Where each job stands, such as `jobs.yaml:7: job 2`. */
   readonly places: readonly FilePlace[];
@@ -49,12 +52,13 @@ const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 
 /**
  * A YAML or JSON file of one or more documents, each of which is one job, a list of jobs, or a mapping with some of `queues` (what is
- * to be set of them), `schedules` and `jobs`, and an `idempotencyKey` for all jobs of the file. A schedule may also stand there as `schedule show`
+ * to be set of them), `schedules`, `notifications` and `jobs`, and an `idempotencyKey` for all jobs of the file. A schedule may also stand there as `schedule show`
  * prints it. @throws CliError `fileMalformed`
  */
 export function parseJobFile(text: string, name: string): JobFile {
   const queues: QueueOfFile[] = [];
   const schedules: ScheduleOfFile[] = [];
+  const notifications: NotificationOfFile[] = [];
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
@@ -70,6 +74,8 @@ export function parseJobFile(text: string, name: string): JobFile {
       key = keyOf(value, place);
     }
     if (isWhole && value['queues'] !== undefined) queues.push(...parseQueues(value['queues'], place.at('queues')));
+    if (isWhole && value['notifications'] !== undefined)
+      notifications.push(...parseNotifications(value['notifications'], place.at('notifications')));
     if (isWhole && value['schedules'] !== undefined)
       schedules.push(...parseSchedules(value['schedules'], place.at('schedules'), parseJob));
     const listed = isWhole ? (value['jobs'] ?? []) : value;
@@ -87,9 +93,18 @@ export function parseJobFile(text: string, name: string): JobFile {
       places.push(placeOfJob);
     }
   }
-  if (jobs.length + queues.length + schedules.length === 0)
+  if (jobs.length + queues.length + schedules.length + notifications.length === 0)
     throw malformed(name, 'holds no job, no schedule and no queue');
-  return { queues, schedules, jobs, places, idempotencyKey: undefined, idempotencyKeyLifetimeMs: undefined, ...key };
+  return {
+    queues,
+    schedules,
+    notifications,
+    jobs,
+    places,
+    idempotencyKey: undefined,
+    idempotencyKeyLifetimeMs: undefined,
+    ...key,
+  };
 }
 
 function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePlace) {

@@ -7,6 +7,7 @@ import { parseTime } from './time-text.js';
 import { anyDelay, timeFlag } from './timing.js';
 
 const every = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
+const late = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
 const jitter = option.durationMs({ summary: '', minMs: 0, maxMs: JITTER_MAX_MS });
 
 export interface TimingFlags {
@@ -27,6 +28,7 @@ export interface RulesFlags {
   readonly overlap?: OverlapPolicy;
   readonly catchUp?: CatchUpPolicy;
   readonly window?: number;
+  readonly late?: number;
   readonly jitter?: number;
   readonly from?: GivenTime;
   readonly until?: GivenTime;
@@ -60,6 +62,12 @@ export function addRulesFlags(command: Command): void {
       .helpGroup(GROUP),
   );
   add(command, '--window <duration>', 'with --catch-up window: how late it may be', checked('--window', every));
+  add(
+    command,
+    '--late <duration>',
+    'it is late when no job has succeeded this long after its time',
+    checked('--late', late),
+  );
   add(command, '--jitter <duration>', 'put off each firing by up to this, evenly', checked('--jitter', jitter));
   add(command, '--from <time>', 'no firing before this, such as 2026-12-01T00:00Z', boundFlag('--from'));
   add(command, '--until <time>', 'no firing after this', boundFlag('--until'));
@@ -84,11 +92,12 @@ export function timingOf({
 }
 
 export function rulesOf(flags: RulesFlags) {
-  const { overlap, catchUp, window, jitter: jitterMs, from, until } = flags;
+  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until } = flags;
   return {
     ...(overlap === undefined ? {} : { overlap }),
     ...(catchUp === undefined && window === undefined ? {} : { catchUp: catchUp ?? ('window' as const) }),
     ...(window === undefined ? {} : { catchUpWindowMs: window }),
+    ...(lateMs === undefined ? {} : { lateMs }),
     ...(jitterMs === undefined ? {} : { jitterMs }),
     ...(from === undefined ? {} : { startAtMs: from.timeMs }),
     ...(until === undefined ? {} : { endAtMs: until.timeMs }),

@@ -14,10 +14,19 @@ export function timeFlag(flag: string): (text: string) => number {
 
 /** The same for a time that has passed; a duration says how long ago. */
 export function pastTimeFlag(flag: string): (text: string) => number {
+  return timeOrSpanFlag(flag, -1);
+}
+
+/** The same for what is to come: `2h` is two hours from now. */
+export function comingTimeFlag(flag: string): (text: string) => number {
+  return timeOrSpanFlag(flag, 1);
+}
+
+function timeOrSpanFlag(flag: string, direction: 1 | -1): (text: string) => number {
   const timeOf = timeFlag(flag);
   return (text) => {
-    const agoMs = anyDelay.schema.safeParse(text);
-    return agoMs.success && /[a-z]$/i.test(text) ? Date.now() - (agoMs.data as number) : timeOf(text);
+    const spanMs = anyDelay.schema.safeParse(text);
+    return spanMs.success && /[a-z]$/i.test(text) ? Date.now() + direction * (spanMs.data as number) : timeOf(text);
   };
 }
 

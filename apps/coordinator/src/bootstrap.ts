@@ -19,6 +19,7 @@ import {
 } from './options.js';
 import { endProcess } from './death.js';
 import { openMember } from './members/open-member.js';
+import { notifySettings } from './notify/notify-options.js';
 import { readAuthority } from './signing/authority-files.js';
 import { signingPlan } from './signing/signing-options.js';
 import { checkStores } from './stores/store-options.js';
@@ -42,6 +43,7 @@ export async function bootstrap(
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
   const backups = backupPlan(options);
+  const notify = notifySettings(options);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
@@ -66,16 +68,8 @@ export async function bootstrap(
   });
   const coordinator = new Coordinator({
     ...time,
-    ...{
-      durable,
-      security,
-      consul: options,
-      outside: options,
-      address,
-      directory,
-      version: VERSION,
-      httpAddress: http,
-    },
+    ...{ durable, security, consul: options, outside: options, notify },
+    ...{ address, directory, version: VERSION, httpAddress: http },
     trim: trimOptions(options),
     backupPlan: backups,
     signingPlan: signing,

@@ -12,6 +12,7 @@ import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './access/access-options.js';
 import { BACKUP_OPTIONS } from './backup/backup-options.js';
+import { NOTIFY_OPTIONS } from './notify/notify-options.js';
 import { DEFAULT_TRIM_OPTIONS } from './replica/trim-policy.js';
 import type { TrimOptions } from './replica/trim-policy.js';
 import { SIGNING_OPTIONS } from './signing/signing-options.js';
@@ -148,6 +149,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     }),
     ...STORE_OPTIONS,
     ...BACKUP_OPTIONS,
+    ...NOTIFY_OPTIONS,
     ...CONSUL_OPTIONS,
     ...ZOOKEEPER_OPTIONS,
     ...PEER_OPTIONS,
@@ -277,6 +279,13 @@ export function httpAddress(options: {
     { code: 'invalidCombination', option: 'http-listen' },
     `--listen ${listen} leaves no port 100 above it for HTTP: give --http-listen host:port, or --http-listen off`,
   );
+}
+
+/** Where others reach HTTP: on the host that they know, unless it listens on another than gRPC does. */
+export function advertisedHttp(bound: string, listen: string, advertised: string): string {
+  const { host, port } = parseAddress(bound);
+  const isSameHost = isWildcard(host) || host === parseAddress(listen).host;
+  return isSameHost ? formatAddress({ host: parseAddress(advertised).host, port }) : bound;
 }
 
 function isWildcard(host: string): boolean {

@@ -46,7 +46,7 @@ class TestOutput {
   }
 
   reading(request: Partial<WireTailLogs> = {}): FileLogReading {
-    const all = { tailId: 't', jobId: 'j', attempt: 1, follow: true, lossless: false };
+    const all = { tailId: 't', jobId: 'j', attempt: 1, follow: true, lossless: false, endsOnly: false };
     const { directory } = this;
     const timers = {
       ...systemTimers,

@@ -71,12 +71,14 @@ function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: st
     scheduleId: 'nightly',
     workerId: 'w9',
     id: 'c9',
+    name: 'ops',
   };
   const job = { queue: 'blue', exec: { command: 'true' } };
   const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };
   // One object serves all methods, as each takes the fields that it has.
   const fields = {
     ...{ ...ids, ...node, spec: { ...job, job, cron: '0 0 29 2 *' }, specs: [job], submissions: [{ specs: [job] }] },
+    filter: { queue: 'blue' },
     ...{ priority: 1, settings: {}, fencingToken: 1, fromMs: 1, toMs: 2, hello: node, node, member: node },
   };
   const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({

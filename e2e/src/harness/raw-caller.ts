@@ -19,6 +19,7 @@ export interface RawAnswer {
   readonly reason: string;
   /** All that was said; of a stream its first part. */
   readonly text: string;
+  readonly cookie?: string | undefined;
 }
 
 /** Calls one coordinator of a test by TLS, without the checks of our own client. */
@@ -67,8 +68,9 @@ export class RawCaller {
     });
   }
 
-  http(method: string, path: string, token: string, body?: Buffer): Promise<RawAnswer> {
+  http(method: string, path: string, token: string, body?: Buffer, more = {}): Promise<RawAnswer> {
     const headers = {
+      ...more,
       ...bearer(token),
       ...(body ? { 'content-type': 'application/json', 'content-length': body.length } : {}),
     };
@@ -87,6 +89,7 @@ export class RawCaller {
               status: statusCode < 300 ? 'OK' : String(statusCode),
               reason: /"code":"([A-Z_]+)"/.exec(text)?.[1] ?? '',
               text,
+              cookie: response.headers['set-cookie']?.[0],
             }),
           );
         },

@@ -39,6 +39,8 @@ export interface Caller {
   readonly access: AccessMode | 'unknown';
   /** As the audit names this client; empty when nothing is known of it. */
   readonly principal: string;
+  /** What it may call, such as `cancelJob`. */
+  readonly methods: readonly string[];
   /** Undefined without a valid one. */
   readonly token: AccessToken | undefined;
 }

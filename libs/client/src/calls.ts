@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { Turnstile } from '@synod/rpc';
+import { callUnary, Turnstile } from '@synod/rpc';
 import { AnswerTimes } from './answer-times.js';
 import { Backoff } from './backoff.js';
 import type { Channels, Coordinator } from './channels.js';
@@ -88,6 +88,25 @@ export class Calls {
       await outage.endure(tried.fault, tried.coordinator, signal);
       leaveTurnstile = await this.tryingAgain.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
       if (leaveTurnstile === undefined) await outage.endure(tried.fault, tried.coordinator, signal);
+    }
+  }
+
+  /**
+   * One try with the whole time, at a coordinator that has just answered a read: for what takes long, or must not be repeated unseen.
+   * @throws SynodClientError
+   */
+  async patiently<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    const coordinator = await this.withFailover(async (asked, brief) => {
+      await callUnary(asked.schedules, 'listSchedules', { pageSize: 1 }, brief);
+      return asked;
+    }, options);
+    try {
+      return await unlessAborted(
+        once(coordinator, { deadlineMs: options.deadlineMs ?? this.deadlineMs }),
+        options.signal,
+      );
+    } catch (error) {
+      throw toClientError(error);
     }
   }
 

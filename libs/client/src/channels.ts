@@ -4,6 +4,7 @@ import {
   type AccessServiceClient,
   type ClusterServiceClient,
   type JobServiceClient,
+  type NotificationServiceClient,
   type PlacementServiceClient,
   type QueueServiceClient,
   type ScheduleServiceClient,
@@ -29,6 +30,7 @@ export interface Coordinator {
   readonly address: string;
   readonly access: AccessServiceClient;
   readonly jobs: JobServiceClient;
+  readonly notifications: NotificationServiceClient;
   readonly queues: QueueServiceClient;
   readonly workers: WorkerServiceClient;
   readonly cluster: ClusterServiceClient;
@@ -91,6 +93,7 @@ export class Channels {
         address,
         access: connect(services.AccessService, address, security),
         jobs: connect(services.JobService, address, security),
+        notifications: connect(services.NotificationService, address, security),
         queues: connect(services.QueueService, address, security),
         workers: connect(services.WorkerService, address, security),
         cluster: connect(services.ClusterService, address, security),

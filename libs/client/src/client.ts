@@ -30,9 +30,12 @@ import { checked } from './convert/checks.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
+import { JobSets } from './job-sets.js';
 import { checkFence, getJob, listJobs } from './jobs.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
+import { getLines, type JobLines, type LinesQuery } from './lines.js';
 import { readLogs } from './logs.js';
+import { Notifications } from './notifications.js';
 import type {
   KeyPlacement,
   PlacementSimulation,
@@ -129,6 +132,10 @@ export class SynodClient {
   private readonly waits: JobWaits;
   /** What is set of queues, and what is in them. */
   readonly queues: QueuesClient;
+  /** Counts, statistics, and actions on many jobs at once. */
+  readonly bulk: JobSets;
+  /** Who is told when something is wrong. */
+  readonly notifications: Notifications;
   /** Tokens, and who did what. */
   readonly access: AccessClient;
   private readonly submittedBy: string;
@@ -146,6 +153,8 @@ export class SynodClient {
     this.submittedBy = options.submitter ?? '';
     this.waits = new JobWaits(this.calls);
     this.schedules = new Schedules(this.calls, this.submittedBy);
+    this.bulk = new JobSets(this.calls);
+    this.notifications = new Notifications(this.calls);
     this.queues = new QueuesClient(this.calls);
     this.access = new AccessClient(this.calls);
   }
@@ -175,6 +184,17 @@ export class SynodClient {
       callUnary(jobs, 'submitJobs', request, once),
     );
     return jobIds;
+  }
+
+  /** A new job like this one, which may be in history. It starts at once: a delay and a time of expiry are left out. */
+  async resubmit(
+    jobId: string,
+    { idempotencyKey, ...options }: CallOptions & Pick<SubmitOptions, 'idempotencyKey'> = {},
+  ): Promise<SubmitResult> {
+    const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey, undefined) };
+    return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
+      callUnary(jobs, 'resubmitJob', request, once),
+    );
   }
 
   /** For thousands of jobs a second: batches by itself, on one stream. */
@@ -257,6 +277,11 @@ export class SynodClient {
   /** Output of a command, or the log of a handler, each byte once. */
   logs(jobId: string, options: LogOptions = {}): AsyncIterableIterator<LogChunk> {
     return readLogs(this.calls, jobId, options);
+  }
+
+  /** Some lines of the output, from any place in it, and its size. */
+  lines(jobId: string, query: LinesQuery = {}, options: CallOptions = {}): Promise<JobLines> {
+    return getLines(this.calls, jobId, query, options);
   }
 
   /**

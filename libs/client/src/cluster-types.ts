@@ -23,6 +23,8 @@ export interface Ballot {
 export interface ClusterMember {
   readonly id: string;
   readonly address: string;
+  /** host:port of its HTTP API and console; empty when it has none, or can't be reached. */
+  readonly httpAddress: string;
   readonly role: MemberRole;
   readonly appliedSlot: number;
   readonly chosenThroughSlot: number;

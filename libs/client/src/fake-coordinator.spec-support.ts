@@ -91,6 +91,8 @@ export class FakeCoordinator {
       cancelJob: unary(async () => ({ alreadyFinal: false })),
       retryJob: unimplemented,
       changeJob: unimplemented,
+      ...{ countJobs: unimplemented, getStats: unimplemented, getJobLines: unimplemented, resubmitJob: unimplemented },
+      ...{ cancelJobs: unimplemented, retryJobs: unimplemented, changeJobs: unimplemented },
       explainJob: unimplemented,
       checkFence: unary(async (request) => (behaviour.checkFence ?? fail)(request)),
       watchEvents: serverStream((request, stream) => (behaviour.watch ?? fail)(request, stream, this)),

@@ -16,6 +16,8 @@ export type {
   WorkerEffect,
 } from './placement-types.js';
 export type {
+  CalendarQuery,
+  CalendarRow,
   CatchUpPolicy,
   DstRule,
   FiringDecision,
@@ -26,6 +28,29 @@ export type {
   ScheduleSpec,
   ScheduleTiming,
 } from './schedule-types.js';
+export type {
+  BulkResult,
+  Durations,
+  JobCounts,
+  JobGrouping,
+  JobSelection,
+  JobSetFilter,
+  JobSets,
+  JobStats,
+  StatsPoint,
+  StatsQuery,
+} from './job-sets.js';
+export type { JobLines, LinesQuery, LogLine, LogSpan } from './lines.js';
+export type {
+  Incident,
+  Notification,
+  NotificationChange,
+  Notifications,
+  NotificationSpec,
+  TestedReceiver,
+  Trouble,
+  UnsentMessage,
+} from './notifications.js';
 export type { JobProgress, ProgressOptions } from './progress.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions } from './schedules.js';

@@ -13,6 +13,8 @@ export interface ShowPlacementQuery {
   readonly handler?: string;
   /** Workers of the preference list to be shown, up to 1,000; default 5. */
   readonly count?: number;
+  /** To draw the ring: at how many evenly spaced places its owners are wanted, up to 4,096. */
+  readonly ringPlaces?: number;
 }
 
 /** Why a job would go to a worker, or pass it over. */
@@ -34,6 +36,10 @@ export interface KeyPlacement {
   readonly chosen: string | undefined;
   /** Online workers in the order in which the key falls to them. */
   readonly preferred: readonly PreferredWorker[];
+  /** Where the key lies on the ring, from 0 to 1. */
+  readonly keyPlace: number;
+  /** The worker that each of `ringPlaces` belongs to. */
+  readonly ringOwners: readonly string[];
 }
 
 /** What would change if workers came, went, or the queue were placed otherwise? One change at least. */

@@ -43,6 +43,8 @@ export interface Queue {
   /** Starts that the rate allows now; undefined without a rate. */
   readonly tokens: number | undefined;
   readonly nextTokenMs: number | undefined;
+  /** For how long the oldest ready job has been due; undefined when none is ready. */
+  readonly oldestReadyMs: number | undefined;
 }
 
 /** What is set of queues, and what is in them. Calls are repeated until a coordinator has answered, as all of the client's. */

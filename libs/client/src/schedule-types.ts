@@ -1,4 +1,4 @@
-import type { JobSpec } from './types.js';
+import type { JobSpec, JobState } from './types.js';
 
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 export type OverlapPolicy = 'skip' | 'bufferOne' | 'bufferAll' | 'cancelOther' | 'terminateOther' | 'allowAll';
@@ -39,6 +39,8 @@ export interface ScheduleSpec {
   readonly jitterMs?: number;
   readonly startAtMs?: number;
   readonly endAtMs?: number;
+  /** The schedule is late when no job of it has succeeded this long after a nominal time; default: it never is. */
+  readonly lateMs?: number;
 }
 
 export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTaken';
@@ -71,8 +73,33 @@ export interface Schedule {
   readonly decidedThroughMs: number;
   readonly nextNominalMs: number | undefined;
   readonly counts: Readonly<Record<Exclude<FiringOutcome, 'notTaken'>, number>>;
+  /** Of its job that ended last. */
+  readonly lastResult?: { readonly jobId: string; readonly state: JobState; readonly finishedAtMs: number } | undefined;
+  readonly lastSuccessMs?: number | undefined;
+  /** Undefined when it isn't late. */
+  readonly lateSinceMs?: number | undefined;
   /** Oldest first; empty in lists. */
   readonly ledger: readonly FiringDecision[];
   readonly activeJobIds: readonly string[];
   readonly waitingJobIds: readonly string[];
+}
+
+export interface CalendarQuery {
+  /** Nominal times from here, inclusive, to there, exclusive. Default: from a day ago to a day ahead. */
+  readonly fromMs?: number | undefined;
+  readonly toMs?: number | undefined;
+  /** Default: all. */
+  readonly scheduleId?: string | undefined;
+}
+
+/** The times of one schedule. */
+export interface CalendarRow {
+  readonly scheduleId: string;
+  /** Oldest first. `jobState` is undefined when there was no job, or history has dropped it. */
+  readonly past: readonly (FiringDecision & { readonly jobState: JobState | undefined })[];
+  /** The ledger is full, and knows nothing of times before this one. */
+  readonly knownFromMs: number | undefined;
+  /** The first 200; none while it is paused. */
+  readonly comingMs: readonly number[];
+  readonly moreComing: boolean;
 }

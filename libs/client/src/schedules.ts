@@ -1,11 +1,18 @@
 import { callUnary } from '@synod/rpc';
-import { readTriggerScheduleResponse, writeBackfillScheduleRequest, writeTriggerScheduleRequest } from '@synod/wire';
+import {
+  readCalendarRow,
+  readTriggerScheduleResponse,
+  writeBackfillScheduleRequest,
+  writeTriggerScheduleRequest,
+} from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
 import type {
+  CalendarQuery,
+  CalendarRow,
   FiringOutcome,
   OverlapPolicy,
   Schedule,
@@ -150,6 +157,21 @@ export class Schedules {
       options,
     );
     return nominalMs.map(Number);
+  }
+
+  /** What past times became, and which are to come; sorted by id. */
+  async *calendar(query: CalendarQuery = {}, options: CallOptions = {}): AsyncGenerator<CalendarRow, void, undefined> {
+    let pageToken = '';
+    do {
+      const request = { ...checked('GetCalendarRequest', query), pageToken };
+      const page = await this.calls.withFailover(
+        ({ schedules }, once) => callUnary(schedules, 'getCalendar', request, once),
+        options,
+      );
+      for (const { past, ...row } of page.schedules.map(readCalendarRow))
+        yield { ...row, past: past.flatMap(({ decision, jobState }) => (decision ? { ...decision, jobState } : [])) };
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
   }
 
   /** One try, at a coordinator that has just answered. */

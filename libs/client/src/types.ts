@@ -294,6 +294,8 @@ export interface JobFilter {
   readonly queue?: string;
   /** Only jobs that have all of these labels, with these values. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Only jobs with this text in their command, handler, URL, schedule or the value of a label, in upper or lower case. */
+  readonly text?: string;
   /** Only jobs that this schedule submitted. */
   readonly schedule?: string;
   /** Only jobs of which an attempt was given to this worker. */
@@ -337,6 +339,11 @@ export interface WatchOptions {
   /** Only events of these jobs, at most 1,000; default: all. */
   readonly jobIds?: readonly string[];
   readonly types?: readonly string[];
+  /** Only events of this queue or schedule, and of its jobs. */
+  readonly queue?: string | undefined;
+  readonly schedule?: string | undefined;
+  /** Merges the changes of this time: the last event of each job, worker, queue and schedule, and `changesOmitted` beyond 50. */
+  readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;
 }
 

@@ -4,7 +4,7 @@ export { UsageCommand } from './command.js';
 export { readConfigFile } from './config-file.js';
 export { CONFIG_OPTIONS, defineOptions } from './define-options.js';
 export type { OptionsDefinition } from './define-options.js';
-export { formatDuration, unitOf } from './duration.js';
+export { decodeDuration, formatDuration, unitOf } from './duration.js';
 export { addFlags, checkedValue, resolveFlags } from './flags.js';
 export type { Environment } from './flags.js';
 export { kebabCase, optionName } from './names.js';

@@ -123,12 +123,10 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Settings of ${refusal.limit} queues are kept, and no more: reset one that is no longer needed.`,
       );
     case 'featureLevelTooLow':
-      return status(
-        'FAILED_PRECONDITION',
-        'FEATURE_LEVEL_TOO_LOW',
-        `This needs feature level ${refusal.needed}, and the cluster is at ${refusal.level}: update all members; the level rises by itself seconds later.`,
-        { metadata: { needed: String(refusal.needed), level: String(refusal.level) } },
-      );
+      return levelTooLow(refusal.needed, refusal.level);
+    case 'notificationUnknown':
+    case 'tooManyNotifications':
+      return describeNotification(refusal);
     case 'held':
     case 'heldUntil':
       return describeHold(refusal);
@@ -175,6 +173,31 @@ function describeAccess(refusal: Extract<CommandRefusal, { readonly code: Access
     default:
       return unreachable(refusal);
   }
+}
+
+function describeNotification(
+  refusal: Extract<CommandRefusal, { readonly code: 'notificationUnknown' | 'tooManyNotifications' }>,
+): StatusDescription {
+  if (refusal.code === 'notificationUnknown')
+    return status(
+      'NOT_FOUND',
+      'NOTIFICATION_UNKNOWN',
+      `There is no notification ${refusal.name}; \`synod notify list\` shows them.`,
+    );
+  return tooMany(
+    'TOO_MANY_NOTIFICATIONS',
+    refusal.limit,
+    `There are ${refusal.limit} notifications, the limit: delete some, or let one choose its jobs by a label.`,
+  );
+}
+
+function levelTooLow(needed: number, level: number): StatusDescription {
+  return status(
+    'FAILED_PRECONDITION',
+    'FEATURE_LEVEL_TOO_LOW',
+    `This needs feature level ${needed}, and the cluster is at ${level}: update all members; the level rises by itself seconds later.`,
+    { metadata: { needed: String(needed), level: String(level) } },
+  );
 }
 
 function describeHold(refusal: Extract<CommandRefusal, { readonly code: 'held' | 'heldUntil' }>): StatusDescription {

@@ -53,6 +53,7 @@ export {
   jobIdFromWire,
   jobLogsFromWire,
   listJobsFromWire,
+  resubmitJobFromWire,
   retryJobFromWire,
   pageTokenToWire,
   SubmissionReader,
@@ -63,6 +64,7 @@ export {
 export type { JobLogsQuery, ListJobsQuery, WatchEventsQuery, WireSubmissionPart } from './job-requests.js';
 export {
   backfillScheduleFromWire,
+  calendarFromWire,
   deleteScheduleFromWire,
   listSchedulesFromWire,
   pauseScheduleFromWire,
@@ -73,7 +75,7 @@ export {
   timingToWire,
   triggerScheduleFromWire,
 } from './schedules.js';
-export type { BackfillQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
+export type { BackfillQuery, CalendarQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
 export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
 export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
@@ -148,3 +150,15 @@ export {
   tokenToWire,
 } from './access.js';
 export type { AuditQuery, TokenRequest } from './access.js';
+export { jobLinesFromWire } from './job-lines.js';
+export type { LinesQuery, StreamName } from './job-lines.js';
+export {
+  cancelJobsFromWire,
+  changeJobsFromWire,
+  countJobsFromWire,
+  retryJobsFromWire,
+  statsFromWire,
+} from './job-sets.js';
+export type { CountQuery, Selection, StatsQuery } from './job-sets.js';
+export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, shownReceiver } from './notifications.js';
+export type { Receiver } from './notifications.js';

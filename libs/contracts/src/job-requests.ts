@@ -1,16 +1,18 @@
 import { parseJobId } from '@synod/jobs';
-import type { CancelJob, ChangeJob, JobFilter, JobSpec, JobState, RetryJob, SubmitJobs } from '@synod/jobs';
+import type { CancelJob, ChangeJob, JobFilter, JobSpec, RetryJob, SubmitJobs } from '@synod/jobs';
 import type {
   WireCancelJobRequest,
   WireChangeJobRequest,
   WireGetJobLogsRequest,
   WireListJobsRequest,
+  WireResubmitJobRequest,
   WireRetryJobRequest,
   WireSubmitJobRequest,
   WireSubmitJobsRequest,
   WireWatchEventsRequest,
 } from '@synod/wire';
-import { jobStates, jobViews } from './enums.js';
+import { jobViews } from './enums.js';
+import { readFilter, SOUGHT_RULE } from './job-filter.js';
 import { readSource } from './job-source.js';
 import type { GivenSource } from './job-source.js';
 import { cursorFromWire } from './cursor.js';
@@ -30,7 +32,7 @@ import {
 } from '@synod/wire';
 import { SUBMIT_MAX_BYTES } from './limits.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
-import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, QUEUE_RULE, readLabels, REASON_RULE } from './rules.js';
+import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
 // Requests of JobService as commands and queries, validated. Each function throws `invalidRequest` with all violations.
@@ -180,13 +182,33 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const violations = new Violations();
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
+  const change = readChange(request, violations);
+  violations.throwIfAny();
+  return { type: 'changeJob', jobId, ifRevision, ...change };
+}
+
+/** The submission, but for its job. */
+export function resubmitJobFromWire(request: WireResubmitJobRequest): Omit<SubmitJobs, 'specs'> {
+  const violations = new Violations();
+  const submission = {
+    type: 'submitJobs',
+    ...readKey(request, violations),
+    ...readSource(request, violations),
+  } as const;
+  violations.throwIfAny();
+  return submission;
+}
+
+export function readChange(
+  request: Pick<WireChangeJobRequest, 'priority' | 'queue'>,
+  violations: Violations,
+): Pick<ChangeJob, 'priority' | 'queue'> {
   const range = { min: -PRIORITY_MAX, max: PRIORITY_MAX };
   const priority =
     request.priority === undefined ? undefined : violations.integer('', 'priority', request.priority, range);
   const queue = violations.text('', 'queue', request.queue, QUEUE_RULE);
   if (priority === undefined && queue === '') violations.add('', 'priority', 'is missing: give it, or queue, or both');
-  violations.throwIfAny();
-  return { type: 'changeJob', jobId, ifRevision, priority, queue: queue === '' ? undefined : queue };
+  return { priority, queue: queue === '' ? undefined : queue };
 }
 
 /** Jobs have revisions from 1: 0 means any. */
@@ -219,41 +241,13 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
     max: PAGE_MAX_JOBS,
     fallback: PAGE_DEFAULT_JOBS,
   });
-  const states: JobState[] = [];
-  for (const [index, wireState] of request.states.entries()) {
-    const state = jobStates.fromWire(wireState);
-    if (state === undefined) violations.add('', `states[${index}]`, `is not a state of jobs: ${wireState}`);
-    else states.push(state);
-  }
+  const filter = readFilter(request, violations);
   const before = request.pageToken;
   if (before !== '' && parseJobId(before) === undefined)
     violations.add('', 'page_token', 'is none that this list gave: pass on next_page_token unchanged');
-  // Any name can be asked for: a queue that never had a job has none to list.
-  const queue = violations.text('', 'queue', request.queue, { maxCharacters: 1_000 });
-  const labels = readLabels(violations, '', 'labels', request.labels);
-  const schedule = violations.text('', 'schedule', request.schedule, { maxCharacters: 1_000 });
-  const worker = violations.text('', 'worker', request.worker, { maxCharacters: 1_000 });
-  const span = { ...readTime('sinceMs', request, violations), ...readTime('untilMs', request, violations) };
   const summary = jobViews.fromWire(request.view) === 'summary';
   violations.throwIfAny();
-  const filter = {
-    ...{ states, queue, ...span },
-    ...(schedule === '' ? {} : { schedule }),
-    ...(worker === '' ? {} : { worker }),
-    ...(Object.keys(labels).length === 0 ? {} : { labels }),
-  };
   return { filter, limit, summary, beforeJobId: before === '' ? undefined : before };
-}
-
-function readTime<Name extends 'sinceMs' | 'untilMs'>(
-  name: Name,
-  request: Pick<WireListJobsRequest, Name>,
-  violations: Violations,
-): { readonly [Field in Name]?: number } {
-  const value = request[name];
-  if (value === undefined) return {};
-  const field = name === 'sinceMs' ? 'since_ms' : 'until_ms';
-  return { [name]: violations.unsigned('', field, value) } as { readonly [Field in Name]: number };
 }
 
 /** The page token behind which a listing goes on: empty at the end. */
@@ -268,6 +262,11 @@ export interface WatchEventsQuery {
   readonly jobIds: ReadonlySet<string>;
   /** Empty: all. */
   readonly types: ReadonlySet<string>;
+  /** Absent: of whichever. */
+  readonly queue?: string;
+  readonly schedule?: string;
+  /** Changes are merged for this time; absent: each is told. */
+  readonly everyMs?: number;
 }
 
 export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEventsQuery {
@@ -284,8 +283,19 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
         `is no type of event here, ${shown(type)}: there are ${EVENT_TYPES.join(', ')}`,
       );
   });
+  const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
+  const schedule = violations.text('', 'schedule', request.schedule, SOUGHT_RULE);
+  const everyMs = violations.integer('', 'every_ms', request.everyMs, {
+    min: 100,
+    max: 60_000,
+    fallback: 0,
+    unit: 'ms',
+  });
   violations.throwIfAny();
   return {
+    ...(queue === '' ? {} : { queue }),
+    ...(schedule === '' ? {} : { schedule }),
+    ...(everyMs === 0 ? {} : { everyMs }),
     after: request.cursor === '' ? undefined : cursorFromWire(request.cursor),
     jobIds: new Set(jobIds as readonly string[]),
     types: new Set(types as readonly string[]),
@@ -303,6 +313,8 @@ export interface JobLogsQuery {
   readonly whole: boolean;
   /** The job waits for this reader rather than have output dropped. */
   readonly lossless: boolean;
+  /** All but the last part of each stream may be left out. */
+  readonly endsOnly?: boolean;
 }
 
 export function jobLogsFromWire(request: WireGetJobLogsRequest): JobLogsQuery {
@@ -315,6 +327,6 @@ export function jobLogsFromWire(request: WireGetJobLogsRequest): JobLogsQuery {
   const whole = violations.flag('', 'whole', request.whole);
   const lossless = violations.flag('', 'lossless', request.lossless);
   violations.throwIfAny();
-  const positions = { stdoutPosition, stderrPosition };
+  const positions = { stdoutPosition, stderrPosition, ...(request.endsOnly ? { endsOnly: true } : {}) };
   return { jobId, attempt: attempt === 0 ? undefined : attempt, follow, ...positions, whole, lossless };
 }

@@ -10,6 +10,7 @@ import { GOLDEN_LEVEL_2_COMMANDS } from './golden-level-2.spec-support.js';
 import { GOLDEN_LEVEL_3_COMMANDS } from './golden-level-3.spec-support.js';
 import { GOLDEN_LEVEL_5_COMMANDS } from './golden-level-5.spec-support.js';
 import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
+import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
@@ -21,6 +22,7 @@ const GOLDEN = [
   ...GOLDEN_SCHEDULE_COMMANDS,
   ...GOLDEN_LEVEL_5_COMMANDS,
   ...GOLDEN_LEVEL_7_COMMANDS,
+  ...GOLDEN_NOTIFICATION_COMMANDS,
 ];
 /** What `encodeCommand` gave for these when the format began, a line each. */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')

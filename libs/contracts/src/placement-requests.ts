@@ -17,6 +17,7 @@ export interface ShowPlacementQuery {
   readonly placement: Placement;
   readonly needs: WorkerNeeds;
   readonly count: number;
+  readonly ringPlaces: number;
 }
 
 /** What would change if these workers came, those went, and the queue were placed so? */
@@ -45,6 +46,7 @@ export function showPlacementFromWire(request: WireShowPlacementRequest): ShowPl
       workerLabels: readLabels(violations, '', 'worker_labels', request.workerLabels),
     },
     count: violations.integer('', 'count', request.count, SHOWN_RULE),
+    ringPlaces: violations.integer('', 'ring_places', request.ringPlaces, { min: 0, max: 4_096 }),
   };
   violations.throwIfAny();
   return query;

@@ -14,6 +14,7 @@ import { WORDS, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JIT
 import type {
   GivenTiming,
   WireBackfillScheduleRequest,
+  WireGetCalendarRequest,
   WireJobSpec,
   WirePreviewScheduleRequest,
   WireScheduleInput,
@@ -39,6 +40,7 @@ import { Violations } from './violations.js';
 const readCatchUp = word(enumCodec(WORDS.CatchUpPolicy), 'latest');
 const readOverlap = word(overlapPolicies, undefined);
 
+const DAY_MS = 86_400_000;
 const PREVIEW_DEFAULT = 10;
 const PREVIEW_MAX = 1_000;
 
@@ -95,6 +97,7 @@ function readSpec(
     catchUpWindowMs: readWindow(wire, catchUp, violations),
     jitterMs: readUpTo(violations, 'jitter_ms', wire.jitterMs, JITTER_MAX_MS),
     ...readBounds(wire, violations),
+    ...readLate(wire, violations),
   };
   return { when, rest };
 }
@@ -108,6 +111,13 @@ function readWindow(wire: WireScheduleSpec, catchUp: CatchUpPolicy, violations: 
     violations.add('spec', 'catch_up_window_ms', 'goes with CATCH_UP_POLICY_WINDOW only: leave it out');
   }
   return windowMs;
+}
+
+function readLate({ lateMs }: WireScheduleSpec, violations: Violations): { readonly lateMs?: number } {
+  if (lateMs === undefined) return {};
+  return {
+    lateMs: violations.integer('spec', 'late_ms', Number(lateMs), { min: 1_000, max: DELAY_MAX_MS, unit: 'ms' }),
+  };
 }
 
 function readBounds(
@@ -195,6 +205,27 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
   return { of, count, afterMs };
 }
 
+export interface CalendarQuery {
+  readonly fromMs: number;
+  /** Exclusive. */
+  readonly toMs: number;
+  /** Empty: all, behind `afterScheduleId`. */
+  readonly scheduleId: string;
+  readonly afterScheduleId: string;
+}
+
+export function calendarFromWire(request: WireGetCalendarRequest, nowMs: number): CalendarQuery {
+  const violations = new Violations();
+  const rule = { ...SCHEDULE_ID_RULE, required: false };
+  const fromMs = violations.unsigned('', 'from_ms', request.fromMs ?? nowMs - DAY_MS);
+  const toMs = violations.unsigned('', 'to_ms', request.toMs ?? Math.max(fromMs, nowMs) + DAY_MS);
+  if (fromMs >= toMs) violations.add('', 'to_ms', 'must be later than the beginning');
+  const scheduleId = violations.text('', 'schedule_id', request.scheduleId, rule);
+  const afterScheduleId = violations.text('', 'page_token', request.pageToken, rule);
+  violations.throwIfAny();
+  return { fromMs, toMs, scheduleId, afterScheduleId };
+}
+
 export function scheduleIdFromWire(request: { readonly scheduleId: string }): string {
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
@@ -226,7 +257,7 @@ export function scheduleToWire(
 ): WireScheduleInput {
   const { spec, counts } = record;
   const wire = writeSchedule({
-    ...{ ...record, ...record.source, ...counts, spec: undefined, nextNominalMs },
+    ...{ ...record, ...record.source, ...record.results, ...counts, spec: undefined, nextNominalMs },
     ledger: jobs && record.ledger,
     activeJobIds: jobs?.active,
     waitingJobIds: jobs?.waiting,

@@ -192,6 +192,16 @@ export class Ring {
     return new Map([...this.nodes.keys()].sort(compareIds).map((nodeId) => [nodeId, shareOf(nodeId)]));
   }
 
+  /** Where the key lies on the circle, from 0 to below 1. */
+  placeOf(key: string): number {
+    return this.hashOf(key) / 2 ** 32;
+  }
+
+  /** The node that a key at this place would belong to; undefined without nodes. */
+  ownerAt(place: number): string | undefined {
+    return this.ownerByPoints(Math.floor(place * 2 ** 32));
+  }
+
   private hashOf(key: string): number {
     return murmur3(key, this.keySeed);
   }

@@ -15,6 +15,7 @@ import { deregisterNode } from './handlers/deregister-node.js';
 import { evictWorker } from './handlers/evict-worker.js';
 import { fireSchedules } from './handlers/fire-schedules.js';
 import { loseAttempts } from './handlers/lose-attempts.js';
+import { applyNotificationCommand } from './handlers/notifications.js';
 import { openAgentSession } from './handlers/open-agent-session.js';
 import { registerNode } from './handlers/register-node.js';
 import { isRefusedWhileHeld, release } from './handlers/release.js';
@@ -23,6 +24,7 @@ import { backfillSchedule, deleteSchedule, pauseSchedule, setSchedule, triggerSc
 import { setFeatureLevel } from './handlers/set-feature-level.js';
 import { setWorkerScheduling } from './handlers/set-worker-scheduling.js';
 import { submitJobs } from './handlers/submit-jobs.js';
+import { isNotificationCommand } from './notifications/commands.js';
 import type { JobsState } from './state/jobs-state.js';
 import type { StoredReply } from './replies.js';
 
@@ -42,6 +44,7 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
 /** One handler for each command. */
 function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
+  if (isNotificationCommand(body)) return applyNotificationCommand(state, body);
   switch (body.type) {
     case 'submitJobs':
       return submitJobs(state, entry, body, envelope);

@@ -1,5 +1,6 @@
 import { accessMode, commandCaller, newToken } from './access/tokens.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from './job.js';
+import { NOTIFICATION_COMMANDS } from './notifications/commands.js';
 import { queueSettings } from './queue.js';
 import { count, flag, integer, only, optional, orUndefined, text, word } from './record/cells.js';
 import { choice, list, record } from './record/records.js';
@@ -276,6 +277,7 @@ export const COMMANDS = {
   ...{ registerNode, deregisterNode, setFeatureLevel, advanceTime, release },
   ...{ setSchedule, deleteSchedule, pauseSchedule, triggerSchedule, backfillSchedule, fireSchedules },
   ...{ setAccess, createToken, revokeToken, noteRequest },
+  ...NOTIFICATION_COMMANDS,
 };
 
 export const command = choice('type', COMMANDS);

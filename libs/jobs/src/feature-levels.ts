@@ -1,4 +1,5 @@
 import type { Command } from './commands.js';
+import { isNotificationCommand } from './notifications/commands.js';
 import { usesSecrets } from './secrets.js';
 
 /** What begins when a level is chosen through the log, and not before: new behaviour starts on all replicas at the same slot. */
@@ -25,6 +26,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from; tokens and the audit; secrets of jobs',
   },
+  { level: 8, starts: 'notifications; schedules keep their last result, and may be late' },
 ];
 
 /** The level that every group begins at, without a command. */
@@ -56,8 +58,13 @@ const OF_ACCESS: ReadonlySet<Command['type']> = new Set(['setAccess', 'createTok
 /** The level from which a job may name secrets, and mark values as secret. */
 const SECRETS_LEVEL = 7;
 
+/** The level from which there are notifications, and schedules keep their last result. */
+export const NOTIFICATIONS_LEVEL = 8;
+
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
 export function neededFeatureLevel(command: Command): number {
+  if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
+  if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;
   if (OF_ACCESS.has(command.type)) return ACCESS_LEVEL;
   if (command.type === 'release') return MEMBERS_CHANGE_LEVEL;
   if ('source' in command && command.source !== undefined) return JOB_SOURCE_LEVEL;
@@ -67,4 +74,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest level that this program supports. */
-export const MAX_FEATURE_LEVEL = 7;
+export const MAX_FEATURE_LEVEL = 8;

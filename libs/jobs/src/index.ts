@@ -130,6 +130,20 @@ export type {
 } from './state-machine-port.js';
 export type { NodeRecord, WorkerDescription, WorkerRecord, WorkerScheduling, WorkerState } from './worker.js';
 export { matchesFilter } from './job-filter.js';
+export { NOTIFICATIONS_LEVEL } from './feature-levels.js';
+export type { ReviewIncidents, SetNotification } from './notifications/commands.js';
+export { incidentDueMs, isCalming } from './notifications/incidents.js';
+export { TROUBLES } from './notifications/records.js';
+export type {
+  FailedJob,
+  IncidentRecord,
+  NotificationRecord,
+  NotificationSpec,
+  OutboxMessage,
+  Subject,
+  Trouble,
+} from './notifications/records.js';
+export { successOwedAfterMs } from './schedule.js';
 export { SECRET_COLUMN } from './record/cells.js';
 export {
   jobWithoutSecrets,

@@ -3,7 +3,7 @@ import type { JobFilter } from './state-machine-port.js';
 
 /** What a filter asks of a job. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
-  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels'>;
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
   readonly firing?: { readonly scheduleId: string } | undefined;
   readonly attempts: readonly { readonly workerId: string }[];
 }
@@ -20,5 +20,14 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   for (const label in labels) {
     if (!Object.hasOwn(spec.labels, label) || spec.labels[label] !== labels[label]) return false;
   }
-  return true;
+  return filter.text === undefined || searchedText(job).toLowerCase().includes(filter.text);
+}
+
+/** Nothing of it is ever secret. */
+function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
+  const parts = [firing?.scheduleId ?? '', ...Object.values(labels)];
+  if (task.kind === 'exec') parts.push([task.command, ...task.args].join(' '));
+  if (task.kind === 'handler') parts.push(task.handler);
+  if (task.kind === 'http') parts.push(task.url);
+  return parts.join('\n');
 }

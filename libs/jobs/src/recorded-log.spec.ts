@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isNotificationCommand } from './notifications/commands.js';
 import { COMMANDS, unstampedEnvelope } from './commands.js';
 import type { CommandEnvelope } from './commands.js';
 import type { JobsOptions } from './options.js';
@@ -67,7 +68,7 @@ describe('the recorded log', () => {
     const typesOf = (part: typeof entries): string[] => [...new Set(part.flat().map(({ body }) => body.type))].sort();
     const later = ['release', 'setAccess', 'createToken', 'revokeToken', 'noteRequest'];
     const others = Object.keys(COMMANDS)
-      .filter((type) => type !== 'setFeatureLevel' && !later.includes(type))
+      .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))
       .sort();
     expect(typesOf(entries.slice(0, rise))).toEqual(others);
     expect(typesOf(entries.slice(rise + 1))).toEqual(others);

@@ -57,6 +57,8 @@ const commandRefusal = choice('code', {
   wrongQueue: record({ code: only('wrongQueue'), queue: text }),
   workerIdTaken: record({ code: only('workerIdTaken'), workerId: text }),
   tokenUnknown: record({ code: only('tokenUnknown'), tokenId: text }),
+  notificationUnknown: record({ code: only('notificationUnknown'), name: text }),
+  tooManyNotifications: record({ code: only('tooManyNotifications'), limit: count }),
   tooManyTokens: record({ code: only('tooManyTokens'), limit: count }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
@@ -100,6 +102,8 @@ export const storedReply = choice('type', {
   /** `failedJobs`: those that may run at most once and may have started; `schedules`: those that go on from now. */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
+  notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
+  notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
   requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });

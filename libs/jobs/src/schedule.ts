@@ -1,6 +1,6 @@
-import { firingOrigin, jobSpec } from './job.js';
+import { firingOrigin, jobSpec, jobState } from './job.js';
 import type { JobId, JobSource } from './job.js';
-import { count, integer, optional, orUndefined, text, word } from './record/cells.js';
+import { added, count, integer, optional, orUndefined, text, word } from './record/cells.js';
 import { record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
 
@@ -34,7 +34,7 @@ const catchUpPolicy = word(
 /** What happens to nominal times that are decided late, because no leader was there in time. */
 export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
-export const scheduleRules = record({
+const firingRules = record({
   /**
    * When it is due. Opaque here: whoever leads computes nominal times from it, and only those enter the log, so that neither
    * calendars nor time zone data are part of the replicated state.
@@ -51,13 +51,19 @@ export const scheduleRules = record({
   /** No nominal time after this. */
   endAtMs: optional(integer),
 });
+
+/** It is late when no job of it has succeeded this long after a nominal time. From feature level 8. */
+const lateMs = added(count);
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs });
 /** What is set of a schedule, but for its job. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
 export const scheduleSpec = record({
-  ...scheduleRules.fields,
+  ...firingRules.fields,
   /** What each firing submits. */
   job: jobSpec,
+  lateMs,
 });
 /** A schedule as set, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
@@ -109,6 +115,21 @@ export const firingDecision = record({
 /** One line of a schedule's ledger: one nominal time, or several in a row of which the same is true. */
 export type FiringDecision = ValueOf<typeof firingDecision>;
 
+export const scheduleResults = record({
+  /** Of its job that ended last. */
+  lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
+  lastSuccessMs: optional(count),
+  /** When its times or `lateMs` were last changed: earlier nominal times can't make it late. */
+  measuredFromMs: optional(count),
+});
+/** What became of a schedule's jobs. From feature level 8. */
+export type ScheduleResults = ValueOf<typeof scheduleResults>;
+
+/** The first nominal time after this one needs a success, or the schedule will be late. */
+export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord, 'createdAtMs' | 'results'>): number {
+  return Math.max(createdAtMs, results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
+}
+
 export interface ScheduleRecord {
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
@@ -125,6 +146,7 @@ export interface ScheduleRecord {
   readonly decidedThroughMs: number;
   /** How many nominal times came to which end, since it was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
+  readonly results?: ScheduleResults | undefined;
   /** The last decisions, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
   readonly ledger: readonly FiringDecision[];
 }

@@ -5,6 +5,7 @@ import type { StateChange, StateRecord } from './image.js';
 import type { JobEvent } from './events.js';
 import type { FencingToken, Firing, JobId, JobRecord, JobSpec, JobState } from './job.js';
 import type { GroupMembers } from './members.js';
+import type { NotificationsView } from './notifications/records.js';
 import type { Placement, PlacementWish } from './placement.js';
 import type { QueueRecord } from './queue.js';
 import type { Hold } from './state/hold-row.js';
@@ -58,6 +59,7 @@ export interface JobsView {
   /** There while the group, made from a backup, starts nothing. */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
+  readonly notifications: NotificationsView;
   /** When something is due next, in applied time: then `advanceTime` is to be proposed. Undefined: nothing waits for time. */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;
@@ -88,6 +90,8 @@ export interface JobsView {
   queuePlacement(queue: string): Placement | undefined;
   /** Where a job stands that is ready, or would stand that waits; undefined for any other. */
   readyPlace(jobId: JobId): ReadyPlace | undefined;
+  /** The ready job of this queue that was submitted first; undefined also when it isn't among the queue's oldest 2,000 jobs. */
+  oldestReady(queue: string): JobRecord | undefined;
   queue(queue: string): QueueRecord | undefined;
   /** Those that have jobs of the active state, or of which something is set; sorted by name. */
   queues(): readonly QueueRecord[];
@@ -163,6 +167,8 @@ export interface JobFilter {
   readonly queue: string;
   /** All of these, with these values; absent: whatever they are. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** In lower case: a part of its task, its schedule or the value of a label. */
+  readonly text?: string;
   /** Submitted by this schedule; empty or absent: whoever did. */
   readonly schedule?: string;
   /** One of the attempts that are kept was given to this worker; empty or absent: whoever had it. */

@@ -13,6 +13,7 @@ import { FINAL_JOB_STATES } from './job.js';
 import type { FencingToken, JobId, JobRecord, JobState } from './job.js';
 import { levelUnsupported } from './jobs-error.js';
 import type { GroupMembers } from './members.js';
+import type { NotificationsView } from './notifications/records.js';
 import type { JobsOptions } from './options.js';
 import { resolveJobsOptions } from './options.js';
 import type { Placement } from './placement.js';
@@ -85,6 +86,12 @@ export function restoreJobsStateMachine(
 
 class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
+  readonly notifications: NotificationsView = {
+    get: (name) => this.state.notifications.get(name),
+    all: () => this.state.notifications.all(),
+    incidents: () => this.state.incidents.all(),
+    outbox: () => this.state.outbox.all(),
+  };
 
   constructor(
     private readonly options: JobsOptions,
@@ -242,6 +249,10 @@ class StateMachine implements CheckedJobsStateMachine {
     for (const ofClass of classesBefore) if (ofClass.queue === queue) jobsBefore += ofClass.count;
     const { keys } = this.state.queues.of(job);
     return { jobsBefore, classesBefore, key: limitKey === undefined ? undefined : keys?.placeOf(limitKey, job) };
+  }
+
+  oldestReady(queue: string): JobRecord | undefined {
+    return this.state.jobs.index.oldestReady(queue)?.toRecord();
   }
 
   queue(queue: string): QueueRecord | undefined {

@@ -4,6 +4,7 @@ import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from './job.js'
 import { LOSS_BACK_OFF_LEVEL } from './feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
+import { noteJobEnd } from './notifications/troubles.js';
 import { onFailureSpec } from './on-failure.js';
 import { AttemptEntry } from './state/attempt-entry.js';
 import type { JobEntry } from './state/job-entry.js';
@@ -222,6 +223,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   entry.events.push(job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
+  noteJobEnd(state, job);
   beginNextFiring(state, entry, job);
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';

@@ -26,6 +26,8 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     cancelJob: none,
     retryJob: none,
     changeJob: none,
+    ...{ countJobs: none, getStats: none, getJobLines: none, resubmitJob: none },
+    ...{ cancelJobs: none, retryJobs: none, changeJobs: none },
     explainJob: none,
     checkFence: none,
     watchEvents: none,

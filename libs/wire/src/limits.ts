@@ -135,6 +135,12 @@ export const NODE_TTL_DEFAULT_MS = 10_000;
 
 /** Jobs of one page of ListJobs. */
 export const PAGE_MAX_JOBS = 1_000;
+/** Jobs that one bulk action changes. */
+export const BULK_MAX_JOBS = 10_000;
+/** Lines of a job's output in one answer. */
+export const LINES_MAX = 10_000;
+/** What a reader of sizes gets of the end of each stream. */
+export const LOG_END_BYTES = 128 * 1024;
 export const PAGE_DEFAULT_JOBS = 100;
 
 /** Jobs, and types, that one WatchEvents may name. */

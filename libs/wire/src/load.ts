@@ -7,6 +7,7 @@ import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
 import type { ProtoGrpcType as ClusterTypes } from './generated/cluster_service.js';
 import type { ProtoGrpcType as ErrorDetailTypes } from './generated/error_details.js';
 import type { ProtoGrpcType as JobTypes } from './generated/job_service.js';
+import type { ProtoGrpcType as NotificationTypes } from './generated/notification_service.js';
 import type { ProtoGrpcType as PlacementTypes } from './generated/placement_service.js';
 import type { ProtoGrpcType as PaxosTypes } from './generated/paxos_service.js';
 import type { ProtoGrpcType as QueueTypes } from './generated/queue_service.js';
@@ -18,6 +19,7 @@ import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js
 type SynodTypes = JobTypes['synod']['v1'] &
   AccessTypes['synod']['v1'] &
   AgentTypes['synod']['v1'] &
+  NotificationTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
   PlacementTypes['synod']['v1'] &
   QueueTypes['synod']['v1'] &
@@ -92,6 +94,9 @@ export const services: Services = {
   },
   get JobService() {
     return loadWire().services.JobService;
+  },
+  get NotificationService() {
+    return loadWire().services.NotificationService;
   },
   get PaxosService() {
     return loadWire().services.PaxosService;

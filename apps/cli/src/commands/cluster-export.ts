@@ -18,7 +18,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .summary('write queues and schedules as a job file')
     .description(
       'Writes schedules, and what is set of queues, as YAML that `synod submit` takes: to review it, or to move it to another cluster. ' +
-        'What the file can’t hold is said on stderr; a schedule that is left out for that makes the exit status 1. It has the commands and environments of jobs, without the values that are marked as secret. Jobs are in a backup only.',
+        'What the file can’t hold is said on stderr; a schedule that is left out for that makes the exit status 1. It has the commands and environments of jobs, without the values that are marked as secret. Jobs and notifications are in a backup only.',
     )
     .argument('[file]', 'the file; default: the standard output');
   withExamples(command, [
@@ -57,6 +57,9 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
+    // An older cluster has none, and a token for some queues sees none.
+    for (const { name } of await client.notifications.list().catch(() => []))
+      session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });
 }

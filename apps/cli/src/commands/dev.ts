@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { option, UsageError, type UsageCommand } from '@synod/config';
+import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
 import { CAPACITY_MAX } from '@synod/wire';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { DevCluster } from '../dev/dev-cluster.js';
@@ -26,6 +26,11 @@ interface DevFlags {
   readonly access?: string;
   readonly taskStore?: string;
   readonly recordCache?: string;
+  readonly smtp?: string;
+  readonly mailFrom?: string;
+  readonly consoleUrl?: string;
+  readonly otlpEndpoint?: string;
+  readonly outputBytes?: string;
   readonly secrets?: string;
   readonly jobUser?: string;
   readonly capacity?: number;
@@ -73,6 +78,11 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--zookeeper <servers>', 'ZooKeeper, for --node-store zookeeper', '127.0.0.1:2181')
     .option('--task-store <url>', 'Redis or Valkey that gets the records of all finished jobs')
     .option('--record-cache <url>', 'memcached before it: memcached://host:port,…')
+    .option('--smtp <url>', 'mail server for notifications: smtp://host:port')
+    .option('--mail-from <address>', 'sender of those mails')
+    .option('--console-url <url>', 'where people open the console, for the links in notifications')
+    .option('--otlp-endpoint <url>', 'collector of OpenTelemetry that gets a trace of each job')
+    .option('--output-bytes <size>', 'what agents keep of each stream of output, such as 1GiB')
     .option('--secrets <dir>', 'directory with the secrets that jobs may name, a file for each')
     .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
     .option(
@@ -100,14 +110,22 @@ async function runDev(
     const option = `--${store}`;
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
-  const { taskStore, recordCache } = flags;
-  const ofCoordinators = handedOn({ 'task-store': taskStore, 'record-cache': recordCache, access: flags.access });
+  const { taskStore, recordCache, smtp, mailFrom, consoleUrl, otlpEndpoint, outputBytes } = flags;
+  const ofCoordinators = handedOn({
+    taskStore,
+    recordCache,
+    access: flags.access,
+    smtp,
+    mailFrom,
+    consoleUrl,
+    otlpEndpoint,
+  });
   // Said even where it is the default: the cluster key of --access tokens would have root run jobs as nobody.
   const jobUser =
     flags.jobUser ??
     session.io.env['SYNOD_JOB_USER'] ??
     (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
-  const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), 'job-user': jobUser });
+  const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), jobUser, outputBytes });
   const cluster = new DevCluster(
     {
       ...flags,
@@ -146,7 +164,9 @@ async function runDev(
 }
 
 function handedOn(values: Readonly<Record<string, string | undefined>>): readonly string[] {
-  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${kebabCase(name)}`, value],
+  );
 }
 
 function banner(cluster: DevCluster, data: string): string {
@@ -161,7 +181,8 @@ function banner(cluster: DevCluster, data: string): string {
   const addresses = coordinators.map(({ address }) => address);
   const usual = addresses.join(',') === '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
   const address = usual ? '' : `--address ${addresses.join(',')} `;
-  const api = `  the HTTP API, to read and to try: http://${coordinators[0]?.httpAddress ?? ''}/docs\n`;
+  const url = `http://${coordinators[0]?.httpAddress ?? ''}`;
+  const api = `  the console: ${url}/\n  the HTTP API, to read and to try: ${url}/docs\n`;
   const read = `require(${JSON.stringify(join(data, 'cluster.json'))}).adminToken`;
   const token = cluster.needsTokens ? `  it needs tokens: export SYNOD_TOKEN=$(node -p ${shellWord(read)})\n` : '';
   return `${lines.join('')}  data and logs in ${data}\n${api}${token}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;

@@ -7,10 +7,14 @@ import { localTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 1_000_000_000, unit: 'events' });
+const every = option.durationMs({ summary: '', minMs: 100, maxMs: 60_000 });
 
 interface EventsFlags {
   readonly job?: readonly string[];
   readonly type?: readonly string[];
+  readonly queue?: string;
+  readonly schedule?: string;
+  readonly every?: number;
   readonly cursor?: string;
   readonly limit?: number;
 }
@@ -24,6 +28,13 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
     )
     .option('--job <id,…>', 'only events of these jobs', words)
     .option('--type <type,…>', 'only these types, such as jobFinished or attemptAssigned', words)
+    .option('--queue <name>', 'only events of this queue and its jobs')
+    .option('--schedule <id>', 'only events of this schedule and its jobs')
+    .option(
+      '--every <duration>',
+      'merge the changes of this time: the last event of each job, and 50 at most',
+      checked('--every', every),
+    )
     .option('--cursor <cursor>', 'go on behind this event (its cursor in the JSON); default: from now')
     .option('--limit <number>', 'stop after so many', checked('--limit', limit));
   withExamples(command, [['synod events --type jobFinished --output json', 'every end of a job, for a program']]);
@@ -33,6 +44,7 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
 async function watch(session: CliSession, flags: EventsFlags): Promise<void> {
   let left = flags.limit ?? Infinity;
   const events = session.client.watchEvents({
+    ...{ queue: flags.queue, schedule: flags.schedule, everyMs: flags.every },
     ...(flags.job === undefined ? {} : { jobIds: flags.job }),
     ...(flags.type === undefined ? {} : { types: flags.type }),
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),

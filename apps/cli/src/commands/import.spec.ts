@@ -209,7 +209,26 @@ describe('import crontab', () => {
     expect(io.stderr.text).toContain(
       "line 3 runs by the clock of Asia/Kolkata, as CRON_TZ says: cronie heeds that, Debian's",
     );
-    expect(io.stderr.text).toContain('need sendmail');
+    expect(io.stderr.text).toContain('MAILTO: no mail server is set');
+  });
+
+  it('replaces the mail of an earlier import with one notification, which a line leaves with its MAILTO', async () => {
+    await imported('web', '@daily a');
+    const set = cluster.known.get('web.a');
+    const onFailure = { exec: { command: '/bin/sh', env: { MAILTO: 'a@example.org' } } };
+    cluster.known.set('web.a', {
+      ...set,
+      spec: { ...set?.spec, job: { ...set?.spec?.job, onFailure } },
+    } as unknown as WireSetScheduleRequest);
+    await imported('web', 'MAILTO=a@example.org\n@daily a\n@daily b');
+    await imported('other', 'MAILTO=a@example.org\n@daily c');
+    expect(cluster.notifications).toMatchObject([{ spec: { to: ['mailto:a@example.org'] } }]);
+    expect(cluster.known.get('web.a')?.spec?.job).toMatchObject({
+      onFailure: null,
+      labels: cluster.notifications[0]?.spec?.labels,
+    });
+    await imported('web', '@daily a');
+    expect(cluster.known.get('web.a')?.spec?.job?.labels).toEqual({ source: 'crontab', file: 'web' });
   });
 
   it('reads UTF-16, and refuses what is no text, or a zone without a name', async () => {

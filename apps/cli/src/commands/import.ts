@@ -9,6 +9,7 @@ import { crontabSchedules, type CrontabImport, type ImportedSchedule } from '../
 import { hostNames, signOfUsers } from '../crontab/host-names.js';
 import type { CrontabSource } from '../crontab/known-schedules.js';
 import { parseCrontab, type Crontab } from '../crontab/parse-crontab.js';
+import { CliError, describeFailure } from '../failure.js';
 import { checked, withExamples } from '../flags.js';
 import { counted } from '../output/counted.js';
 import { timingText } from '../output/schedule-text.js';
@@ -54,7 +55,7 @@ export function addImportCommand(root: UsageCommand, session: CliSession): void 
     .summary('make a schedule of each line of a crontab')
     .description(
       'Keeps SHELL, PATH and other settings, CRON_TZ, the user (--system: of the column, else whoever imports), the home directory, and ' +
-        'what follows % as standard input; MAILTO becomes a mail when a job fails. Jobs start whatever else runs, and missed ones are ' +
+        'what follows % as standard input; MAILTO becomes a notification, which mails when a job fails. Jobs start whatever else runs, and missed ones are ' +
         'not made up for, as cron does it. The same file again changes only what differs, and keeps what was changed of a schedule since; ' +
         'schedules of lines that are gone are named, and go on unless --prune deletes them. Lines that can’t be taken over are listed with ' +
         'their numbers; the others are imported, and the exit status is 1. Take the lines out of the crontab then: else both run them.',
@@ -115,6 +116,7 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
   const lines: ImportedLine[] = problems.map(({ line, message }) => ({
     ...{ line, scheduleId: null, change: 'refused', detail: message },
   }));
+  const mailNotes = dryRun ? [] : await setMails(session, schedules);
   for (const schedule of schedules) lines.push(await take(session, schedule, sourceText(file), dryRun));
   lines.sort((left, right) => (left.line ?? 0) - (right.line ?? 0));
   for (const scheduleId of result.left) lines.push(await leave(session, scheduleId, flags));
@@ -126,7 +128,7 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
     { title: 'what', value: (it: ImportedLine) => it.detail, shrinks: true },
   ];
   await session.showList(lines, columns, 'the file has no jobs');
-  for (const note of notesOf(crontab, result, host, flags)) session.note(note);
+  for (const note of [...mailNotes, ...notesOf(crontab, result, host, flags)]) session.note(note);
 }
 
 /** The lines of the file; whether they have a user column is asked for where it can't be told. */
@@ -149,6 +151,32 @@ async function knownSchedules(session: CliSession, dryRun: boolean): Promise<Sch
     session.note('no coordinator answers: this is what would be made in an empty cluster');
   }
   return known;
+}
+
+/** Before any schedule loses the mail that an earlier import gave it. A notification that is there stays as it is. Gives what has to be known. */
+async function setMails({ client }: CliSession, schedules: readonly ImportedSchedule[]): Promise<readonly string[]> {
+  const wanted = new Map(
+    schedules.flatMap(({ mailTo, line }) => (mailTo ? [[mailTo.name, { ...mailTo, line }] as const] : [])),
+  );
+  const notes: string[] = [];
+  for (const { name, spec, line } of wanted.values()) {
+    try {
+      if ((await client.notifications.list()).some((known) => known.name === name)) continue;
+      const { warnings } = await client.notifications.set(name, spec);
+      notes.push(
+        `MAILTO is now the notification ${name}; try it: synod notify test ${name}`,
+        ...warnings.map((warning) => `MAILTO: ${warning}`),
+      );
+    } catch (error) {
+      const { line: why, status } = describeFailure(error);
+      throw new CliError(
+        'mailRefused',
+        `nothing was imported, as the MAILTO of line ${line} can't become a notification: ${why}`,
+        status,
+      );
+    }
+  }
+  return notes;
 }
 
 async function take(
@@ -195,22 +223,20 @@ function notesOf(
       `line ${zoned.line} runs by the clock of ${zone}, as CRON_TZ says: cronie heeds that, Debian's cron does not`,
     );
   }
-  if (schedules.some(({ spec }) => 'exec' in (spec.job.onFailure ?? {})))
-    notes.push('MAILTO: the workers need sendmail to tell of failures');
   if (problems.length > 0)
     notes.push(`cron has to keep what can't be taken over: ${counted(problems.length, 'line', 'lines')}`);
   if (flags.dryRun === true) notes.push('nothing was changed: this was a dry run');
   return notes;
 }
 
-function detailOf({ spec: { timing, job }, nextMs, command, kept }: ImportedSchedule): string {
+function detailOf({ spec: { timing, job }, nextMs, command, kept, mailTo }: ImportedSchedule): string {
   const exec = 'exec' in job ? job.exec : undefined;
   const parts = [
     timingText(timing),
     ...(exec?.user === undefined ? [] : [`as ${exec.user}`]),
     command,
     ...(exec?.stdin === undefined ? [] : [`${exec.stdin.length} bytes of standard input`]),
-    ...(job.onFailure === undefined ? [] : ['a mail on failure']),
+    ...(mailTo === undefined ? [] : ['a mail on failure']),
     `next ${localTime(nextMs)}`,
     ...(kept.length === 0 ? [] : [`kept as changed since: ${kept.join(', ')}`]),
   ];

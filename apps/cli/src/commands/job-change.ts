@@ -12,9 +12,10 @@ const IF_REVISION = [
   checked('--if-revision', revision),
 ] as const;
 
-/** `job retry`, `job change` and `job explain`. */
+/** `job retry`, `job resubmit`, `job change` and `job explain`. */
 export function addJobChangeCommands(job: UsageCommand, session: CliSession): void {
   addRetry(job, session);
+  addResubmit(job, session);
   addChange(job, session);
   addExplain(job, session);
 }
@@ -32,6 +33,19 @@ function addRetry(job: UsageCommand, session: CliSession): void {
   command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
     await session.client.retry(jobId, flags);
     await session.show({ jobId }, () => `job ${jobId} is ready to run\n`);
+  });
+}
+
+function addResubmit(job: UsageCommand, session: CliSession): void {
+  const command = job
+    .command('resubmit')
+    .summary('submit a new job like this one, and print its id')
+    .argument('<id>', 'id of the job, which may have ended long ago')
+    .option('--idempotency-key <key>', 'the same key again gives the same job');
+  withExamples(command, [['synod job resubmit ID', 'the old job and its output stay as they are']]);
+  command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
+    const { jobId } = await session.client.resubmit(likeId, flags);
+    await session.show({ jobId }, () => `${jobId}\n`);
   });
 }
 

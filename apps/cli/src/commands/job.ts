@@ -9,6 +9,7 @@ import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
 import type { CliSession } from '../session.js';
 import { addCheckFence } from './job-fence.js';
+import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
 import { jobEnd } from '../waiting.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
@@ -21,6 +22,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
     .summary('look at one job, its output, why it waits; cancel, retry, change it, wait for it');
   addShow(job, session);
   addLogs(job, session);
+  addLines(job, session);
   addCancel(job, session);
   addWait(job, session);
   addCheckFence(job, session);

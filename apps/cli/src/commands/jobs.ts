@@ -1,44 +1,23 @@
-import type { Job, JobState } from '@synod/client';
+import type { Job } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { checked, keyValue, withExamples, words } from '../flags.js';
+import { checked, withExamples } from '../flags.js';
+import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
 import { paintState } from '../output/colours.js';
 import { originText, taskText } from '../output/job-text.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
-import { pastTimeFlag } from '../timing.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
 
-const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'] as const;
 const limit = option.integer({ summary: '', min: 1, max: 100_000, unit: 'jobs' });
-const state = option.choice({ summary: '', choices: STATES });
 
-interface JobsFlags extends WatchFlags {
-  readonly state?: readonly JobState[];
-  readonly queue?: string;
-  readonly label?: Record<string, string>;
-  readonly schedule?: string;
-  readonly worker?: string;
-  readonly since?: number;
-  readonly until?: number;
+interface JobsFlags extends WatchFlags, FilterFlags {
   readonly limit: number;
 }
 
 export function addJobsCommand(root: UsageCommand, session: CliSession): void {
-  const command = root
-    .command('jobs')
+  const command = addFilterFlags(root.command('jobs'))
     .summary('list jobs, newest first')
     .description('Lists jobs, newest first: a table, or an array with --output json.')
-    .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)
-    .option('--queue <name>', 'only jobs of this queue')
-    .option('--label <key=value>', 'only jobs with this label; of several, with all of them', keyValue('--label'))
-    .option('--schedule <id>', 'only jobs that this schedule submitted')
-    .option('--worker <id>', 'only jobs that were given to this worker, also those that ended elsewhere')
-    .option(
-      '--since <time>',
-      'only jobs submitted then or later: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
-      pastTimeFlag('--since'),
-    )
-    .option('--until <time>', 'only jobs submitted before', pastTimeFlag('--until'))
     .option('--limit <number>', 'most jobs to list (default 50)', checked('--limit', limit), 50);
   withExamples(command, [
     ['synod jobs --state running,assigned', 'what is being done now'],
@@ -52,22 +31,11 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
   );
 }
 
-function parseStates(text: string, previous?: readonly JobState[]): JobState[] {
-  const check = checked('--state', state);
-  return [...(previous ?? []), ...words(text).map((word) => check(word) as JobState)];
-}
-
 async function list(session: CliSession, flags: JobsFlags): Promise<Job[]> {
   const jobs: Job[] = [];
   const filter = {
+    ...filterOf(flags),
     pageSize: Math.min(flags.limit, 1_000),
-    ...(flags.state === undefined ? {} : { states: flags.state }),
-    ...(flags.queue === undefined ? {} : { queue: flags.queue }),
-    ...(flags.label === undefined ? {} : { labels: flags.label }),
-    ...(flags.schedule === undefined ? {} : { schedule: flags.schedule }),
-    ...(flags.worker === undefined ? {} : { worker: flags.worker }),
-    ...(flags.since === undefined ? {} : { sinceMs: flags.since }),
-    ...(flags.until === undefined ? {} : { untilMs: flags.until }),
     ...(session.structured ? {} : { view: 'summary' as const }),
   };
   for await (const job of session.client.list(filter)) {

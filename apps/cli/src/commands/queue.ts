@@ -5,7 +5,7 @@ import { MAX_RUNNING_MAX, MAX_RUNNING_PER_KEY_MAX, WORDS } from '@synod/wire';
 import { checked, withExamples } from '../flags.js';
 import { lostAfter } from '../job-options.js';
 import { counted } from '../output/counted.js';
-import { localTime, shortLocalTime } from '../output/times.js';
+import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
 import { rateFlag } from '../timing.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
@@ -102,6 +102,7 @@ function queueText(queue: Queue): string {
       'ready',
       `${queue.ready}${queue.waitingForKey === 0 ? '' : `, of these ${queue.waitingForKey} wait for their key`}`,
     ],
+    ['oldest ready', duration(0, queue.oldestReadyMs)],
     ['waiting', String(queue.waiting)],
     ['dead letters', String(queue.deadLetters)],
     ['limits', limitsText(queue.settings)],

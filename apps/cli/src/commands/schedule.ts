@@ -5,11 +5,12 @@ import { WORDS } from '@synod/wire';
 import { checked, withExamples } from '../flags.js';
 import { timeFlag } from '../timing.js';
 import { taskText } from '../output/job-text.js';
-import { ledgerColumns, scheduleText, timingText } from '../output/schedule-text.js';
+import { lastText, ledgerColumns, scheduleText, timingText } from '../output/schedule-text.js';
 import { localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
 import { changesText } from './audit.js';
+import { addCalendar } from './schedule-calendar.js';
 import { addCreate } from './schedule-create.js';
 import { addEdit } from './schedule-edit.js';
 import { addScheduleLogs } from './schedule-logs.js';
@@ -36,6 +37,7 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
   addList(schedule, session);
   addShow(schedule, session);
   addLedger(schedule, session);
+  addCalendar(schedule, session);
   addScheduleLogs(schedule, session);
   addPreview(schedule, session);
   addPause(schedule, session);
@@ -66,6 +68,7 @@ async function showSchedules(session: CliSession): Promise<void> {
     },
     { title: 'skipped', value: (it: Schedule) => `${it.counts.skipped}`, align: 'right' as const, dispensable: 1 },
     { title: 'missed', value: (it: Schedule) => `${it.counts.missed}`, align: 'right' as const, dispensable: 2 },
+    { title: 'last', value: lastText, dispensable: 5 },
   ];
   await session.showList(schedules, columns, 'no schedules; make one with synod schedule create');
 }

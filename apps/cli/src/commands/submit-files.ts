@@ -1,6 +1,6 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
-import { CliError, EXIT } from '../failure.js';
+import { CliError, describeFailure, EXIT } from '../failure.js';
 import { parseJobFile, type JobFile } from '../job-file.js';
 import { keyOptions } from '../job-options.js';
 import { tellEnd, tellOutcome } from '../outcome.js';
@@ -21,7 +21,7 @@ const WAITS_AT_ONCE = 32;
 /** Failed jobs of which it is shown what they said last. */
 const MOST_QUOTED = 3;
 
-/** Sets the queues and schedules of all files, then submits their jobs: all of them or none. `-` is the standard input. */
+/** Sets the queues, schedules and notifications of all files, then submits their jobs: all of them or none. `-` is the standard input. */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
   const files: JobFile[] = [];
   for (const name of names) files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
@@ -55,7 +55,11 @@ function keyOf(files: readonly JobFile[], names: readonly string[], flags: Files
 }
 
 /** What is there already changes to what the file says; whether it is paused only where the file says that, too. */
-async function setUp(session: CliSession, { queues, schedules: ofFile }: JobFile, name: string): Promise<void> {
+async function setUp(
+  session: CliSession,
+  { queues, schedules: ofFile, notifications }: JobFile,
+  name: string,
+): Promise<void> {
   const { queues: allQueues, schedules } = session.client;
   const reason = `as ${name} says`;
   for (const { place, queue, settings, paused } of queues) {
@@ -63,6 +67,20 @@ async function setUp(session: CliSession, { queues, schedules: ofFile }: JobFile
     if (paused === true) await allQueues.pause(queue, { reason });
     else if (paused === false) await allQueues.resume(queue);
     session.note(`queue ${queue} is set`);
+  }
+  // Before the schedules, so that their first failure is told of.
+  for (const { place, name: its, spec } of notifications) {
+    const set = session.client.notifications.set(its, spec);
+    const { change, signingKey, warnings } = await placed(set, (field) => String(place.field(plainName(field))));
+    session.note(`notification ${its} is ${change}`);
+    if (signingKey !== '')
+      session.note(`its webhooks are signed with this key, which is shown this once: ${signingKey}`);
+    for (const warning of warnings) session.note(`notification ${its}: ${warning}`);
+    const { schedule } = spec;
+    if (schedule !== undefined && !ofFile.some(({ scheduleId }) => scheduleId === schedule))
+      await schedules
+        .get(schedule)
+        .catch((error: unknown) => session.note(`notification ${its}: ${describeFailure(error).line}`));
   }
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
     const placeOf = (field: string) => String(place.field(plainName(field)));

@@ -3,6 +3,7 @@ import { CronError, nominalTimes } from '@synod/cron';
 import { freeId, nameOf } from './crontab-ids.js';
 import { withChanges } from './kept-changes.js';
 import { commandOf, isImported, isOfFile, schedulesOfLines, type CrontabSource } from './known-schedules.js';
+import { mailToOf, type MailTo } from './mail-to.js';
 import type { Crontab, CrontabEntry, CrontabProblem } from './parse-crontab.js';
 
 /** A schedule that stands for a line of a crontab. */
@@ -14,6 +15,8 @@ export interface ImportedSchedule {
   readonly command: string;
   /** The next time at which it fires. */
   readonly nextMs: number | undefined;
+  /** Who is told when it fails. */
+  readonly mailTo?: MailTo | undefined;
   /** What was changed since the last import, and stays. */
   readonly kept: readonly string[];
   /** It runs this command, and somebody made it anew since: it is left as it is. */
@@ -98,9 +101,9 @@ function scheduleOf(
     return { ...about, scheduleId: foreign.scheduleId, spec: foreign.spec, kept: [], isForeign: true };
   const scheduleId = before?.scheduleId ?? freeId(options.prefix, nameOf(command), (id) => ids.has(id));
   const { overlap = 'allowAll' } = options;
-  const fresh: ScheduleSpec = { timing, job: jobOf(entry, scheduleId, options), overlap, catchUp: 'none' };
+  const fresh: ScheduleSpec = { timing, job: jobOf(entry, options), overlap, catchUp: 'none' };
   const { spec, kept } = before === undefined ? { spec: fresh, kept: [] } : withChanges(fresh, before, options);
-  return { ...about, scheduleId, spec, kept, isForeign: false };
+  return { ...about, scheduleId, spec, kept, mailTo: mailToOf(entry.settings['MAILTO']), isForeign: false };
 }
 
 /** The id that a line would have, where somebody else gave it to something else: both would run, or one be lost. */
@@ -129,7 +132,7 @@ function timingOf({ expression, settings }: CrontabEntry, { timeZone }: ImportOp
  * The command as cron runs it: by the crontab's shell, in the home directory, with the crontab's settings. `$HOME` is known where it
  * runs, so that the way there is part of the command.
  */
-function jobOf(entry: CrontabEntry, scheduleId: string, options: ImportOptions): JobSpec {
+function jobOf(entry: CrontabEntry, options: ImportOptions): JobSpec {
   const { host, file, queue, timeoutMs, retries = 0 } = options;
   // cron lets nobody set whose job it is.
   const { LOGNAME: _, ...settings } = entry.settings;
@@ -142,7 +145,7 @@ function jobOf(entry: CrontabEntry, scheduleId: string, options: ImportOptions):
   const as = user === undefined ? {} : { user };
   return {
     ...where,
-    labels: { source: 'crontab', file, ...(host === undefined ? {} : { host }) },
+    labels: { source: 'crontab', file, ...(host === undefined ? {} : { host }), ...mailToOf(mailTo)?.spec.labels },
     ...(timeoutMs === undefined ? {} : { startToCloseTimeoutMs: timeoutMs }),
     ...(retries === 0 ? {} : { retry: { maxAttempts: retries + 1 } }),
     exec: {
@@ -152,22 +155,8 @@ function jobOf(entry: CrontabEntry, scheduleId: string, options: ImportOptions):
       ...as,
       ...(entry.stdin === undefined ? {} : { stdin: Buffer.from(entry.stdin) }),
     },
-    ...(mailTo === '' ? {} : { onFailure: { ...where, exec: { ...mailOf(mailTo, path, scheduleId), ...as } } }),
   };
 }
 
 /** As cron does: a home that isn't there is no reason not to run. */
 const FROM_HOME = 'cd "$HOME" 2>/dev/null; exec "$0" -c "$1"';
-
-/** Cron mails whatever a job writes; here a mail says that one failed, and where its output is. */
-function mailOf(mailTo: string, path: string, scheduleId: string) {
-  const lines = [
-    'To: $MAILTO',
-    `Subject: Synod: a job of ${scheduleId} failed`,
-    '',
-    'Job $SYNOD_FAILED_JOB_ID failed. Its output: synod job logs $SYNOD_FAILED_JOB_ID',
-  ];
-  const missing = 'no sendmail on this worker: install it, or change onFailure of the schedule';
-  const script = `command -v sendmail > /dev/null || { echo '${missing}' >&2; exit 127; }; printf '%s\\n' ${lines.map((line) => `"${line}"`).join(' ')} | sendmail -oi -t`;
-  return { command: '/bin/sh', args: ['-c', script], env: { MAILTO: mailTo, PATH: `${path}:/usr/sbin:/usr/lib` } };
-}

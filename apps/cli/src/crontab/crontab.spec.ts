@@ -129,19 +129,21 @@ describe('a line of a crontab', () => {
     expect(execOf('@daily root clean', true)).toMatchObject({ user: 'root', args: [...FROM_HOME, '/bin/sh', 'clean'] });
   });
 
-  it('is of the user it is told without one, whom the mail is of as well', () => {
+  it('is of the user it is told without one', () => {
     const [schedule] = imported('MAILTO=x@example.org\n@daily a', { user: 'alice' }).schedules;
-    expect(schedule?.spec.job).toMatchObject({ exec: { user: 'alice' }, onFailure: { exec: { user: 'alice' } } });
+    expect(schedule?.spec.job).toMatchObject({ exec: { user: 'alice' } });
     const [ofColumn] = imported('@daily bob a', { user: 'alice', system: true }).schedules;
     expect(ofColumn?.spec.job).toMatchObject({ exec: { user: 'bob' } });
   });
 
   it('mails when it fails, to whom MAILTO says, and to nobody when that is empty', () => {
-    const { schedules } = imported('MAILTO=ops@example.org\n@daily a\nMAILTO=""\n@daily b');
-    const [mailing, silent] = schedules.map(({ spec }) => spec.job.onFailure);
-    expect(mailing).toMatchObject({ exec: { env: { MAILTO: 'ops@example.org' } } });
-    expect(JSON.stringify(mailing)).toContain('SYNOD_FAILED_JOB_ID');
-    expect(silent).toBeUndefined();
+    const { schedules } = imported('MAILTO=ops@example.org, root\n@daily a\nMAILTO=""\n@daily b');
+    const [mailing, silent] = schedules;
+    expect(mailing?.mailTo?.spec).toEqual({
+      to: ['mailto:ops@example.org', 'mailto:root'],
+      labels: { mailto: mailing?.spec.job.labels?.['mailto'] },
+    });
+    expect(silent?.mailTo).toBeUndefined();
   });
 
   it('runs where it is told to', () => {

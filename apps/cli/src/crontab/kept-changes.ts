@@ -2,9 +2,10 @@ import type { JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { DEFAULT_QUEUE, KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, LOST_ATTEMPTS_DEFAULT } from '@synod/wire';
 import { plainName } from '../wire-names.js';
 import type { ImportOptions } from './crontab-schedules.js';
+import { MAIL_LABEL } from './mail-to.js';
 
 /** What a crontab says nothing of: a schedule keeps it as it is. */
-const RULES = ['overlap', 'catchUp', 'catchUpWindowMs', 'jitterMs', 'startAtMs', 'endAtMs'] as const;
+const RULES = ['overlap', 'catchUp', 'catchUpWindowMs', 'jitterMs', 'startAtMs', 'endAtMs', 'lateMs'] as const;
 /** What a line of a crontab says of its job. */
 const OF_LINE: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];
 
@@ -30,9 +31,10 @@ export function withChanges(
   const ownQueue = queue === undefined ? changed(before.spec.job, (key) => key === 'queue') : {};
   const { onFailure } = before.spec.job;
   const ownFailure = onFailure === undefined || isMail(onFailure) ? {} : { onFailure };
+  const { [MAIL_LABEL]: _, ...labels } = before.spec.job.labels ?? {};
   const job = {
     ...{ ...fresh.job, ...options, ...ownQueue, ...ownFailure },
-    labels: { ...before.spec.job.labels, ...fresh.job.labels },
+    labels: { ...labels, ...fresh.job.labels },
     workerLabels: { ...before.spec.job.workerLabels, ...fresh.job.workerLabels },
     exec: {
       ...limitsOf(before.spec.job),
@@ -55,7 +57,7 @@ function changed(fields: object, isKept: (key: string) => boolean): Readonly<Rec
   );
 }
 
-/** Of an import, too. */
+/** What earlier imports made of MAILTO: a notification takes its place. */
 function isMail(job: JobSpec): boolean {
   return 'exec' in job && job.exec?.env?.['MAILTO'] !== undefined;
 }

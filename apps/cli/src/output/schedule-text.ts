@@ -22,7 +22,7 @@ function exactly(spanMs: number): string {
 
 /** A schedule for people. */
 export function scheduleText(schedule: Schedule): string {
-  const { spec, counts } = schedule;
+  const { spec, counts, lastResult } = schedule;
   const lines: [string, string][] = [
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing)],
@@ -30,6 +30,14 @@ export function scheduleText(schedule: Schedule): string {
     ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],
     ['next', localTime(schedule.nextNominalMs)],
+    [
+      'last',
+      lastResult === undefined
+        ? lastText(schedule)
+        : `${lastText(schedule)}: job ${lastResult.jobId}, ${localTime(lastResult.finishedAtMs)}`,
+    ],
+    ['succeeded', localTime(schedule.lastSuccessMs)],
+    ['late', spec.lateMs === undefined ? '-' : `without a success ${exactly(spec.lateMs)} after its time`],
     ['overlap', spec.overlap ?? 'skip'],
     ['catch-up', catchUpText(schedule)],
     ['jitter', spec.jitterMs === undefined ? '-' : `up to ${exactly(spec.jitterMs)}`],
@@ -40,6 +48,11 @@ export function scheduleText(schedule: Schedule): string {
     ...sourceLines(schedule),
   ];
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
+}
+
+/** How its last job ended, and whether it is late. */
+export function lastText({ lastResult, lateSinceMs }: Schedule): string {
+  return [lastResult?.state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
 }
 
 function reasonOf({ pauseReason }: Schedule): string {

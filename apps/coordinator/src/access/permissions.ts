@@ -1,5 +1,5 @@
 import type { ProcessRole } from '@synod/base';
-import type { TokenRole } from '@synod/jobs';
+import type { TokenRecord, TokenRole } from '@synod/jobs';
 import type { Handlers } from '@synod/rpc';
 import type { Services } from '@synod/wire';
 
@@ -23,6 +23,7 @@ const PUBLIC = { roles: [], public: true } as const;
 const READ = { roles: ['reader', 'submitter', 'operator', 'admin'], byQueue: true } as const;
 const ANY_TOKEN = { ...READ, roles: [...READ.roles, 'worker'] } as const;
 const SUBMIT = { roles: ['submitter', 'operator', 'admin'], byQueue: true, isChange: true } as const;
+const SUBMIT_MANY = { roles: SUBMIT.roles, byQueue: true } as const;
 const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const;
 const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;
 const ADMIN = { roles: ['admin'], isChange: true } as const;
@@ -35,18 +36,29 @@ const NODES = { processes: ['coordinator', 'agent', 'registry'] } as const;
 type Method = { [Name in keyof Services]: keyof Handlers<Services[Name]> }[keyof Services];
 
 /** Every method of gRPC, and the routes that only HTTP has. A new method doesn't compile without its line here. */
-const PERMISSIONS: Readonly<Record<Method | 'health' | 'readiness' | 'metrics' | 'openapi', Permission>> = {
+const PERMISSIONS: Readonly<
+  Record<Method | 'health' | 'readiness' | 'metrics' | 'openapi' | 'logIn' | 'logOut', Permission>
+> = {
   health: PUBLIC,
   readiness: PUBLIC,
   openapi: PUBLIC,
   metrics: { roles: READ.roles },
+  logIn: READ,
+  logOut: PUBLIC,
 
   submitJob: SUBMIT,
   submitJobs: SUBMIT,
-  submitStream: { roles: SUBMIT.roles, byQueue: true },
+  submitStream: SUBMIT_MANY,
   cancelJob: SUBMIT,
   retryJob: SUBMIT,
   changeJob: SUBMIT,
+  resubmitJob: SUBMIT,
+  cancelJobs: SUBMIT_MANY,
+  retryJobs: SUBMIT_MANY,
+  changeJobs: SUBMIT_MANY,
+  countJobs: READ,
+  getStats: READ,
+  getJobLines: READ,
   getJob: READ,
   explainJob: READ,
   watchEvents: READ,
@@ -63,6 +75,13 @@ const PERMISSIONS: Readonly<Record<Method | 'health' | 'readiness' | 'metrics' |
   getSchedule: READ,
   listSchedules: READ,
   previewSchedule: READ,
+  getCalendar: READ,
+
+  setNotification: OPERATE,
+  deleteNotification: OPERATE,
+  redriveNotification: OPERATE,
+  testNotification: { roles: OPERATE.roles },
+  listNotifications: { roles: READ.roles },
 
   setQueue: OPERATE_QUEUE,
   pauseQueue: OPERATE_QUEUE,
@@ -118,6 +137,15 @@ const PERMISSIONS: Readonly<Record<Method | 'health' | 'readiness' | 'metrics' |
 /** By the name of a method, or the `operationId` of a route. Undefined: nobody may call it. */
 export function permissionOf(method: string): Permission | undefined {
   return Object.hasOwn(PERMISSIONS, method) ? PERMISSIONS[method as Method] : undefined;
+}
+
+/** What clients may call with this token; undefined: where none is needed. */
+export function methodsFor(token: Pick<TokenRecord, 'role' | 'queues'> | undefined): readonly string[] {
+  const allows = ({ roles, byQueue }: Permission): boolean =>
+    token === undefined || (roles.includes(token.role) && (token.queues.length === 0 || byQueue === true));
+  return Object.entries(PERMISSIONS)
+    .filter(([, permission]) => !permission.inner && !permission.public && allows(permission))
+    .map(([method]) => method);
 }
 
 /** `getJob` of `/synod.v1.JobService/GetJob`. */

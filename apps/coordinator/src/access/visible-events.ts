@@ -1,5 +1,6 @@
 import type { CallContext } from '@synod/rpc';
 import type { WireWatchEventsResponseInput } from '@synod/wire';
+import { CHANGES_OMITTED } from '../events/event-watch.js';
 import type { ServiceContext } from '../services/service-context.js';
 import { maySee, queuesOf } from './caller.js';
 
@@ -20,6 +21,6 @@ export async function* visibleEvents(
       const job = jobId ? await findJob(jobId) : undefined;
       if (job !== undefined && maySee(call, job.spec.queue)) visible.add(jobId);
     }
-    yield { ...response, events: events.filter(({ jobId }) => visible.has(jobId)) };
+    yield { ...response, events: events.filter(({ jobId, type }) => visible.has(jobId) || type === CHANGES_OMITTED) };
   }
 }

@@ -19,7 +19,7 @@ export function plainPart(part: BackupPart): BackupPart {
     return part;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
-    'Jobs or schedules have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
+    'Jobs, schedules or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
   );
 }
 

@@ -102,7 +102,7 @@ describe('event log', () => {
 describe('event watch', () => {
   const all = { after: undefined, jobIds: new Set<string>(), types: new Set<JobEvent['type']>() };
 
-  function start(log: EventLog, query: object = {}, watch = new EventWatch(log)) {
+  function start(log: EventLog, query: object = {}, watch = new EventWatch(log, async () => undefined)) {
     const abort = new AbortController();
     const responses: WireWatchEventsResponseInput[] = [];
     const run = async (): Promise<void> => {
@@ -184,7 +184,7 @@ describe('event watch', () => {
   });
 
   it('watches are bounded, and one that ended makes room', async () => {
-    const watch = new EventWatch(new EventLog());
+    const watch = new EventWatch(new EventLog(), async () => undefined);
     const started = Array.from({ length: 2_000 }, () => start(new EventLog(), {}, watch));
     await settled();
     const refused = start(new EventLog(), {}, watch);

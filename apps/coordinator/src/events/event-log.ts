@@ -86,6 +86,21 @@ export class EventLog {
     return found;
   }
 
+  /** The last `limit` events behind `place`, newest first, and whether those are all. */
+  newest(place: EventPosition, limit: number): { readonly events: readonly PlacedEvent[]; readonly isAll: boolean } {
+    const events: PlacedEvent[] = [];
+    for (let at = this.blocks.length - 1; at >= this.head; at -= 1) {
+      const { slot, timeMs, events: ofBlock } = this.blocks[at] as Block;
+      for (let index = ofBlock.length - 1; index >= 0; index -= 1) {
+        const position = { slot, index };
+        if (compareEventPositions(position, place) <= 0) return { events, isAll: true };
+        if (events.length === limit) return { events, isAll: false };
+        events.push({ position, timeMs, event: ofBlock[index] as JobEvent });
+      }
+    }
+    return { events, isAll: compareEventPositions(place, this.dropped) >= 0 };
+  }
+
   /** Calls `wake` whenever there is something new; the result stops it. */
   onAppend(wake: () => void): () => void {
     this.readers.add(wake);

@@ -1,9 +1,15 @@
-import { cursorToWire, eventToWire } from '@synod/contracts';
-import type { WatchEventsQuery } from '@synod/contracts';
-import type { JobEvent } from '@synod/jobs';
+import { setTimeout } from 'node:timers/promises';
+import { compareEventPositions, cursorToWire, eventToWire } from '@synod/contracts';
+import type { EventPosition, WatchEventsQuery } from '@synod/contracts';
 import { resourceExhausted } from '@synod/rpc';
 import type { WireEventInput, WireWatchEventsResponseInput } from '@synod/wire';
 import type { EventLog, PlacedEvent } from './event-log.js';
+import { lastOfEach, wantedEvents } from './wanted-events.js';
+import type { FindJob } from './wanted-events.js';
+
+/** The type of the event that stands for those which a merging watch leaves out. */
+export const CHANGES_OMITTED = 'changesOmitted';
+const MAX_MERGED_EVENTS = 50;
 
 /** Events of one response, at most. */
 const MAX_EVENTS_PER_RESPONSE = 500;
@@ -18,7 +24,10 @@ const RETRY_AFTER_MS = 1_000;
 export class EventWatch {
   private watches = 0;
 
-  constructor(private readonly log: EventLog) {}
+  constructor(
+    private readonly log: EventLog,
+    private readonly findJob: FindJob,
+  ) {}
 
   /** Watches that go on. */
   get count(): number {
@@ -32,18 +41,22 @@ export class EventWatch {
     }
     this.watches += 1;
     try {
-      yield* this.follow(query, signal);
+      const position = query.after ?? this.log.now();
+      // The first response says from where the watch stands; a cursor that is too old throws here.
+      this.log.read(position, 1);
+      yield { events: [], cursor: cursorToWire(position) };
+      yield* query.everyMs === undefined ? this.follow(position, query, signal) : this.merge(position, query, signal);
     } finally {
       this.watches -= 1;
     }
   }
 
-  private async *follow(query: WatchEventsQuery, signal: AbortSignal): AsyncGenerator<WireWatchEventsResponseInput> {
-    let position = query.after ?? this.log.now();
+  private async *follow(
+    position: EventPosition,
+    query: WatchEventsQuery,
+    signal: AbortSignal,
+  ): AsyncGenerator<WireWatchEventsResponseInput> {
     let unwanted = 0;
-    // The first response says from where the watch stands; a cursor that is too old throws here.
-    this.log.read(position, 1);
-    yield { events: [], cursor: cursorToWire(position) };
     while (!signal.aborted) {
       const read = this.log.read(position, MAX_EVENTS_PER_RESPONSE);
       const last = read.at(-1);
@@ -52,10 +65,7 @@ export class EventWatch {
         continue;
       }
       position = last.position;
-      const events = read
-        .filter((placed) => isWanted(placed, query))
-        .map(toWire)
-        .filter((event) => event !== undefined);
+      const events = toWire(await wantedEvents(read, query, this.findJob));
       unwanted = events.length > 0 ? 0 : unwanted + read.length;
       if (events.length > 0) yield { events, cursor: cursorToWire(position) };
       else if (unwanted >= MAX_UNWANTED_EVENTS) {
@@ -63,6 +73,26 @@ export class EventWatch {
         await new Promise((resolve) => setImmediate(resolve));
         yield { events: [], cursor: cursorToWire(position) };
       }
+    }
+  }
+
+  /** Looks at the newest events alone, so that it costs the same however busy the cluster is. */
+  private async *merge(
+    position: EventPosition,
+    query: WatchEventsQuery,
+    signal: AbortSignal,
+  ): AsyncGenerator<WireWatchEventsResponseInput> {
+    while (!signal.aborted) {
+      if (compareEventPositions(position, this.log.now()) >= 0) await this.appended(signal);
+      const { events: read, isAll } = this.log.newest(position, MAX_EVENTS_PER_RESPONSE);
+      position = this.log.now();
+      const cursor = cursorToWire(position);
+      const changes = lastOfEach(await wantedEvents(read, query, this.findJob));
+      const events = toWire(changes.slice(0, MAX_MERGED_EVENTS).reverse());
+      if (!isAll || changes.length > MAX_MERGED_EVENTS)
+        events.push({ type: CHANGES_OMITTED, cursor, timeMs: read[0]?.timeMs });
+      if (events.length > 0) yield { events, cursor };
+      await setTimeout(query.everyMs, undefined, { signal }).catch(() => undefined);
     }
   }
 
@@ -80,14 +110,8 @@ export class EventWatch {
   }
 }
 
-function isWanted({ event }: PlacedEvent, { jobIds, types }: WatchEventsQuery): boolean {
-  return (types.size === 0 || types.has(event.type)) && (jobIds.size === 0 || jobIds.has(jobIdOf(event)));
-}
-
-function toWire({ event, position, timeMs }: PlacedEvent): WireEventInput | undefined {
-  return eventToWire(event, { cursor: cursorToWire(position), timeMs });
-}
-
-function jobIdOf(event: JobEvent): string {
-  return 'jobId' in event ? event.jobId : '';
+function toWire(events: readonly PlacedEvent[]): WireEventInput[] {
+  return events
+    .map(({ event, position, timeMs }) => eventToWire(event, { cursor: cursorToWire(position), timeMs }))
+    .filter((event) => event !== undefined);
 }

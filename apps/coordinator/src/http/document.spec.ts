@@ -52,6 +52,7 @@ describe('the OpenAPI document', () => {
       'PlacementService',
       'ClusterService',
       'AccessService',
+      'NotificationService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

@@ -16,13 +16,15 @@ export function patienceOf(prefer: string | string[] | undefined): number {
 /** A request over HTTP as the gate and the services see a call. They don't learn which door it came through. `gone` aborts when it is over. */
 export function httpCall(
   { headers, socket }: FastifyRequest,
+  cookieName: string,
   gone: AbortSignal,
   fail: (error: unknown) => void,
 ): CallContext {
   const deadline = new Date(Date.now() + patienceOf(headers['prefer']));
   const metadata = new Metadata();
+  const authorization = headers.authorization || bearerIn(headers.cookie, cookieName);
   // HTTP allows more characters than gRPC does; no token has them.
-  if (headers.authorization) metadata.set('authorization', headers.authorization.replace(/[^ -~]/g, '?'));
+  if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
   return new CallContext(
     {
       get cancelled() {
@@ -37,4 +39,9 @@ export function httpCall(
     },
     fail,
   );
+}
+
+function bearerIn(cookies: string | undefined, name: string): string | undefined {
+  const cookie = cookies?.split(/;\s*/).find((it) => it.startsWith(`${name}=`));
+  return cookie && `Bearer ${cookie.slice(name.length + 1)}`;
 }

@@ -1,16 +1,62 @@
+import { decodeDuration } from '@synod/config';
 import { ContractError } from '@synod/contracts';
 import { readTime, TimeError } from '@synod/cron';
+import type { Route } from './route.js';
 
-export const TIME_FORM = 'such as 2026-12-24T18:00Z, or Unix time in seconds or milliseconds';
+/** A parameter that people type as they would a flag. */
+interface TypedTime {
+  readonly description: string;
+  readonly read: (name: string, text: string) => string | number;
+}
 
-/** A time as people type it into a query, in Unix milliseconds. Throws `invalidRequest`. */
-export function timeOf(field: string, text: unknown): string | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return String(readTime(text as string));
-  } catch (error) {
-    if (!(error instanceof TimeError)) throw error;
-    const violations = [{ field, description: error.message }];
-    throw new ContractError({ code: 'invalidRequest', violations }, `${field} ${error.message}`);
-  }
+/** `about` says what it is for. A duration counts back from now, or with `ahead` forwards. */
+export function time(about: string, ahead = false): TypedTime {
+  return {
+    description: `${about}, such as 2026-12-24T18:00Z, Unix time in seconds or milliseconds, or 2h for two hours ${ahead ? 'from now' : 'ago'}.`,
+    read(name, text) {
+      const spanMs = decodeDuration(text);
+      if (typeof spanMs === 'number' && spanMs > 0) return String(Math.max(0, Date.now() + (ahead ? spanMs : -spanMs)));
+      try {
+        return String(readTime(text));
+      } catch (error) {
+        throw error instanceof TimeError ? refusal(name, error.message) : error;
+      }
+    },
+  };
+}
+
+const MAX_DURATION_MS = 2 ** 32 - 1;
+
+export function duration(description: string): TypedTime {
+  return {
+    description,
+    read(name, text) {
+      const durationMs = decodeDuration(text);
+      if (typeof durationMs !== 'number') throw refusal(name, 'must be a duration with its unit, such as 500ms or 5m');
+      return Math.min(durationMs, MAX_DURATION_MS);
+    },
+  };
+}
+
+/** The route with these parameters in its query. It gets each in milliseconds: `since` as `sinceMs`. */
+export function withTimes(route: Route, times: Readonly<Record<string, TypedTime>>): Route {
+  const parameters = Object.entries(times).map(
+    ([name, { description }]) => [name, { schema: { type: 'string' }, description }] as const,
+  );
+  return {
+    ...route,
+    query: { ...route.query, ...Object.fromEntries(parameters) },
+    fieldNames: (field) => field.replace(/^filter\./, '').replace(/_ms$/, ''),
+    handle: ({ query, ...input }) => {
+      const read = Object.entries(query).map(([name, value]): [string, unknown] => {
+        const typed = times[name];
+        return typed === undefined ? [name, value] : [`${name}Ms`, typed.read(name, value as string)];
+      });
+      return route.handle({ ...input, query: Object.fromEntries(read) });
+    },
+  };
+}
+
+function refusal(field: string, description: string): Error {
+  return new ContractError({ code: 'invalidRequest', violations: [{ field, description }] }, `${field} ${description}`);
 }

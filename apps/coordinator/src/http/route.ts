@@ -12,6 +12,8 @@ export interface RouteInput {
   readonly body: Readonly<Record<string, unknown>>;
   /** What the client would rather have: the header `Accept`. */
   readonly accept: string;
+  /** The caller uses TLS, to this server or to a proxy before it. */
+  readonly isSecure: boolean;
   /** Who calls, and how long it waits. Its signal aborts when the client is gone, or this coordinator stops. */
   readonly call: CallContext;
 }

@@ -10,21 +10,27 @@ import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, Rpc
 import type { CallContext, RpcSecurity } from '@synod/rpc';
 import type { Gate } from '../access/gate.js';
 import { permissionOf } from '../access/permissions.js';
+import { admitConsoles, askForCertificates } from './browsers.js';
+import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
-import { checkOrigin, isLoopbackAddress } from './guards.js';
+import { isLoopbackAddress } from './guards.js';
 import { httpCall } from './http-call.js';
 import { readBody } from './json-body.js';
+import type { MemberOrigins } from './member-origins.js';
 import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
 import type { ProblemModules } from './problems.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { noSuchPath } from './routes/operations.js';
+import { cookieName } from './routes/session.js';
 import { RequestChecks } from './validation.js';
 
 export interface HttpServerModules extends ProblemModules {
   readonly routes: readonly Route[];
-  readonly gate: Pick<Gate, 'guard' | 'failed'>;
+  readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
+  readonly clusterId: string;
+  readonly origins: MemberOrigins;
   readonly handshakeRefused: (address: string, reason: string) => void;
   readonly document: OpenApiDocument;
   readonly metrics: ExposedMetrics;
@@ -40,6 +46,7 @@ export interface HttpServerModules extends ProblemModules {
 export interface HttpServer {
   /** For tests: requests without a connection. */
   readonly app: FastifyInstance;
+  readonly scheme: 'http' | 'https';
   /**
    * Serves, and resolves with the bound address. Rejects with RpcSetupError `addressInUse`, `addressUnavailable`.
    */
@@ -87,13 +94,11 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     }
     done(null, json);
   });
-  const loopbackOnly = tls === undefined && isLoopbackAddress(address);
-  app.addHook('onRequest', async (request) => {
-    const { host, origin } = request.headers;
-    checkOrigin({ method: request.method, host, origin }, loopbackOnly);
-  });
+  if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
+  admitConsoles(app, modules.origins, tls === undefined && isLoopbackAddress(address));
   observe(app, modules.metrics);
   addDocs(app);
+  addConsole(app, modules.origins);
   const checks = new RequestChecks(modules.document);
   for (const route of modules.routes) addRoute(app, route, checks, modules, calls);
   app.setErrorHandler((error, _request, reply) => sendProblem(reply, toProblem(error, modules)));
@@ -108,7 +113,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
   app.addHook('onClose', async () => {
     stopRenewing();
   });
-  return new FastifyHttpServer(app, address, calls, modules.timers);
+  return new FastifyHttpServer(app, tls === undefined ? 'http' : 'https', address, calls, modules.timers);
 }
 
 class FastifyHttpServer implements HttpServer {
@@ -116,6 +121,7 @@ class FastifyHttpServer implements HttpServer {
 
   constructor(
     readonly app: FastifyInstance,
+    readonly scheme: HttpServer['scheme'],
     private readonly address: string,
     /** One for each request under way. */
     private readonly calls: ReadonlySet<AbortController>,
@@ -164,8 +170,11 @@ function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupErr
 /** The last colon of a POST's path stands before what is to be done; ids may have colons of their own. */
 const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
 
+/** Others have one only behind the name of a collection. */
+const QUESTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
+
 function innerUrl(method: string, url: string): string {
-  return method === 'POST' ? url.replace(ACTION, '$1/~$2$3') : url;
+  return url.replace(method === 'POST' ? ACTION : QUESTION, '$1/~$2$3');
 }
 
 /** How a route of the document is called within. */
@@ -184,6 +193,7 @@ function addRoute(
   const guard = modules.gate.guard(route.operationId);
   // Whether the others need a token is known only once the state is loaded.
   const isPublic = permissionOf(route.operationId)?.public === true;
+  const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
   app.route({
     ...{ method: route.method, url: innerPath(route.path), exposeHeadRoute: route.tag === OPERATIONS_TAG },
@@ -197,7 +207,7 @@ function addRoute(
         calls.delete(gone);
         gone.abort();
       });
-      const call = httpCall(request, gone.signal, (error) => {
+      const call = httpCall(request, cookie, gone.signal, (error) => {
         if (!reply.sent) fail(reply, call, toProblem(error, modules, route.fieldNames), modules.gate);
       });
       try {
@@ -220,7 +230,9 @@ function addRoute(
           headers: headersOf(route, request),
           body: request.body,
         });
-        const answer = await route.handle({ ...given, accept: request.headers.accept ?? '', call });
+        const { accept = '', origin = '' } = request.headers;
+        const isSecure = request.protocol === 'https' || origin.startsWith('https:');
+        const answer = await route.handle({ ...given, accept, isSecure, call });
         if (!reply.sent) void sendAnswer(reply, answer);
       } catch (error) {
         call.fail(error);

@@ -22,6 +22,8 @@ export interface UnaryRoute {
   /** Fields of the request that the path has, the query has; all others are the body's. A GET or DELETE has none. */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];
+  /** A message of the request whose fields stand in the query beside those. */
+  readonly restOfQuery?: { readonly field: string; readonly message: string; readonly names: readonly string[] };
   /** Of those in the query, the ones without which nothing can be asked. */
   readonly required?: readonly string[];
   /** The body is this one field rather than an object of all that is left. */
@@ -49,12 +51,16 @@ export class UnaryRoutes {
   route(spec: UnaryRoute): Route {
     const method = nameInSchema(spec.rpc);
     const shape = methodShape(spec.service, method);
+    const { restOfQuery: rest } = spec;
     const body = this.bodyOf(spec, shape.request);
     return {
       ...{ method: spec.method, path: spec.path, operationId: spec.rpc, tag: spec.tag, summary: spec.summary },
       description: spec.description ?? inJsonWords(commentOf(`${spec.service}.${method}`)),
       pathParameters: this.parameters(shape.request, spec.inPath),
-      query: this.parameters(shape.request, spec.inQuery, spec.required),
+      query: {
+        ...this.parameters(shape.request, spec.inQuery, spec.required),
+        ...(rest && this.parameters(rest.message, rest.names)),
+      },
       ...(body === undefined
         ? {}
         : { body: { schema: body, example: spec.example ?? {}, required: spec.bodyRequired ?? false } }),
@@ -64,7 +70,7 @@ export class UnaryRoutes {
       problems: [429, ...(spec.problems ?? [])],
       ...(spec.fieldNames === undefined ? {} : { fieldNames: spec.fieldNames }),
       handle: async (input) => {
-        const request = wireFromJson(shape.request, requestOf(spec, withMaps(shape.request, input)));
+        const request = wireFromJson(shape.request, requestOf(spec, withMaps(rest?.message ?? shape.request, input)));
         const response = await this.call(spec.service, spec.rpc, request, input);
         const json = jsonFromWire(shape.response, response);
         return { status: 200, json: spec.responseField === undefined ? json : json[spec.responseField] };
@@ -132,6 +138,14 @@ function nameInSchema(rpc: string): string {
   return `${rpc.charAt(0).toUpperCase()}${rpc.slice(1)}`;
 }
 
-function requestOf({ bodyField, fixed }: UnaryRoute, { path, query, body }: RouteInput): Record<string, unknown> {
+function requestOf(
+  { bodyField, fixed, inQuery = [], restOfQuery }: UnaryRoute,
+  { path, query, body }: RouteInput,
+): Record<string, unknown> {
+  if (restOfQuery !== undefined) {
+    const part = (isOwn: boolean) =>
+      Object.fromEntries(Object.entries(query).filter(([name]) => inQuery.includes(name) === isOwn));
+    return { ...part(true), [restOfQuery.field]: part(false) };
+  }
   return { ...(bodyField === undefined ? body : { [bodyField]: body }), ...query, ...path, ...fixed };
 }

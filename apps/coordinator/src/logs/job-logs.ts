@@ -45,7 +45,7 @@ export class JobLogs {
 
   /** The output of the attempt asked for, or of all from the first wanted on; ends when `signal` aborts. */
   async *read(request: JobLogsRequest, signal: AbortSignal): AsyncGenerator<WireGetJobLogsResponseInput> {
-    const { jobId, follow, lossless } = request;
+    const { jobId, follow, lossless, endsOnly } = request;
     let wanted = request.attempt ?? 0;
     let position = { stdout: request.stdoutPosition, stderr: request.stderrPosition };
     while (!signal.aborted) {
@@ -58,7 +58,7 @@ export class JobLogs {
         const tail = {
           jobId,
           attempt: wanted,
-          ...{ follow, lossless },
+          ...{ follow, lossless, ...(endsOnly && { endsOnly }) },
           stdoutPosition: position.stdout,
           stderrPosition: position.stderr,
         };
@@ -108,10 +108,10 @@ export class JobLogs {
   /** From this member's archive; true when that was the whole rest. */
   private async *kept(
     attempt: AttemptRecord,
-    { jobId }: TailRequest,
+    { jobId, endsOnly }: TailRequest,
     position: { stdout: number; stderr: number },
   ): AsyncGenerator<WireGetJobLogsResponseInput, boolean> {
-    const chunks = this.modules.archive?.read(jobId, attempt.attempt, position);
+    const chunks = this.modules.archive?.read(jobId, attempt.attempt, position, endsOnly);
     return chunks === undefined ? false : yield* moving(chunks, position);
   }
 

@@ -1,6 +1,6 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { TaskStore } from '@synod/task-store';
-import { services } from '@synod/wire';
+import { LOG_END_BYTES, services } from '@synod/wire';
 import type { WireGetJobLogsResponse } from '@synod/wire';
 
 export interface LogArchiveLimits {
@@ -75,10 +75,18 @@ export class LogArchive {
   }
 
   /** The chunks from these positions on; ends with whether that is the whole rest of the log. Nothing and false: it isn't here. */
-  async *read(jobId: string, attempt: number, from: LogPositions): AsyncGenerator<WireGetJobLogsResponse, boolean> {
+  async *read(
+    jobId: string,
+    attempt: number,
+    from: LogPositions,
+    endsOnly = false,
+  ): AsyncGenerator<WireGetJobLogsResponse, boolean> {
     const manifest = await this.manifest(jobId, attempt);
     if (manifest === undefined) return false;
-    const reached = { ...from };
+    const size = endsOnly ? manifest.ends.at(-1) : undefined;
+    const startOf = (stream: keyof LogPositions): number =>
+      Math.max(from[stream], (size?.[stream] ?? 0) - LOG_END_BYTES);
+    const reached = { stdout: startOf('stdout'), stderr: startOf('stderr') };
     for (const [index, end] of manifest.ends.entries()) {
       if (end.stdout <= reached.stdout && end.stderr <= reached.stderr) continue;
       const piece = await this.store.getBlob(pieceName(jobId, attempt, index));

@@ -13,6 +13,8 @@ export interface TailRequest {
   readonly stderrPosition: number;
   /** The job waits for this reader rather than have output dropped. */
   readonly lossless: boolean;
+  /** All but the last part of each stream may be left out. */
+  readonly endsOnly?: boolean;
 }
 
 /** A log that a worker pushes. */
@@ -112,6 +114,7 @@ export class LogTails {
         attempt: tail.attempt,
         follow: tail.follow,
         lossless: tail.lossless,
+        endsOnly: tail.endsOnly,
         stdoutPosition: String(tail.stdoutPosition),
         stderrPosition: String(tail.stderrPosition),
       });

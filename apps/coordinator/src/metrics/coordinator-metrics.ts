@@ -1,13 +1,14 @@
 import type { Clock, MetricLabels } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
-import type { JobRecord, JobState, JobsView, QueueRecord } from '@synod/jobs';
+import type { JobState, JobsView, QueueRecord } from '@synod/jobs';
 import type { ExposedMetrics, ObservedValue } from '@synod/observability';
 import type { LogStore } from '@synod/storage';
 import type { BackupKnowledge } from '../backup/backup-keeper.js';
 import type { Propose } from '../commands/gateway-options.js';
 import type { OwnStatus } from '../services/member-status.js';
+import { headWaitsMs } from '../stats/job-times.js';
 
-// All metrics of a coordinator but those of its HTTP server. docs/operations.md says what to do about each.
+// How a coordinator and its queues are. docs/operations.md says what to do about each.
 
 export interface CoordinatorMetricsModules {
   readonly metrics: ExposedMetrics;
@@ -170,35 +171,15 @@ function* eachQueue(
   }
 }
 
-/** Classes of ready jobs that are looked at for one answer, at most. */
-const MAX_CLASSES = 10_000;
-
 /** How long the job that is next waits: what says best whether there are too few workers. */
 function addHeadMetric({ metrics, view, clock }: CoordinatorMetricsModules): void {
   metrics.observed(
     'synod_queue_head_wait_seconds',
     'How long the longest waiting of the next jobs could have run already: since its submission, its time or its last attempt',
     ['queue'],
-    () => {
-      const waits = new Map<string, number>();
-      let looked = 0;
-      for (const readyClass of view.readyClasses()) {
-        if ((looked += 1) > MAX_CLASSES) break;
-        const { queue } = readyClass;
-        const sinceMs = readySinceMs(view.job(readyClass.first().jobId));
-        const waitMs = sinceMs === undefined ? 0 : Math.max(0, clock.wallMs() - sinceMs);
-        waits.set(queue, Math.max(waits.get(queue) ?? 0, waitMs));
-      }
-      return [...waits].map(([queue, waitMs]) => ({ value: waitMs / 1_000, labels: { queue } }));
-    },
+    () =>
+      [...headWaitsMs(view, clock.wallMs())].map(([queue, waitMs]) => ({ value: waitMs / 1_000, labels: { queue } })),
   );
-}
-
-function readySinceMs(job: JobRecord | undefined): number | undefined {
-  if (job === undefined) return undefined;
-  const { spec, submittedAtMs, retriedAtMs = 0, attempts } = job;
-  const dueMs = Math.max(spec.runAtMs ?? 0, submittedAtMs + (spec.delayMs ?? 0));
-  return Math.max(dueMs, retriedAtMs, attempts.at(-1)?.finishedAtMs ?? 0);
 }
 
 /** How the other members look from here. */

@@ -9,6 +9,7 @@ import type { services } from '@synod/wire';
 import { clusterReport, ownReport } from '../access/access-report.js';
 import type { AccessReportModules } from '../access/access-report.js';
 import { callerOf, setCaller } from '../access/caller.js';
+import { methodsFor } from '../access/permissions.js';
 import { digestOf, newSecret } from '../access/token-secrets.js';
 import { isRelayed } from './relayed.js';
 import { listAudit } from './list-audit.js';
@@ -24,6 +25,8 @@ const FIRST_ADMIN: TokenRequest = { name: 'bootstrap', role: 'admin', queues: []
 /** A killed command leaves its file behind, which must not count for ever. */
 const PROOF_LIFETIME_MS = 120_000;
 
+const CALLER_PATIENCE_MS = 1_000;
+
 export function accessServiceHandlers(modules: AccessServiceModules): Handlers<(typeof services)['AccessService']> {
   const { view, reads, gate, wallMs } = modules;
   return {
@@ -38,9 +41,15 @@ export function accessServiceHandlers(modules: AccessServiceModules): Handlers<(
       return {};
     }),
     getCaller: unary(async (_, call) => {
-      await reads.pass(patienceMs(call.remainingMs));
+      // Also without a leader: the console asks this first, and is needed most then.
+      await reads.pass(Math.min(CALLER_PATIENCE_MS, patienceMs(call.remainingMs))).catch(() => undefined);
       const { principal = '', token } = callerOf(call) ?? {};
-      return { access: accessModes.toWire[gate.mode], principal, token: token ? tokenToWire(token, wallMs()) : null };
+      return {
+        access: accessModes.toWire[gate.mode],
+        principal,
+        methods: methodsFor(gate.mode === 'tokens' ? token : undefined),
+        token: token ? tokenToWire(token, wallMs()) : null,
+      };
     }),
     getAccessReport: unary((_, call) => (isRelayed(call) ? ownReport(modules) : clusterReport(modules))),
     setAccess: unary((request, call) => setAccess(modules, accessModeFromWire(request), call)),

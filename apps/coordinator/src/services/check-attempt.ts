@@ -1,5 +1,6 @@
 import { ContractError, RequestRefusedError } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
 import { isFinal, lastAttempt } from '../state/job-lookup.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -10,13 +11,13 @@ import type { ServiceContext } from './service-context.js';
  */
 export async function checkAttempt(
   { findJob }: Pick<ServiceContext, 'findJob'>,
-  { jobId, attempt, follow }: JobLogsQuery,
-): Promise<void> {
+  { jobId, attempt, follow }: Pick<JobLogsQuery, 'jobId' | 'attempt' | 'follow'>,
+): Promise<JobRecord> {
   const job = await findJob(jobId);
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-  if (attempt === undefined || job.attempts.some((known) => known.attempt === attempt)) return;
+  if (attempt === undefined || job.attempts.some((known) => known.attempt === attempt)) return job;
   const last = lastAttempt(job)?.attempt ?? 0;
-  if (follow && (attempt < last || !isFinal(job))) return;
+  if (follow && (attempt < last || !isFinal(job))) return job;
   const known = last === 0 ? 'has not run yet' : `has ${job.attempts.map((it) => it.attempt).join(', ')}`;
   const description = `is none of job ${jobId}, which ${known}`;
   throw new ContractError(

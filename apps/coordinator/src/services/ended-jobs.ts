@@ -1,8 +1,11 @@
 import { RequestRefusedError } from '@synod/contracts';
-import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, RetryJob } from '@synod/jobs';
+import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, JobSpec, RetryJob } from '@synod/jobs';
 import { lacksSecrets } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
-import { expectReply } from './service-context.js';
+import type { CallContext } from '@synod/rpc';
+import { findJobFor } from '../access/caller.js';
+import { expectReply, patienceMs } from './service-context.js';
+import type { ServiceContext } from './service-context.js';
 
 // Jobs leave the state machine when they have ended: what is asked of them then is answered from history.
 
@@ -10,6 +13,12 @@ export interface EndedJobModules {
   readonly propose: (command: Command) => Promise<CommandReply>;
   /** In the active state or in history. */
   readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
+}
+
+/** In the name of whoever makes this call. */
+export function changingFor({ propose, findJob }: ServiceContext, call: CallContext): EndedJobModules {
+  const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+  return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
 }
 
 /** Whether the job had ended before. */
@@ -23,13 +32,7 @@ export async function cancelJob({ propose, findJob }: EndedJobModules, command: 
 export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
-  if (ended !== undefined && lacksSecrets(ended.spec)) {
-    const why = 'it comes from the task store, or from a backup without a passphrase';
-    throw failedPrecondition(
-      'SECRETS_NOT_KEPT',
-      `Job ${ended.jobId} no longer has its secret values, as ${why}: submit it anew.`,
-    );
-  }
+  if (ended !== undefined) checkSecretsKept(ended);
   const last = ended === undefined ? reply : await propose({ ...command, ended });
   return expectReply(last, 'jobChanged').revision;
 }
@@ -42,6 +45,22 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
     throw new RequestRefusedError({ code: 'jobRetired', jobId });
   }
   return expectReply(reply, 'jobChanged').revision;
+}
+
+/** For a new job like this one, which starts at once. */
+export function specToResubmit(job: JobRecord): JobSpec {
+  checkSecretsKept(job);
+  const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
+  return spec;
+}
+
+function checkSecretsKept({ jobId, spec }: JobRecord): void {
+  if (!lacksSecrets(spec)) return;
+  const why = 'it comes from the task store, or from a backup without a passphrase';
+  throw failedPrecondition(
+    'SECRETS_NOT_KEPT',
+    `Job ${jobId} no longer has its secret values, as ${why}: submit it anew.`,
+  );
 }
 
 function isUnknown(reply: CommandReply): boolean {

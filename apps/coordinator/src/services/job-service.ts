@@ -2,26 +2,18 @@ import {
   cancelJobFromWire,
   changeJobFromWire,
   jobIdFromWire,
+  jobLinesFromWire,
   jobLogsFromWire,
   jobToWire,
   listJobsFromWire,
   RequestRefusedError,
+  resubmitJobFromWire,
   retryJobFromWire,
   submitJobFromWire,
   watchEventsFromWire,
 } from '@synod/contracts';
-import type { SubmitJobs } from '@synod/jobs';
-import {
-  bidi,
-  callUnary,
-  encodedUnary,
-  encodeStatus,
-  RpcError,
-  serverStream,
-  toRpcError,
-  unary,
-  unavailable,
-} from '@synod/rpc';
+import type { JobRecord, SubmitJobs } from '@synod/jobs';
+import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, serverStream, toRpcError, unary } from '@synod/rpc';
 import { writeWithBackpressure } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type {
@@ -40,20 +32,23 @@ import type { HeardWorkers } from '../agents/heard-workers.js';
 import type { History } from '../state/history.js';
 import type { EventWatch } from '../events/event-watch.js';
 import type { JobChanges } from '../events/job-changes.js';
+import { readJobLines } from '../logs/job-lines.js';
 import type { JobLogs } from '../logs/job-logs.js';
 import { answerEach } from './answer-each.js';
+import { bulkHandlers } from './bulk-actions.js';
 import { checkAttempt } from './check-attempt.js';
 import { checkFenceHandler } from './check-fence.js';
 import { explainJobHandler, queueDefaults } from './explain-job.js';
 import { listJobs } from './list-jobs.js';
-import { cancelJob, changeJob, retryJob } from './ended-jobs.js';
-import type { EndedJobModules } from './ended-jobs.js';
+import { cancelJob, changeJob, changingFor, retryJob, specToResubmit } from './ended-jobs.js';
+import { figureHandlers } from './job-figures.js';
+import type { FigureModules } from './job-figures.js';
+import { historyIncomplete } from './matching-jobs.js';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
 import { isRelayed, relayedMetadata } from './relayed.js';
 import { expectReply, patienceMs, readableBy } from './service-context.js';
-import type { ServiceContext } from './service-context.js';
 
-export interface JobServiceModules extends ServiceContext {
+export interface JobServiceModules extends FigureModules {
   readonly jobLogs: JobLogs;
   readonly eventWatch: EventWatch;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
@@ -74,6 +69,9 @@ const MAX_BUNDLED_JOB_IDS = 50_000;
 /** JobService as clients see it. */
 export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof services)['JobService']> {
   return {
+    ...figureHandlers(modules),
+    ...bulkHandlers(modules),
+    ...outputHandlers(modules),
     submitJob: unary(async (request, call) => {
       const { jobIds, replayed } = await submit(modules, submitJobFromWire(request, queueDefaults(modules.view)), call);
       return { jobId: jobIds[0] ?? '', replayed };
@@ -93,19 +91,24 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       const jobId = jobIdFromWire(request);
       await modules.reads.pass(patienceMs(call.remainingMs));
       if (request.waitMs > 0) await modules.jobChanges.ended(jobId, modules.view, call.signal, request.waitMs);
-      const job = await findJobFor(call, modules.findJob)(jobId);
-      if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-      return { job: jobToWire(job) };
+      return { job: jobToWire(await knownJob(modules, jobId, call)) };
+    }),
+    resubmitJob: unary(async (request, call) => {
+      const [jobId, submission] = [jobIdFromWire(request), resubmitJobFromWire(request)];
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      const specs = [specToResubmit(await knownJob(modules, jobId, call))];
+      const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
+      return { jobId: jobIds[0] ?? '', replayed };
     }),
     listJobs: unary((request, call) => listVisible(modules, request, call)),
     cancelJob: unary(async (request, call) => ({
-      alreadyFinal: await cancelJob(changing(modules, call), cancelJobFromWire(request)),
+      alreadyFinal: await cancelJob(changingFor(modules, call), cancelJobFromWire(request)),
     })),
     retryJob: unary(async (request, call) => ({
-      revision: await retryJob(changing(modules, call), retryJobFromWire(request)),
+      revision: await retryJob(changingFor(modules, call), retryJobFromWire(request)),
     })),
     changeJob: unary(async (request, call) => ({
-      revision: await changeJob(changing(modules, call), changeJobFromWire(request)),
+      revision: await changeJob(changingFor(modules, call), changeJobFromWire(request)),
     })),
     explainJob: explainJobHandler(modules),
     watchEvents: serverStream(async (request, stream, call) => {
@@ -117,6 +120,19 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       }
     }),
     checkFence: checkFenceHandler(modules),
+  };
+}
+
+function outputHandlers(
+  modules: JobServiceModules,
+): Pick<Handlers<(typeof services)['JobService']>, 'getJobLines' | 'getJobLogs'> {
+  return {
+    getJobLines: unary(async (request, call) => {
+      const query = jobLinesFromWire(request);
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
+      return readJobLines(modules.jobLogs, job, query, call.signal);
+    }),
     getJobLogs: serverStream(async (request, stream, call) => {
       const query = jobLogsFromWire(request);
       const relayed = isRelayed(call);
@@ -128,6 +144,12 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
         await writeWithBackpressure(stream, chunk);
     }),
   };
+}
+
+async function knownJob({ findJob }: JobServiceModules, jobId: string, call: CallContext): Promise<JobRecord> {
+  const job = await findJobFor(call, findJob)(jobId);
+  if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return job;
 }
 
 /** A page of the jobs that the caller may see; it may be short, or empty, and not the last. */
@@ -168,13 +190,6 @@ async function listElsewhere(
   throw historyIncomplete();
 }
 
-function historyIncomplete(): Error {
-  return unavailable(
-    'HISTORY_INCOMPLETE',
-    'this coordinator fetches records of finished jobs that it missed: ask another, or try again',
-  );
-}
-
 async function submit(
   modules: JobServiceModules,
   submission: SubmitJobs,
@@ -184,11 +199,6 @@ async function submit(
   const reply = await modules.propose(readableBy(modules.view, submission), options, call);
   const { jobIds, replayed } = expectReply(reply, 'jobsSubmitted');
   return { jobIds: [...jobIds], replayed };
-}
-
-function changing({ propose, findJob }: JobServiceModules, call: CallContext): EndedJobModules {
-  const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
-  return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
 }
 
 async function answerOnStream(

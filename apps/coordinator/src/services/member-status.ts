@@ -37,6 +37,8 @@ export interface OwnStatus {
   readonly outdated: OutdatedCluster | undefined;
   /** Stores outside the cluster that it uses. */
   readonly stores: readonly StoreStatus[];
+  /** At which browsers reach it; undefined without HTTP. */
+  readonly httpAddress?: string | undefined;
   /** That of its TLS; undefined without. */
   readonly certificate: { readonly expiresAtMs: number; readonly problem: string } | undefined;
   /** Undefined before the replica has started. */
@@ -73,6 +75,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus): WireMemberInpu
   return {
     id: identity.coordinatorId,
     address: identity.address,
+    httpAddress: own.httpAddress,
     role: ROLES[own.role],
     appliedSlot: String(own.appliedSlot),
     chosenThroughSlot: String(replica?.chosenThroughSlot ?? 0),

@@ -23,10 +23,11 @@ export function placementServiceHandlers({
     showPlacement: unary(async (request, call) => {
       const query = showPlacementFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
-      const { owner, chosen, preferred } = showPlacement(view, query);
+      const { owner, chosen, preferred, keyPlace, ringOwners } = showPlacement(view, query);
       return {
         owner: owner ?? '',
         chosen: chosen ?? '',
+        ...{ keyPlace, ringOwners },
         preferred: preferred.map(({ worker, weight, verdict }) => ({
           workerId: worker.workerId,
           verdict: placementVerdicts.toWire[verdict],

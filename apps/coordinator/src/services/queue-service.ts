@@ -8,30 +8,39 @@ import {
   resumeQueueFromWire,
   setQueueFromWire,
 } from '@synod/contracts';
-import type { Command } from '@synod/jobs';
+import type { Command, QueueRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { services } from '@synod/wire';
 import { checkQueue, maySee } from '../access/caller.js';
+import { headWaitsMs, readyForMs } from '../stats/job-times.js';
 import { expectReply, patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
 /** QueueService as clients see it. */
-export function queueServiceHandlers(modules: ServiceContext): Handlers<(typeof services)['QueueService']> {
+export function queueServiceHandlers(
+  modules: ServiceContext & { readonly wallMs: () => number },
+): Handlers<(typeof services)['QueueService']> {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
     const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
+  const shown = (records: readonly QueueRecord[]) => {
+    const nowMs = modules.wallMs();
+    // Behind thousands of older jobs that aren't ready, the one that is next stands for the oldest.
+    const heads = headWaitsMs(view, nowMs);
+    const oldestMs = (queue: string): number =>
+      Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));
+    return records.map((record) => ({
+      ...queueToWire(record),
+      oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
+    }));
+  };
   return {
     listQueues: unary(async (_, call) => {
       await reads.pass(patienceMs(call.remainingMs));
-      return {
-        queues: view
-          .queues()
-          .filter(({ queue }) => maySee(call, queue))
-          .map(queueToWire),
-      };
+      return { queues: shown(view.queues().filter(({ queue }) => maySee(call, queue))) };
     }),
     getQueue: unary(async (request, call) => {
       const queue = queueNameFromWire(request);
@@ -39,7 +48,7 @@ export function queueServiceHandlers(modules: ServiceContext): Handlers<(typeof 
       await reads.pass(patienceMs(call.remainingMs));
       const record = view.queue(queue);
       if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
-      return { queue: queueToWire(record) };
+      return { queue: shown([record])[0] };
     }),
     setQueue: unary((request, call) => change(setQueueFromWire(request), call)),
     pauseQueue: unary((request, call) => change(pauseQueueFromWire(request), call)),

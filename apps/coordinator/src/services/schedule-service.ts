@@ -1,5 +1,6 @@
 import {
   backfillScheduleFromWire,
+  calendarFromWire,
   CommandRefusedError,
   deleteScheduleFromWire,
   firingOutcomes,
@@ -11,21 +12,22 @@ import {
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { BackfillQuery, PreviewQuery } from '@synod/contracts';
-import { CronError, KeptTimes, previewTimes } from '@synod/cron';
+import { previewTimes } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
-import type { NominalTimes } from '@synod/base';
 import type { services, WireScheduleInput } from '@synod/wire';
 import { checkQueue, maySee } from '../access/caller.js';
+import { ScheduleTimes } from '../state/schedule-times.js';
+import { calendar } from './calendar.js';
 import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { expectReply, patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 import { setSchedule } from './set-schedule.js';
 
 interface Modules extends ScheduleServiceModules {
-  readonly times: KeptTimes;
+  readonly times: ScheduleTimes;
 }
 
 export interface ScheduleServiceModules extends ServiceContext {
@@ -33,11 +35,10 @@ export interface ScheduleServiceModules extends ServiceContext {
 }
 
 const SHOWN_AT_ONCE = 20;
-const NO_TIMES: NominalTimes = { next: () => undefined };
 
 /** ScheduleService as clients see it. */
 export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers<(typeof services)['ScheduleService']> {
-  const modules: Modules = { ...given, times: new KeptTimes() };
+  const modules: Modules = { ...given, times: new ScheduleTimes() };
   const { view, reads } = modules;
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
@@ -89,6 +90,11 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       checkQueue(call, known(modules, query.scheduleId).spec.job.queue);
       return backfill(modules, query, (command) => propose(command, call));
     }),
+    getCalendar: unary(async (request, call) => {
+      const query = calendarFromWire(request, modules.wallMs());
+      await reads.pass(patienceMs(call.remainingMs));
+      return calendar(modules, query, call);
+    }),
     previewSchedule: unary(async (request, call) => {
       const query = previewScheduleFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
@@ -107,8 +113,11 @@ function known(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleReco
 function shown(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof scheduleToWire>[3]) {
   const timing = timingOfRecord(record.spec.timing);
   const after = Math.max(record.decidedThroughMs, modules.wallMs());
-  const next = record.paused ? undefined : nextOf(record, after, timesOf(modules, record));
-  return scheduleToWire(record, timing, next, jobs);
+  const next = record.paused ? undefined : modules.times.of(record).next(after);
+  return {
+    ...scheduleToWire(record, timing, next, jobs),
+    lateSinceMs: modules.times.lateSinceMs(record, modules.wallMs()),
+  };
 }
 
 /** In portions: the next time of each is computed, and between them the event loop is free. */
@@ -121,29 +130,10 @@ async function allShown(modules: Modules, records: readonly ScheduleRecord[]): P
   return schedules;
 }
 
-/** None of a timing that a newer program wrote. */
-function timesOf({ times }: Pick<Modules, 'times'>, { spec }: ScheduleRecord): NominalTimes {
-  try {
-    return times.of(spec.timing);
-  } catch (error) {
-    if (error instanceof CronError) return NO_TIMES;
-    throw error;
-  }
-}
-
-/** Within the schedule's bounds. */
-function nextOf(record: ScheduleRecord, afterMs: number, times: NominalTimes): number | undefined {
-  const { startAtMs = 0, endAtMs } = record.spec;
-  const next = times.next(Math.max(afterMs, startAtMs - 1));
-  return next === undefined || next > (endAtMs ?? next) ? undefined : next;
-}
-
 function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
-  const record = known(modules, of.scheduleId);
-  const times = timesOf(modules, record);
-  return previewTimes({ next: (time) => nextOf(record, time, times) }, after, count);
+  return previewTimes(modules.times.of(known(modules, of.scheduleId)), after, count);
 }
 
 /** In commands of bounded size, each of which fires all of its times or none. */
@@ -153,14 +143,14 @@ async function backfill(
   propose: (command: Command) => Promise<CommandReply>,
 ): Promise<{ fired: number; skipped: number }> {
   const record = known(modules, scheduleId);
-  const times = timesOf(modules, record);
+  const times = modules.times.of(record);
   const total = { fired: 0, skipped: 0 };
-  let next = nextOf(record, fromMs - 1, times);
+  let next = times.next(fromMs - 1);
   while (next !== undefined && next <= toMs) {
     const nominalMs: number[] = [];
     for (; next !== undefined && next <= toMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND;) {
       nominalMs.push(next);
-      next = nextOf(record, next, times);
+      next = times.next(next);
     }
     const command = { type: 'backfillSchedule', scheduleId, revision: record.revision, nominalMs, overlap } as const;
     const { fired, skipped } = expectReply(await propose(command), 'scheduleBackfilled');

@@ -6,6 +6,8 @@ import { termsOfFilter } from './history-terms.js';
 /** Records looked at for one page, at most, where the index knows too little of a filter; the page then says where to go on. */
 const MAX_LOOKED_AT = 10_000;
 const LISTED_AT_ONCE = 500;
+const MAX_LISTED_AT_ONCE = 20_000;
+const FOUND_BY_INDEX = 2_000;
 /** Then others have their turn. */
 const LOOKED_AT_ONCE = 100;
 
@@ -53,14 +55,35 @@ export async function searchHistory(
   return { records, nextBeforeJobId: undefined };
 }
 
+/** All finished jobs of a filter, newest first, in portions that may be empty. */
+export async function* scanHistory(history: SearchedHistory, filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
+  const { store, idOf, recordOf } = history;
+  // The index finds few jobs quickly. Many are quicker read in a row.
+  const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
+  yield records;
+  if (nextBeforeJobId === undefined) return;
+  const portion: JobRecord[] = [];
+  let looked = 0;
+  for await (const place of allPlaces(store, parseJobId(nextBeforeJobId))) {
+    const record = recordOf(idOf(place), place.block);
+    if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
+    if (record !== undefined && matchesFilter(record, filter)) portion.push(record);
+    if ((looked += 1) % LISTED_AT_ONCE !== 0) continue;
+    yield portion.splice(0);
+    await othersTurn();
+  }
+  yield portion;
+}
+
 async function* allPlaces(
   store: SearchedHistory['store'],
   below: JobPlace | undefined,
 ): AsyncGenerator<FoundPlace, void, undefined> {
-  for (let from = below; ;) {
-    const listed = store.jobsBelow(from, LISTED_AT_ONCE);
+  // Who reads on gets more at a time: each call sorts all jobs of some slots.
+  for (let from = below, size = LISTED_AT_ONCE; ; size = Math.min(8 * size, MAX_LISTED_AT_ONCE)) {
+    const listed = store.jobsBelow(from, size);
     yield* listed;
-    if (listed.length < LISTED_AT_ONCE) return;
+    if (listed.length < size) return;
     from = listed.at(-1);
   }
 }

@@ -5,8 +5,8 @@ import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, BlockRecords, HistoryBlock, HistoryStore, JobPlace, MissingBlocks } from '@synod/storage';
 import { DecodedBlocks } from './decoded-blocks.js';
 import { describeBlock, toBlocks } from './history-blocks.js';
-import { searchHistory } from './history-search.js';
-import type { HistoryPage } from './history-search.js';
+import { scanHistory, searchHistory } from './history-search.js';
+import type { HistoryPage, SearchedHistory } from './history-search.js';
 
 export interface HistoryLimits {
   readonly maxRecords: number;
@@ -23,6 +23,7 @@ export interface HistoryModules {
   readonly limits: HistoryLimits;
 }
 
+const READ_AT_ONCE_BYTES = 64 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /** Blocks that come within this time, or up to this size, share a transaction and its flush: the log's wait behind fewer of them. */
 const GATHER_MS = 2_000;
@@ -97,11 +98,33 @@ export class History {
   /** Those of the filter, newest first, from below `beforeJobId`. It may be short and not the last: others want their turn. */
   async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     await this.written();
+    return searchHistory(this.searched(), filter, beforeJobId, limit);
+  }
+
+  /** All of the filter, newest first, a few at a time. */
+  async *scan(filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
+    await this.written();
+    yield* scanHistory(this.searched(), filter);
+  }
+
+  /** All that left the state up to this slot, a few at a time. A job that ended twice comes twice. */
+  async *endedThrough(slot: number): AsyncGenerator<readonly JobRecord[]> {
+    for (let from = { slot: 0, part: 0 }; ;) {
+      const blocks = this.blocksFrom(from, slot, READ_AT_ONCE_BYTES);
+      const last = blocks.at(-1);
+      if (last === undefined) return;
+      yield blocks.flatMap(({ records }) => decodeJobRecords(records));
+      from = { slot: last.slot, part: last.part + 1 };
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  }
+
+  private searched(): SearchedHistory {
     const { store, modules } = this;
     const idOf = ({ slot, index }: JobPlace): JobId => mintJobId(modules.groupId, slot, index);
     const recordOf = (jobId: JobId, block: BlockKey | undefined): JobRecord | undefined =>
       block === undefined ? this.find(jobId) : this.recordsOf(block).get(jobId);
-    return searchHistory({ store, idOf, recordOf }, filter, beforeJobId, limit);
+    return { store, idOf, recordOf };
   }
 
   /** Blocks as bytes in their order, until they have `maxBytes`; one at least when there is any. */

@@ -128,7 +128,7 @@ export function buildAgents(modules: AgentsModules): Agents {
 }
 
 /** Has the parts lead, or yield, when that changes. A group that was restored from a backup starts nothing before it is released. */
-function leading(parts: readonly { lead(): void; yield(): void }[], shallLead: () => boolean): () => void {
+export function leading(parts: readonly { lead(): void; yield(): void }[], shallLead: () => boolean): () => void {
   let leads = false;
   return () => {
     if (leads === shallLead()) return;

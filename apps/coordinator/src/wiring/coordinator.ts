@@ -2,12 +2,16 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { NodeStore } from '@synod/discovery';
 import { createMetrics } from '@synod/observability';
+import { callUnary } from '@synod/rpc';
 import type { RpcSecurity, RpcServer } from '@synod/rpc';
 import { diskHealth, makeBallastIfRoom } from '@synod/storage';
 import { EventLog } from '../events/event-log.js';
+import { MemberOrigins } from '../http/member-origins.js';
 import type { HttpServer } from '../http/server.js';
 import { addCoordinatorMetrics, plannerMetrics } from '../metrics/coordinator-metrics.js';
 import { MemberKeeper } from '../members/member-keeper.js';
+import type { NotifySettings } from '../notify/notify-options.js';
+import { advertisedHttp } from '../options.js';
 import { DiskWatch } from '../replica/disk-watch.js';
 import { whyNoLeader } from '../replica/fitness.js';
 import type { TrimOptions } from '../replica/trim-policy.js';
@@ -29,6 +33,8 @@ import { buildHttp } from './http.js';
 import type { HttpModules } from './http.js';
 import { buildNodeStore, join, ownNode } from './nodes.js';
 import type { DiscoverySettings } from './nodes.js';
+import { buildOutcomes } from './outcomes.js';
+import type { Outcomes } from './outcomes.js';
 import { buildOutsideStores } from './outside-stores.js';
 import type { OutsideStores, OutsideStoresOptions } from './outside-stores.js';
 import { buildReplication } from './replication.js';
@@ -61,6 +67,8 @@ export interface CoordinatorModules {
   readonly backupPlan?: BackupPlan | undefined;
   /** How it signs certificates for join words; undefined: it doesn't. */
   readonly signingPlan?: SigningPlan | undefined;
+  /** Where word and traces go; undefined: no mails, no traces. */
+  readonly notify?: NotifySettings | undefined;
   /** Ends the process at once. */
   readonly die: (reason: string, cause: DeathCause) => void;
 }
@@ -70,6 +78,7 @@ interface Parts {
   readonly keeper: MemberKeeper;
   readonly access: Access;
   readonly agents: Agents;
+  readonly outcomes: Outcomes;
   readonly catchUp: CatchUp;
   readonly transport: Transport;
   /** Where it makes itself known: the group's own store, and those outside. */
@@ -94,11 +103,12 @@ export class Coordinator {
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
+  private ownUrl: string | undefined;
 
   constructor(private readonly modules: CoordinatorModules) {
     this.signer = buildSigner(modules);
     this.parts = buildParts(
-      { ...modules, signer: this.signer },
+      { ...modules, signer: this.signer, ownUrl: () => this.ownUrl },
       { starting: () => !this.started, stopping: () => this.stopping !== undefined },
     );
     const { roster } = modules.durable;
@@ -120,6 +130,7 @@ export class Coordinator {
     await disk.start();
     // Who looks after processes is answered while the state is loaded, which may take a while.
     this.boundHttp = await http?.listen();
+    if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
     catchUp.gap.begin();
     const recovered = await recoverState({
       ...{ log, image, logger, state: replication.state, ...restoreModules(clock, featureLevel) },
@@ -170,6 +181,7 @@ export class Coordinator {
     const { log, image, snapshots, history, logArchive } = this.modules.durable;
     await this.handOver();
     keeper.yield();
+    this.parts.outcomes.stop();
     agents.plannerLoop.yield();
     agents.logKeeper?.stop();
     agents.timeKeeper.yield();
@@ -237,7 +249,7 @@ function buildSigner(modules: CoordinatorModules): Signer | undefined {
 /** Where it is in its life. */
 type Phase = Pick<HttpModules, 'starting' | 'stopping'>;
 
-function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer'>, phase: Phase): Parts {
+function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' | 'ownUrl'>, phase: Phase): Parts {
   const { durable, security, directory, clock, timers, logger, featureLevel, die } = modules;
   const { log, image, history, logArchive, roster } = durable;
   const time = { clock, timers, logger };
@@ -290,19 +302,18 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer'>,
   const nodeStore = buildNodeStore(replication, time);
   const keeper = buildKeeper(modules, replication, catchUp);
   const backups = buildBackups({ ...modules, ...durable, replication, catchUp, transport });
+  const outcomes = buildOutcomes({ ...modules, replication, metrics });
   const serverModules: ServerModules = {
     ...modules,
     ...{ log, history, roster, keeper, replication, agents, catchUp, snapshots: durable.snapshots },
-    ...{ disk, events, transport, nodeStore, findJob: outside.findJob, metrics, backups, outside, access },
-    nodesRenewed: (renewals) => {
-      nodeStore.heard(renewals);
-    },
+    ...{ disk, events, transport, nodeStore, findJob: outside.findJob, metrics, backups, outside, access, outcomes },
+    nodesRenewed: (renewals) => nodeStore.heard(renewals),
   };
   const door = buildClientDoor(serverModules);
   const server = buildServer(serverModules, door);
   const http = buildHttpDoor(modules, serverModules, door, phase);
   const stores = [nodeStore, ...outside.nodeStores];
-  return { replication, keeper, access, agents, catchUp, transport, stores, outside, server, http, disk, backups };
+  return { ...serverModules, stores, outside, server, http };
 }
 
 function buildKeeper(
@@ -323,7 +334,7 @@ function buildKeeper(
 
 /** The second door of the same handlers, and what is measured. */
 function buildHttpDoor(
-  { httpAddress, security, version }: CoordinatorModules,
+  { httpAddress, security, version, notify }: CoordinatorModules,
   modules: ServerModules,
   { context, eventWatch, describe, handlers }: ReturnType<typeof buildClientDoor>,
   phase: Phase,
@@ -341,7 +352,21 @@ function buildHttpDoor(
   if (httpAddress === undefined) return undefined;
   const { coordinatorId, reads, findJob } = context;
   const why = () => whyNoLeader(coordinatorId, replication.host.status(), clock.monotonicMs());
+  const origins = new MemberOrigins({
+    ...{ timers, consoleUrl: notify?.consoleUrl, ownUrl: modules.ownUrl },
+    others: () => modules.roster.others.map(({ id }) => id),
+    ask: async (id, deadlineMs) => {
+      const { clusterId, member } = await callUnary(
+        modules.transport.clusterClient(id),
+        'getMemberStatus',
+        {},
+        { deadlineMs },
+      );
+      return clusterId === context.clusterId ? (member?.httpAddress ?? '') : '';
+    },
+  });
   return buildHttp({
+    ...{ origins, clusterId: context.clusterId },
     ...{ handlers, describe, eventWatch, reads, findJob, metrics, version, security, timers, logger },
     ...{ ...phase, access: modules.access, address: httpAddress, jobLogs: agents.jobLogs },
     health: { own, coordinatorId, stopping: phase.stopping, whyNoLeader: why },

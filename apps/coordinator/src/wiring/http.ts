@@ -4,14 +4,18 @@ import type { RpcSecurity } from '@synod/rpc';
 import { buildDocument } from '../http/document.js';
 import type { OpenApiDocument } from '../http/document.js';
 import type { HealthModules } from '../http/health.js';
+import type { MemberOrigins } from '../http/member-origins.js';
 import { MessageSchemas } from '../http/message-schemas.js';
 import { toProblem } from '../http/problems.js';
 import type { Route } from '../http/route.js';
 import { accessRoutes } from '../http/routes/access.js';
+import { jobSetRoutes } from '../http/routes/job-sets.js';
 import { jobRoutes } from '../http/routes/jobs.js';
+import { notificationRoutes } from '../http/routes/notifications.js';
 import { operationsRoutes } from '../http/routes/operations.js';
 import { queueRoutes } from '../http/routes/queues.js';
 import { scheduleRoutes } from '../http/routes/schedules.js';
+import { sessionRoutes } from '../http/routes/session.js';
 import { streamRoutes } from '../http/routes/streams.js';
 import type { StreamModules } from '../http/routes/streams.js';
 import { workerAndClusterRoutes } from '../http/routes/workers.js';
@@ -27,6 +31,8 @@ export interface HttpModules extends Omit<StreamModules, 'problem'> {
   readonly handlers: Readonly<Record<string, ServiceHandlers>>;
   readonly describe: ClientDoor['describe'];
   readonly access: Access;
+  readonly clusterId: string;
+  readonly origins: MemberOrigins;
   readonly health: HealthModules;
   readonly starting: () => boolean;
   readonly stopping: () => boolean;
@@ -54,11 +60,14 @@ export function describeHttp(modules: HttpModules): {
   const problem = (error: unknown) => toProblem(error, modules);
   const routes = [
     ...jobRoutes(unary, schemas),
+    ...jobSetRoutes(unary),
     ...streamRoutes({ ...modules, problem }, schemas),
     ...scheduleRoutes(unary),
     ...queueRoutes(unary),
     ...workerAndClusterRoutes(unary),
+    ...notificationRoutes(unary),
     ...accessRoutes(unary),
+    ...sessionRoutes(modules.clusterId),
     ...operationsRoutes({ ...modules, document: () => document }),
   ];
   const document = buildDocument(routes, schemas.schemas, modules.version);

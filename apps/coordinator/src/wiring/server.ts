@@ -32,6 +32,7 @@ import { jobServiceHandlers } from '../services/job-service.js';
 import { NO_LEADERSHIP } from '../services/member-status.js';
 import type { OwnStatus } from '../services/member-status.js';
 import { noteRequest } from '../services/note-request.js';
+import { notificationServiceHandlers } from '../services/notification-service.js';
 import { paxosServiceHandlers } from '../services/paxos-service.js';
 import { placementServiceHandlers } from '../services/placement-service.js';
 import { queueServiceHandlers } from '../services/queue-service.js';
@@ -47,6 +48,7 @@ import { backupSource } from './backups.js';
 import type { Backups } from './backups.js';
 import type { CatchUp } from './catch-up.js';
 import { GROUP_ID } from './durable.js';
+import type { Outcomes } from './outcomes.js';
 import type { OutsideStores } from './outside-stores.js';
 import type { Replication } from './replication.js';
 import type { Transport } from './transport.js';
@@ -65,6 +67,9 @@ export interface ServerModules {
   readonly signer: Signer | undefined;
   readonly snapshots: SnapshotSource;
   readonly address: string;
+  /** Of this coordinator's console; undefined without HTTP. */
+  readonly ownUrl: () => string | undefined;
+  readonly outcomes: Outcomes;
   readonly version: string;
   readonly security: RpcSecurity;
   readonly featureLevel: number;
@@ -114,7 +119,7 @@ export function buildClientDoor(modules: ServerModules): ClientDoor {
     propose: proposeForCallers(timedProposals(replication.propose, metrics, clock), replication.state.view),
     findJob: modules.findJob,
   };
-  const eventWatch = new EventWatch(modules.events);
+  const eventWatch = new EventWatch(modules.events, modules.findJob);
   const describe = (error: unknown): StatusDescription | undefined =>
     describeRefusal(error, () => ({
       nodeId: log.identity.nodeId,
@@ -128,7 +133,8 @@ function clientHandlers(
   modules: ServerModules,
   { context, eventWatch, describe }: Omit<ClientDoor, 'handlers'>,
 ): ClientHandlers {
-  const { agents } = modules;
+  const { agents, outcomes } = modules;
+  const wallMs = () => modules.clock.wallMs();
   return {
     JobService: jobServiceHandlers({
       ...context,
@@ -139,21 +145,23 @@ function clientHandlers(
         jobChanges: agents.jobChanges,
         history: modules.outside.finished,
       },
+      ...{ wallMs, stats: outcomes.stats, ownHistory: modules.history },
       heardWorkers: agents.heardWorkers,
       failed: (call, status) => modules.access.gate.failed(call, status),
       relayedElsewhere: () => (modules.catchUp.gap.isOpen ? completeClients(modules) : undefined),
     }),
-    QueueService: queueServiceHandlers(context),
+    QueueService: queueServiceHandlers({ ...context, wallMs }),
+    NotificationService: notificationServiceHandlers({ ...context, ...outcomes, wallMs }),
     WorkerService: workerServiceHandlers({
       ...context,
       heardWorkers: agents.heardWorkers,
-      wallMs: () => modules.clock.wallMs(),
+      wallMs,
     }),
     PlacementService: placementServiceHandlers(context),
-    ScheduleService: scheduleServiceHandlers({ ...context, wallMs: () => modules.clock.wallMs() }),
+    ScheduleService: scheduleServiceHandlers({ ...context, wallMs }),
     ClusterService: clusterHandlers(modules, context),
     AccessService: accessServiceHandlers({
-      ...{ ...context, ...modules.access, directory: modules.directory, wallMs: () => modules.clock.wallMs() },
+      ...{ ...context, ...modules.access, directory: modules.directory, wallMs },
       knowsProcesses: () => knowsProcesses(modules.security),
       peerIds: () => modules.roster.others.map(({ id }) => id),
       reportOf: (id) =>
@@ -182,6 +190,7 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
     .addService(services.WorkerService, handlers.WorkerService)
     .addService(services.PlacementService, handlers.PlacementService)
     .addService(services.ScheduleService, handlers.ScheduleService)
+    .addService(services.NotificationService, handlers.NotificationService)
     .addService(services.ClusterService, handlers.ClusterService)
     .addService(services.AccessService, handlers.AccessService)
     .addService(services.RegistryService, registryServiceHandlers(modules.nodeStore));
@@ -343,6 +352,7 @@ export function ownStatus(modules: ServerModules): OwnStatus {
   const certificate = ownCertificate(modules.security);
   return {
     ...{ role, leader, ballot },
+    httpAddress: modules.ownUrl()?.split('://')[1],
     appliedSlot: state.appliedSlot,
     stateHash: state.stateHash(),
     logBytes: log.stats().bytesOnDisk,

@@ -447,7 +447,7 @@ async function* watched({ replication, events }: CoordinatorParts, request: Wire
   await replication.reads.pass(PATIENCE_MS);
   const over = new AbortController();
   end.listener = { data: () => undefined, closed: () => over.abort() };
-  yield* new EventWatch(events).watch(query, over.signal);
+  yield* new EventWatch(events, () => Promise.resolve(undefined)).watch(query, over.signal);
 }
 
 function answerStream<Request, ResponseInput>(

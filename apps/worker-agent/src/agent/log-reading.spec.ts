@@ -79,7 +79,7 @@ function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; lo
   return made;
 }
 
-const ALL = { follow: true, stdoutPosition: '0', stderrPosition: '0', attempt: 1, lossless: false };
+const ALL = { follow: true, stdoutPosition: '0', stderrPosition: '0', attempt: 1, lossless: false, endsOnly: false };
 
 describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {

@@ -2,9 +2,11 @@ import { watch, type FSWatcher } from 'node:fs';
 import { join } from 'node:path';
 import type { Timers } from '@synod/base';
 import type { LogReading } from '@synod/rpc';
+import { LOG_END_BYTES } from '@synod/wire';
 import type { WireGetJobLogsResponseInput, WireTailLogs } from '@synod/wire';
 import { attemptDirectory, attemptKey, type DataDirectory } from '../shared/data-directory.js';
 import { OutputHold } from '../shared/output-holds.js';
+import { streamEnd } from '../shared/segments.js';
 import { StreamCursor } from './stream-cursor.js';
 
 export interface LogReadingModules {
@@ -36,14 +38,19 @@ export class FileLogReading implements LogReading {
   #turn: { isOver: boolean; readonly cancel: () => void } | undefined;
 
   constructor(
-    { tailId, jobId, attempt, follow, stdoutPosition, stderrPosition, lossless }: WireTailLogs,
+    { tailId, jobId, attempt, follow, stdoutPosition, stderrPosition, lossless, endsOnly }: WireTailLogs,
     readonly modules: LogReadingModules,
   ) {
     this.#key = attemptKey(jobId, attempt);
     this.#root = attemptDirectory(modules.directory, this.#key).root;
     this.#follow = follow;
-    this.#stdout = new StreamCursor(join(this.#root, 'stdout'), Number(stdoutPosition));
-    this.#stderr = new StreamCursor(join(this.#root, 'stderr'), Number(stderrPosition));
+    const cursorAt = (base: string, position: string): StreamCursor => {
+      if (!endsOnly) return new StreamCursor(base, Number(position));
+      const end = streamEnd(base);
+      return new StreamCursor(base, Math.max(Number(position), end - LOG_END_BYTES), end);
+    };
+    this.#stdout = cursorAt(join(this.#root, 'stdout'), stdoutPosition);
+    this.#stderr = cursorAt(join(this.#root, 'stderr'), stderrPosition);
     if (lossless) this.#hold = new OutputHold(this.#root, tailId, modules.timers);
   }
 

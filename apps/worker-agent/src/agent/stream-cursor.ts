@@ -29,6 +29,8 @@ export class StreamCursor {
     /** Path without the position: `…/stdout`. */
     readonly base: string,
     position: number,
+    /** No further piece is read from here on, however fast the job writes. */
+    private readonly end = Infinity,
   ) {
     this.#position = position;
   }
@@ -36,6 +38,7 @@ export class StreamCursor {
   /** False when there is nothing at this place, or nothing yet. @throws when its files were removed */
   fill(): boolean {
     if (this.#data.length > 0) return true;
+    if (this.#position >= this.end) return false;
     const { position, data } = readStream(this.base, this.#position, PIECE_BYTES);
     if (data.length === 0) {
       if (this.#position > 0 && listSegments(this.base).length === 0) throw new Error('the rest of the output is gone');

@@ -49,11 +49,15 @@ export function readStream(base: string, position: number, maxBytes: number): St
   }
 }
 
+/** Where a stream ends now. */
+export function streamEnd(base: string): number {
+  const last = listSegments(base).at(-1);
+  return last === undefined ? 0 : last.position + (sizeOf(last.path) ?? 0);
+}
+
 /** The last `maxBytes` of a stream. */
 export function readTail(base: string, maxBytes: number): Buffer {
-  const last = listSegments(base).at(-1);
-  if (last === undefined) return Buffer.alloc(0);
-  const end = last.position + (sizeOf(last.path) ?? 0);
+  const end = streamEnd(base);
   const pieces: Buffer[] = [];
   for (let position = Math.max(0, end - maxBytes); position < end;) {
     const piece = readStream(base, position, end - position);

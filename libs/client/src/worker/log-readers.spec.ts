@@ -68,6 +68,7 @@ function bench(logs: Readonly<Record<string, AttemptLog>>) {
         stdoutPosition: '0',
         stderrPosition: '0',
         lossless: false,
+        endsOnly: false,
         ...more,
       },
       'c1',

@@ -75,6 +75,12 @@ export function deedOf(command: Command): Deed | undefined {
       return deed('cluster', '', 'released');
     case 'noteRequest':
       return deed('cluster', command.target, 'requested', command.request);
+    case 'setNotification':
+    case 'deleteNotification':
+    case 'redriveNotification':
+      return deed('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
+    case 'reviewIncidents':
+    case 'reportMessage':
     case 'openAgentSession':
     case 'closeWorker':
     case 'evictWorker':
@@ -92,6 +98,7 @@ export function deedOf(command: Command): Deed | undefined {
   }
 }
 
+const NOTIFICATION_ACTIONS = { setNotification: 'set', deleteNotification: 'deleted', redriveNotification: 'redriven' };
 const SCHEDULING_ACTIONS = { active: 'undrained', cordoned: 'cordoned', draining: 'drained' } as const;
 
 function deed(subject: AuditSubject, target: string, action: string, detail = ''): Deed {

@@ -26,7 +26,7 @@ export function recordDeed(
 function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'submittedRange') return reply.replayed;
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
-  if (reply.type === 'scheduleChanged') return reply.change === 'unchanged';
+  if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
   return reply.type === 'refused';
 }

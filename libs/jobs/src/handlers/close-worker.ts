@@ -1,5 +1,6 @@
 import type { CloseWorker } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
+import { noteWorkerLost } from '../notifications/troubles.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { StoredReply } from '../replies.js';
@@ -26,7 +27,10 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   const jobs = [...worker.activeJobs];
   loseAttemptsOf(state, entry, worker, MESSAGES[cause](workerId), () => true, drained, neverBegun);
   const gone = cause === 'left' ? 'left' : 'lost';
-  if (gone === 'lost') noteLoss(state, entry, worker, jobs);
+  if (gone === 'lost') {
+    noteLoss(state, entry, worker, jobs);
+    noteWorkerLost(state, workerId, worker.description.host);
+  }
   state.workers.goOffline(worker, gone, state.nextOrder());
   entry.events.push({ type: 'workerChanged', workerId, incarnation: worker.incarnation, state: gone });
   return { type: 'workerClosed' };

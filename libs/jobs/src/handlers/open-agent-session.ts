@@ -1,5 +1,6 @@
 import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
+import { noteWorkerBack } from '../notifications/troubles.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
@@ -39,6 +40,7 @@ export function openAgentSession(
       reason: '',
     });
   }
+  noteWorkerBack(state, workerId);
   entry.events.push({ type: 'workerChanged', workerId, incarnation, state: 'online' });
   return { type: 'agentSessionOpened' };
 }

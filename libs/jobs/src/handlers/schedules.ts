@@ -9,6 +9,7 @@ import type {
 import type { EntryContext } from '../entry-context.js';
 import { DecisionWriter, fire } from '../firing.js';
 import { jobSpec } from '../job.js';
+import { forgetTrouble } from '../notifications/troubles.js';
 import { scheduleRules } from '../schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from '../schedule.js';
 import type { JobsState } from '../state/jobs-state.js';
@@ -43,6 +44,10 @@ export function setSchedule(
     return { type: 'scheduleChanged', revision: known.revision, change: 'unchanged' };
   }
   if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
+  if (known.rules.lateMs !== rules.lateMs || (rules.lateMs !== undefined && known.rules.timing !== rules.timing)) {
+    known.results = { ...known.results, measuredFromMs: entry.timeMs };
+    forgetTrouble(state, 'late', scheduleId);
+  }
   known.rules = rules;
   known.job = job;
   known.principal = principal;
@@ -60,6 +65,8 @@ export function deleteSchedule(
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
   state.schedules.remove(schedule);
+  forgetTrouble(state, 'failed', scheduleId);
+  forgetTrouble(state, 'late', scheduleId);
   const { revision } = schedule;
   entry.events.push({ type: 'scheduleChanged', scheduleId, revision, change: 'deleted' });
   return { type: 'scheduleChanged', revision, change: 'deleted' };

@@ -57,7 +57,7 @@ export class StateRestore {
     this.finishOrders(counters.orderCounter);
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
-    state.audit.finishRestore();
+    for (const table of [state.audit, state.notifications, state.incidents, state.outbox]) table.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw imageDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -113,6 +113,12 @@ export class StateRestore {
           return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
         case 'u':
           return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
+        case 'i':
+          return rows.incidents.restore(number, value, (row) => there(this.state.incidents.restore(row)));
+        case 'o':
+          return rows.outbox.restore(number, value, (row) => there(this.state.outbox.restore(row)));
+        case 'v':
+          return rows.notifications.restore(number, value, (row) => there(this.state.notifications.restore(row)));
         case 'x':
           return rows.access.restore(number, value, (row) => there(this.state.access.restoreMode(row)));
         case 'y':

@@ -34,6 +34,7 @@ class JobsByWord {
   }
 }
 
+const MAX_LOOKED_FOR_READY = 2_000;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
 /**
@@ -84,6 +85,15 @@ export class JobIndex {
       if (found.length >= limit || looked >= maxLooked) return { jobs: found, next: job.jobId };
     }
     return { jobs: found, next: undefined };
+  }
+
+  oldestReady(queue: string): JobEntry | undefined {
+    let looked = 0;
+    for (const job of this.queues.of(queue).ascending()) {
+      if (job.state === 'ready') return job;
+      if ((looked += 1) >= MAX_LOOKED_FOR_READY) break;
+    }
+    return undefined;
   }
 
   /** The shortest list that has all jobs of the filter. */

@@ -1,6 +1,7 @@
 import { FIRST_FEATURE_LEVEL, REVISIONS_RISE_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from '../feature-levels.js';
 import type { StateChange, StateRecord } from '../image.js';
 import type { FencingToken, JobState } from '../job.js';
+import { incidentRecord, notificationRecord, outboxMessage, placeOfIncident } from '../notifications/records.js';
 import type { JobsOptions } from '../options.js';
 import { count } from '../record/cells.js';
 import { record } from '../record/records.js';
@@ -16,6 +17,7 @@ import { IdempotencyKeys, KEY_ROWS } from './idempotency-keys.js';
 import { COUNTERS_KEY } from './image-keys.js';
 import { JOB_ROWS } from './job-entry.js';
 import { JobTable } from './job-table.js';
+import { keyedRowKind, KeyedRows } from './keyed-rows.js';
 import { MEMBERS_ROWS, MembersRow } from './members-row.js';
 import { NODE_ROWS, NodeTable } from './node-table.js';
 import { QUEUE_ROWS } from './queue-setup.js';
@@ -50,15 +52,18 @@ export type StateCounters = ValueOf<typeof stateCounters>;
 export class JobsState {
   private readonly hash = new HashSum();
   readonly rows = {
+    incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     jobs: new RowTable(JOB_ROWS, this.hash),
     keys: new RowTable(KEY_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
     members: new RowTable(MEMBERS_ROWS, this.hash),
     nodes: new RowTable(NODE_ROWS, this.hash),
+    outbox: new RowTable(keyedRowKind('o', outboxMessage), this.hash),
     queues: new RowTable(QUEUE_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
     audit: new RowTable(AUDIT_ROWS, this.hash),
+    notifications: new RowTable(keyedRowKind('v', notificationRecord), this.hash),
     workers: new RowTable(WORKER_ROWS, this.hash),
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
@@ -81,6 +86,9 @@ export class JobsState {
   readonly held: HoldRow;
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);
   readonly audit = new AuditTable(this.rows.audit);
+  readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
+  readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
+  readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 
   /** An empty state is that right after the slot from which this group counts. */
   appliedSlot: number;

@@ -3,8 +3,15 @@ import type { JobSource, JobSpec } from '../job.js';
 import { added, count, flag, text } from '../record/cells.js';
 import { list, record } from '../record/records.js';
 import type { ValueOf } from '../record/shape.js';
-import { firingDecision, scheduleRules } from '../schedule.js';
-import type { CountedOutcome, FiringDecision, ScheduleRecord, ScheduleRules, ScheduleSpec } from '../schedule.js';
+import { firingDecision, scheduleResults, scheduleRules } from '../schedule.js';
+import type {
+  CountedOutcome,
+  FiringDecision,
+  ScheduleRecord,
+  ScheduleResults,
+  ScheduleRules,
+  ScheduleSpec,
+} from '../schedule.js';
 import { Row } from './rows.js';
 import type { RowKind } from './rows.js';
 import { ScheduleLedger } from './schedule-ledger.js';
@@ -23,6 +30,7 @@ const scheduleRow = record({
   counts: record({ fired: count, caughtUp: count, skipped: count, missed: count }),
   ledger: list(firingDecision),
   source: added(jobSource),
+  results: added(scheduleResults),
 });
 /** What of a schedule is replicated. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -38,6 +46,7 @@ export class ScheduleEntry extends Row {
   principal = '';
   /** As whoever defined it said. */
   source: JobSource | undefined = undefined;
+  results: ScheduleResults | undefined = undefined;
   decidedThroughMs = 0;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
   ledger = ScheduleLedger.EMPTY;
@@ -72,6 +81,7 @@ export class ScheduleEntry extends Row {
       changedAtMs: this.changedAtMs,
       principal: this.principal,
       source: this.source,
+      results: this.results,
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
       // Most readers don't ask for it.
@@ -83,10 +93,10 @@ export class ScheduleEntry extends Row {
 
   toRow(): ScheduleRow {
     const { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs } = this;
-    const { principal, decidedThroughMs, counts } = this;
+    const { principal, decidedThroughMs, counts, source, results } = this;
     const set = { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs };
     const row = { ...set, principal, decidedThroughMs, counts, ledger: this.ledger.decisions() };
-    return this.source === undefined ? row : { ...row, source: this.source };
+    return { ...row, ...(source && { source }), ...(results && { results }) };
   }
 
   /** As `toRow` had it. */

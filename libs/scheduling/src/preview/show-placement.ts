@@ -23,6 +23,9 @@ export interface ShownPlacement {
   readonly chosen: string | undefined;
   /** The key's preference list, online workers only. */
   readonly preferred: readonly PreferredWorker[];
+  /** Where the key lies on the ring, from 0 to 1. */
+  readonly keyPlace: number;
+  readonly ringOwners: readonly string[];
 }
 
 export interface PlacementQuestion {
@@ -32,6 +35,8 @@ export interface PlacementQuestion {
   readonly placement: Placement;
   /** Workers of the preference list that are shown. */
   readonly count: number;
+  /** At how many evenly spaced places the owners of the ring are wanted. */
+  readonly ringPlaces?: number;
 }
 
 /** Who owns a key, and who would get a job of it now, by the planner's own ring and strategies. */
@@ -40,7 +45,7 @@ export function showPlacement(
   question: PlacementQuestion,
   ringOptions: Partial<RingOptions> = {},
 ): ShownPlacement {
-  const { key, queue, placement, count } = question;
+  const { key, queue, placement, count, ringPlaces = 0 } = question;
   const needs = { ...question.needs, queue };
   const workers = view.workers();
   const byId = new Map(workers.map((worker) => [worker.workerId, worker]));
@@ -62,7 +67,8 @@ export function showPlacement(
   const classes = [{ classKey: '', ...needs, jobs: [job] }];
   const hypothetical = hypotheticalView(workers, classes, (name) => view.activeInQueue(name));
   const [proposed] = new Planner({ ring: ringOptions }).plan(hypothetical, () => true, 1);
-  return { owner, chosen: proposed?.workerId, preferred };
+  const ringOwners = Array.from({ length: ringPlaces }, (_, at) => ring.ownerAt(at / ringPlaces) ?? []).flat();
+  return { owner, chosen: proposed?.workerId, preferred, keyPlace: ring.placeOf(key), ringOwners };
 }
 
 function verdictOf(worker: WorkerRecord, needs: WorkerNeeds): PlacementVerdict {

@@ -9,6 +9,7 @@ import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, Back
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from './synod/v1/BackfillScheduleResponse.js';
 import type { BootstrapTokenRequest as _synod_v1_BootstrapTokenRequest, BootstrapTokenRequest__Output as _synod_v1_BootstrapTokenRequest__Output } from './synod/v1/BootstrapTokenRequest.js';
 import type { BootstrapTokenResponse as _synod_v1_BootstrapTokenResponse, BootstrapTokenResponse__Output as _synod_v1_BootstrapTokenResponse__Output } from './synod/v1/BootstrapTokenResponse.js';
+import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _synod_v1_CalendarRow__Output } from './synod/v1/CalendarRow.js';
 import type { CreateTokenRequest as _synod_v1_CreateTokenRequest, CreateTokenRequest__Output as _synod_v1_CreateTokenRequest__Output } from './synod/v1/CreateTokenRequest.js';
 import type { CreateTokenResponse as _synod_v1_CreateTokenResponse, CreateTokenResponse__Output as _synod_v1_CreateTokenResponse__Output } from './synod/v1/CreateTokenResponse.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
@@ -20,6 +21,8 @@ import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_Exec
 import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from './synod/v1/FiringDecision.js';
 import type { GetAccessReportRequest as _synod_v1_GetAccessReportRequest, GetAccessReportRequest__Output as _synod_v1_GetAccessReportRequest__Output } from './synod/v1/GetAccessReportRequest.js';
 import type { GetAccessReportResponse as _synod_v1_GetAccessReportResponse, GetAccessReportResponse__Output as _synod_v1_GetAccessReportResponse__Output } from './synod/v1/GetAccessReportResponse.js';
+import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from './synod/v1/GetCalendarRequest.js';
+import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from './synod/v1/GetCalendarResponse.js';
 import type { GetCallerRequest as _synod_v1_GetCallerRequest, GetCallerRequest__Output as _synod_v1_GetCallerRequest__Output } from './synod/v1/GetCallerRequest.js';
 import type { GetCallerResponse as _synod_v1_GetCallerResponse, GetCallerResponse__Output as _synod_v1_GetCallerResponse__Output } from './synod/v1/GetCallerResponse.js';
 import type { GetQueueRequest as _synod_v1_GetQueueRequest, GetQueueRequest__Output as _synod_v1_GetQueueRequest__Output } from './synod/v1/GetQueueRequest.js';
@@ -39,6 +42,7 @@ import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedu
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListTokensRequest as _synod_v1_ListTokensRequest, ListTokensRequest__Output as _synod_v1_ListTokensRequest__Output } from './synod/v1/ListTokensRequest.js';
 import type { ListTokensResponse as _synod_v1_ListTokensResponse, ListTokensResponse__Output as _synod_v1_ListTokensResponse__Output } from './synod/v1/ListTokensResponse.js';
+import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
 import type { PauseQueueRequest as _synod_v1_PauseQueueRequest, PauseQueueRequest__Output as _synod_v1_PauseQueueRequest__Output } from './synod/v1/PauseQueueRequest.js';
 import type { PauseQueueResponse as _synod_v1_PauseQueueResponse, PauseQueueResponse__Output as _synod_v1_PauseQueueResponse__Output } from './synod/v1/PauseQueueResponse.js';
 import type { PauseScheduleRequest as _synod_v1_PauseScheduleRequest, PauseScheduleRequest__Output as _synod_v1_PauseScheduleRequest__Output } from './synod/v1/PauseScheduleRequest.js';
@@ -63,6 +67,7 @@ import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _syno
 import type { RevokeTokenRequest as _synod_v1_RevokeTokenRequest, RevokeTokenRequest__Output as _synod_v1_RevokeTokenRequest__Output } from './synod/v1/RevokeTokenRequest.js';
 import type { RevokeTokenResponse as _synod_v1_RevokeTokenResponse, RevokeTokenResponse__Output as _synod_v1_RevokeTokenResponse__Output } from './synod/v1/RevokeTokenResponse.js';
 import type { Schedule as _synod_v1_Schedule, Schedule__Output as _synod_v1_Schedule__Output } from './synod/v1/Schedule.js';
+import type { ScheduleResult as _synod_v1_ScheduleResult, ScheduleResult__Output as _synod_v1_ScheduleResult__Output } from './synod/v1/ScheduleResult.js';
 import type { ScheduleServiceClient as _synod_v1_ScheduleServiceClient, ScheduleServiceDefinition as _synod_v1_ScheduleServiceDefinition } from './synod/v1/ScheduleService.js';
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from './synod/v1/ScheduleSpec.js';
 import type { SetAccessRequest as _synod_v1_SetAccessRequest, SetAccessRequest__Output as _synod_v1_SetAccessRequest__Output } from './synod/v1/SetAccessRequest.js';
@@ -96,6 +101,7 @@ export interface ProtoGrpcType {
       Backoff: EnumTypeDefinition
       BootstrapTokenRequest: MessageTypeDefinition<_synod_v1_BootstrapTokenRequest, _synod_v1_BootstrapTokenRequest__Output>
       BootstrapTokenResponse: MessageTypeDefinition<_synod_v1_BootstrapTokenResponse, _synod_v1_BootstrapTokenResponse__Output>
+      CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
       CatchUpPolicy: EnumTypeDefinition
       CreateTokenRequest: MessageTypeDefinition<_synod_v1_CreateTokenRequest, _synod_v1_CreateTokenRequest__Output>
       CreateTokenResponse: MessageTypeDefinition<_synod_v1_CreateTokenResponse, _synod_v1_CreateTokenResponse__Output>
@@ -112,6 +118,8 @@ export interface ProtoGrpcType {
       FiringOutcome: EnumTypeDefinition
       GetAccessReportRequest: MessageTypeDefinition<_synod_v1_GetAccessReportRequest, _synod_v1_GetAccessReportRequest__Output>
       GetAccessReportResponse: MessageTypeDefinition<_synod_v1_GetAccessReportResponse, _synod_v1_GetAccessReportResponse__Output>
+      GetCalendarRequest: MessageTypeDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarRequest__Output>
+      GetCalendarResponse: MessageTypeDefinition<_synod_v1_GetCalendarResponse, _synod_v1_GetCalendarResponse__Output>
       GetCallerRequest: MessageTypeDefinition<_synod_v1_GetCallerRequest, _synod_v1_GetCallerRequest__Output>
       GetCallerResponse: MessageTypeDefinition<_synod_v1_GetCallerResponse, _synod_v1_GetCallerResponse__Output>
       GetQueueRequest: MessageTypeDefinition<_synod_v1_GetQueueRequest, _synod_v1_GetQueueRequest__Output>
@@ -134,6 +142,7 @@ export interface ProtoGrpcType {
       ListTokensRequest: MessageTypeDefinition<_synod_v1_ListTokensRequest, _synod_v1_ListTokensRequest__Output>
       ListTokensResponse: MessageTypeDefinition<_synod_v1_ListTokensResponse, _synod_v1_ListTokensResponse__Output>
       OverlapPolicy: EnumTypeDefinition
+      PastTime: MessageTypeDefinition<_synod_v1_PastTime, _synod_v1_PastTime__Output>
       PauseQueueRequest: MessageTypeDefinition<_synod_v1_PauseQueueRequest, _synod_v1_PauseQueueRequest__Output>
       PauseQueueResponse: MessageTypeDefinition<_synod_v1_PauseQueueResponse, _synod_v1_PauseQueueResponse__Output>
       PauseScheduleRequest: MessageTypeDefinition<_synod_v1_PauseScheduleRequest, _synod_v1_PauseScheduleRequest__Output>
@@ -159,6 +168,7 @@ export interface ProtoGrpcType {
       RevokeTokenRequest: MessageTypeDefinition<_synod_v1_RevokeTokenRequest, _synod_v1_RevokeTokenRequest__Output>
       RevokeTokenResponse: MessageTypeDefinition<_synod_v1_RevokeTokenResponse, _synod_v1_RevokeTokenResponse__Output>
       Schedule: MessageTypeDefinition<_synod_v1_Schedule, _synod_v1_Schedule__Output>
+      ScheduleResult: MessageTypeDefinition<_synod_v1_ScheduleResult, _synod_v1_ScheduleResult__Output>
       ScheduleService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ScheduleServiceClient> & { service: _synod_v1_ScheduleServiceDefinition }
       ScheduleSpec: MessageTypeDefinition<_synod_v1_ScheduleSpec, _synod_v1_ScheduleSpec__Output>
       SetAccessRequest: MessageTypeDefinition<_synod_v1_SetAccessRequest, _synod_v1_SetAccessRequest__Output>

@@ -11,10 +11,14 @@ import type {
   WireBackfillScheduleRequestInput,
   WireBackupStatus,
   WireBallot,
+  WireCalendarRow,
   WireCheckFenceResponse,
+  WireCountJobsRequestInput,
+  WireCountJobsResponse,
   WireCreateTokenRequestInput,
   WireCronTiming,
   WireCronTimingInput,
+  WireDurations,
   WireEvent,
   WireExecLimits,
   WireExecLimitsInput,
@@ -26,26 +30,37 @@ import type {
   WireGetAccessReportResponse,
   WireGetCallerResponse,
   WireGetClusterStatusResponse,
+  WireGetJobLinesRequestInput,
+  WireGetJobLinesResponse,
   WireGetJobLogsResponse,
+  WireGetStatsResponse,
   WireHandlerTask,
   WireHandlerTaskInput,
   WireHindrance,
   WireHold,
   WireHttpTask,
   WireHttpTaskInput,
+  WireIncident,
   WireIntervalTiming,
   WireIntervalTimingInput,
   WireInviteMemberResponse,
   WireJob,
+  WireJobCount,
+  WireJobFilterInput,
   WireJobInput,
   WireJobSpec,
   WireJobSpecInput,
   WireKeyMove,
   WireListAuditRequestInput,
   WireListJobsRequestInput,
+  WireLogLine,
+  WireLogSpan,
   WireLogTime,
   WireMember,
   WireNodeInput,
+  WireNotification,
+  WireNotificationSpec,
+  WirePastTime,
   WirePlacementOptions,
   WirePlacementOptionsInput,
   WirePreferredWorker,
@@ -63,6 +78,8 @@ import type {
   WireRetryPolicyInput,
   WireSchedule,
   WireScheduleInput,
+  WireScheduleResult,
+  WireScheduleResultInput,
   WireScheduleSpec,
   WireScheduleSpecInput,
   WireSetAccessRequestInput,
@@ -74,6 +91,7 @@ import type {
   WireSimulatePlacementRequestInput,
   WireSimulatePlacementResponse,
   WireSnapshotProgress,
+  WireStatsPoint,
   WireStatusRange,
   WireStatusRangeInput,
   WireStoreStatus,
@@ -84,6 +102,7 @@ import type {
   WireTriggerScheduleResponse,
   WireUlimit,
   WireUlimitInput,
+  WireUnsentMessage,
   WireWorker,
   WireWorkerEffect,
   WireWorkerInput,
@@ -99,19 +118,19 @@ type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 function wordsByName<Name extends string>(names: Readonly<Record<Name, string>>): Readonly<Record<string, Name>> {
   return Object.fromEntries(Object.entries(names).map(([word, name]) => [name as string, word as Name]));
 }
+const LOG_STREAM = /* @__PURE__ */ wordsByName(WORDS.LogStream);
 const JOB_STATE = /* @__PURE__ */ wordsByName(WORDS.JobState);
+const FIRING_ORIGIN = /* @__PURE__ */ wordsByName(WORDS.FiringOrigin);
+const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(WORDS.FiringOutcome);
 const WAIT_REASON = /* @__PURE__ */ wordsByName(WORDS.WaitReason);
 const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(WORDS.PlacementPolicy);
 const EXECUTION_MODE = /* @__PURE__ */ wordsByName(WORDS.ExecutionMode);
 const LIMITS_POLICY = /* @__PURE__ */ wordsByName(WORDS.LimitsPolicy);
 const BACKOFF = /* @__PURE__ */ wordsByName(WORDS.Backoff);
 const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(WORDS.AttemptState);
-const LOG_STREAM = /* @__PURE__ */ wordsByName(WORDS.LogStream);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(WORDS.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(WORDS.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(WORDS.DstRule);
-const FIRING_ORIGIN = /* @__PURE__ */ wordsByName(WORDS.FiringOrigin);
-const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(WORDS.FiringOutcome);
 const WORKER_STATE = /* @__PURE__ */ wordsByName(WORDS.WorkerState);
 const WORKER_SCHEDULING = /* @__PURE__ */ wordsByName(WORDS.WorkerScheduling);
 const MEMBER_ROLE = /* @__PURE__ */ wordsByName(WORDS.MemberRole);
@@ -136,6 +155,272 @@ function numbers(map: Readonly<Record<string, string>>): Readonly<Record<string,
 
 function isFilled(map: object): boolean {
   return Object.keys(map).length > 0;
+}
+
+export interface ReadCountJobsResponse {
+  readonly total: number;
+  readonly groups: readonly (ReadJobCount)[];
+  readonly partial: boolean;
+}
+
+export function readCountJobsResponse(wire: WireCountJobsResponse): ReadCountJobsResponse {
+  return {
+    total: Number(wire.total),
+    groups: wire.groups.map(readJobCount),
+    partial: wire.partial,
+  };
+}
+
+export interface ReadJobCount {
+  readonly key: string;
+  readonly count: number;
+}
+
+export function readJobCount(wire: WireJobCount): ReadJobCount {
+  return {
+    key: wire.key,
+    count: Number(wire.count),
+  };
+}
+
+export interface ReadGetStatsResponse {
+  readonly points: readonly (ReadStatsPoint)[];
+  readonly total: ReadStatsPoint | undefined;
+  readonly lastFailedJobId: string;
+  readonly partial: boolean;
+}
+
+export function readGetStatsResponse(wire: WireGetStatsResponse): ReadGetStatsResponse {
+  return {
+    points: wire.points.map(readStatsPoint),
+    total: wire.total ? readStatsPoint(wire.total) : undefined,
+    lastFailedJobId: wire.lastFailedJobId,
+    partial: wire.partial,
+  };
+}
+
+export interface ReadStatsPoint {
+  readonly startMs: number;
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly cancelled: number;
+  readonly expired: number;
+  readonly wait: ReadDurations | undefined;
+  readonly duration: ReadDurations | undefined;
+}
+
+export function readStatsPoint(wire: WireStatsPoint): ReadStatsPoint {
+  return {
+    startMs: Number(wire.startMs),
+    succeeded: wire.succeeded,
+    failed: wire.failed,
+    cancelled: wire.cancelled,
+    expired: wire.expired,
+    wait: wire.wait ? readDurations(wire.wait) : undefined,
+    duration: wire.duration ? readDurations(wire.duration) : undefined,
+  };
+}
+
+export interface ReadDurations {
+  readonly meanMs: number;
+  readonly p50Ms: number;
+  readonly p95Ms: number;
+  readonly maxMs: number;
+}
+
+export function readDurations(wire: WireDurations): ReadDurations {
+  return {
+    meanMs: Number(wire.meanMs),
+    p50Ms: Number(wire.p50Ms),
+    p95Ms: Number(wire.p95Ms),
+    maxMs: Number(wire.maxMs),
+  };
+}
+
+export interface ReadGetJobLinesResponse {
+  readonly attempt: number;
+  readonly lines: readonly (ReadLogLine)[];
+  readonly stdout: ReadLogSpan | undefined;
+  readonly stderr: ReadLogSpan | undefined;
+  readonly ended: boolean;
+  readonly more: boolean;
+}
+
+export function readGetJobLinesResponse(wire: WireGetJobLinesResponse): ReadGetJobLinesResponse {
+  return {
+    attempt: wire.attempt,
+    lines: wire.lines.map(readLogLine),
+    stdout: wire.stdout ? readLogSpan(wire.stdout) : undefined,
+    stderr: wire.stderr ? readLogSpan(wire.stderr) : undefined,
+    ended: wire.ended,
+    more: wire.more,
+  };
+}
+
+export interface ReadLogLine {
+  readonly stream: Word<'LogStream'> | 'stdout';
+  readonly position: number;
+  readonly text: string;
+  readonly timeMs: number | undefined;
+  readonly partial: boolean;
+}
+
+export function readLogLine(wire: WireLogLine): ReadLogLine {
+  return {
+    stream: LOG_STREAM[wire.stream] ?? 'stdout',
+    position: Number(wire.position),
+    text: wire.text,
+    timeMs: wire.timeMs === undefined ? undefined : Number(wire.timeMs),
+    partial: wire.partial,
+  };
+}
+
+export interface ReadLogSpan {
+  readonly from: number;
+  readonly to: number;
+  readonly sizeBytes: number;
+  readonly truncated: boolean;
+}
+
+export function readLogSpan(wire: WireLogSpan): ReadLogSpan {
+  return {
+    from: Number(wire.from),
+    to: Number(wire.to),
+    sizeBytes: Number(wire.sizeBytes),
+    truncated: wire.truncated,
+  };
+}
+
+export interface ReadCalendarRow {
+  readonly scheduleId: string;
+  readonly past: readonly (ReadPastTime)[];
+  readonly knownFromMs: number | undefined;
+  readonly comingMs: readonly (number)[];
+  readonly moreComing: boolean;
+}
+
+export function readCalendarRow(wire: WireCalendarRow): ReadCalendarRow {
+  return {
+    scheduleId: wire.scheduleId,
+    past: wire.past.map(readPastTime),
+    knownFromMs: wire.knownFromMs === undefined ? undefined : Number(wire.knownFromMs),
+    comingMs: wire.comingMs.map(Number),
+    moreComing: wire.moreComing,
+  };
+}
+
+export interface ReadPastTime {
+  readonly decision: ReadFiringDecision | undefined;
+  readonly jobState: Word<'JobState'> | 'unknown' | undefined;
+}
+
+export function readPastTime(wire: WirePastTime): ReadPastTime {
+  return {
+    decision: wire.decision ? readFiringDecision(wire.decision) : undefined,
+    jobState: wire.jobState === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.jobState] ?? 'unknown'),
+  };
+}
+
+export interface ReadFiringDecision {
+  readonly origin: Word<'FiringOrigin'> | 'timer';
+  readonly outcome: Word<'FiringOutcome'> | 'skipped';
+  readonly reason: string;
+  readonly fromMs: number;
+  readonly throughMs: number;
+  readonly count: number;
+  readonly jobId: string | undefined;
+  readonly decidedAtMs: number;
+}
+
+export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision {
+  return {
+    origin: FIRING_ORIGIN[wire.origin] ?? 'timer',
+    outcome: FIRING_OUTCOME[wire.outcome] ?? 'skipped',
+    reason: wire.reason,
+    fromMs: Number(wire.fromMs),
+    throughMs: Number(wire.throughMs),
+    count: Number(wire.count),
+    jobId: wire.jobId || undefined,
+    decidedAtMs: Number(wire.decidedAtMs),
+  };
+}
+
+export interface ReadNotification {
+  readonly name: string;
+  readonly spec: ReadNotificationSpec | undefined;
+  readonly incidents: readonly (ReadIncident)[];
+  readonly unsent: readonly (ReadUnsentMessage)[];
+  readonly dropped: number;
+}
+
+export function readNotification(wire: WireNotification): ReadNotification {
+  return {
+    name: wire.name,
+    spec: wire.spec ? readNotificationSpec(wire.spec) : undefined,
+    incidents: wire.incidents.map(readIncident),
+    unsent: wire.unsent.map(readUnsentMessage),
+    dropped: Number(wire.dropped),
+  };
+}
+
+export interface ReadNotificationSpec {
+  readonly to: readonly (string)[];
+  readonly on: readonly (string)[];
+  readonly queue: string;
+  readonly schedule: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly signingKey: string;
+}
+
+export function readNotificationSpec(wire: WireNotificationSpec): ReadNotificationSpec {
+  return {
+    to: wire.to,
+    on: wire.on,
+    queue: wire.queue,
+    schedule: wire.schedule,
+    labels: wire.labels,
+    signingKey: wire.signingKey,
+  };
+}
+
+export interface ReadIncident {
+  readonly incidentKey: string;
+  readonly trouble: string;
+  readonly subject: string;
+  readonly sinceMs: number;
+  readonly count: number;
+}
+
+export function readIncident(wire: WireIncident): ReadIncident {
+  return {
+    incidentKey: wire.incidentKey,
+    trouble: wire.trouble,
+    subject: wire.subject,
+    sinceMs: Number(wire.sinceMs),
+    count: Number(wire.count),
+  };
+}
+
+export interface ReadUnsentMessage {
+  readonly id: string;
+  readonly to: string;
+  readonly title: string;
+  readonly timeMs: number;
+  readonly failedTries: number;
+  readonly error: string;
+  readonly nextTryMs: number | undefined;
+}
+
+export function readUnsentMessage(wire: WireUnsentMessage): ReadUnsentMessage {
+  return {
+    id: wire.id,
+    to: wire.to,
+    title: wire.title,
+    timeMs: Number(wire.timeMs),
+    failedTries: wire.failedTries,
+    error: wire.error,
+    nextTryMs: wire.nextTryMs === undefined ? undefined : Number(wire.nextTryMs),
+  };
 }
 
 export interface ReadJob {
@@ -550,6 +835,7 @@ export interface ReadQueue {
   readonly waitingForKey: number;
   readonly tokens: number | undefined;
   readonly nextTokenMs: number | undefined;
+  readonly oldestReadyMs: number | undefined;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -566,6 +852,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     waitingForKey: wire.waitingForKey,
     tokens: wire.tokens,
     nextTokenMs: wire.nextTokenMs === undefined ? undefined : Number(wire.nextTokenMs),
+    oldestReadyMs: wire.oldestReadyMs === undefined ? undefined : Number(wire.oldestReadyMs),
   };
 }
 
@@ -621,6 +908,9 @@ export interface ReadSchedule {
   readonly waitingJobIds: readonly (string)[];
   readonly submitter: string;
   readonly file: string;
+  readonly lastResult: ReadScheduleResult | undefined;
+  readonly lastSuccessMs: number | undefined;
+  readonly lateSinceMs: number | undefined;
 }
 
 export function readSchedule(wire: WireSchedule): ReadSchedule {
@@ -644,6 +934,9 @@ export function readSchedule(wire: WireSchedule): ReadSchedule {
     waitingJobIds: wire.waitingJobIds,
     submitter: wire.submitter,
     file: wire.file,
+    lastResult: wire.lastResult ? readScheduleResult(wire.lastResult) : undefined,
+    lastSuccessMs: wire.lastSuccessMs === undefined ? undefined : Number(wire.lastSuccessMs),
+    lateSinceMs: wire.lateSinceMs === undefined ? undefined : Number(wire.lateSinceMs),
   };
 }
 
@@ -661,6 +954,7 @@ export interface ReadScheduleSpec {
   readonly dst?: Word<'DstRule'>;
   readonly everyMs?: number;
   readonly offsetMs?: number;
+  readonly lateMs?: number;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -675,6 +969,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (dst !== undefined) read.dst = dst;
   if (wire.everyMs !== undefined) read.everyMs = Number(wire.everyMs);
   if (wire.offsetMs !== undefined) read.offsetMs = Number(wire.offsetMs);
+  if (wire.lateMs !== undefined) read.lateMs = Number(wire.lateMs);
   return read;
 }
 
@@ -716,27 +1011,17 @@ export function readIntervalTiming(wire: WireIntervalTiming): ReadIntervalTiming
   };
 }
 
-export interface ReadFiringDecision {
-  readonly origin: Word<'FiringOrigin'> | 'timer';
-  readonly outcome: Word<'FiringOutcome'> | 'skipped';
-  readonly reason: string;
-  readonly fromMs: number;
-  readonly throughMs: number;
-  readonly count: number;
-  readonly jobId: string | undefined;
-  readonly decidedAtMs: number;
+export interface ReadScheduleResult {
+  readonly jobId: string;
+  readonly state: Word<'JobState'> | 'unknown';
+  readonly finishedAtMs: number;
 }
 
-export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision {
+export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult {
   return {
-    origin: FIRING_ORIGIN[wire.origin] ?? 'timer',
-    outcome: FIRING_OUTCOME[wire.outcome] ?? 'skipped',
-    reason: wire.reason,
-    fromMs: Number(wire.fromMs),
-    throughMs: Number(wire.throughMs),
-    count: Number(wire.count),
-    jobId: wire.jobId || undefined,
-    decidedAtMs: Number(wire.decidedAtMs),
+    jobId: wire.jobId,
+    state: JOB_STATE[wire.state] ?? 'unknown',
+    finishedAtMs: Number(wire.finishedAtMs),
   };
 }
 
@@ -867,6 +1152,7 @@ export interface ReadMember {
   readonly learner: boolean;
   readonly certificateExpiresAtMs: number | undefined;
   readonly stores: readonly (ReadStoreStatus)[];
+  readonly httpAddress: string;
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -897,6 +1183,7 @@ export function readMember(wire: WireMember): ReadMember {
     learner: wire.learner,
     certificateExpiresAtMs: wire.certificateExpiresAtMs === undefined ? undefined : Number(wire.certificateExpiresAtMs),
     stores: wire.stores.map(readStoreStatus),
+    httpAddress: wire.httpAddress,
   };
 }
 
@@ -1040,6 +1327,8 @@ export interface ReadShowPlacementResponse {
   readonly owner: string | undefined;
   readonly chosen: string | undefined;
   readonly preferred: readonly (ReadPreferredWorker)[];
+  readonly keyPlace: number;
+  readonly ringOwners: readonly (string)[];
 }
 
 export function readShowPlacementResponse(wire: WireShowPlacementResponse): ReadShowPlacementResponse {
@@ -1047,6 +1336,8 @@ export function readShowPlacementResponse(wire: WireShowPlacementResponse): Read
     owner: wire.owner || undefined,
     chosen: wire.chosen || undefined,
     preferred: wire.preferred.map(readPreferredWorker),
+    keyPlace: wire.keyPlace,
+    ringOwners: wire.ringOwners,
   };
 }
 
@@ -1140,6 +1431,7 @@ export interface ReadGetCallerResponse {
   readonly access: Word<'AccessMode'> | 'unknown';
   readonly principal: string;
   readonly token: ReadAccessToken | undefined;
+  readonly methods: readonly (string)[];
 }
 
 export function readGetCallerResponse(wire: WireGetCallerResponse): ReadGetCallerResponse {
@@ -1147,6 +1439,7 @@ export function readGetCallerResponse(wire: WireGetCallerResponse): ReadGetCalle
     access: ACCESS_MODE[wire.access] ?? 'unknown',
     principal: wire.principal,
     token: wire.token ? readAccessToken(wire.token) : undefined,
+    methods: wire.methods,
   };
 }
 
@@ -1239,6 +1532,69 @@ export function readAuditRecord(wire: WireAuditRecord): ReadAuditRecord {
     count: Number(wire.count),
     formerSchedule: wire.formerSchedule ? readScheduleSpec(wire.formerSchedule) : undefined,
     formerQueue: wire.formerQueue ? readQueueSettings(wire.formerQueue) : undefined,
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenJobFilter {
+  readonly states?: readonly (Word<'JobState'>)[] | undefined;
+  readonly queue?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly schedule?: string | undefined;
+  readonly worker?: string | undefined;
+  readonly sinceMs?: number | string | undefined;
+  readonly untilMs?: number | string | undefined;
+  readonly text?: string | undefined;
+}
+
+export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
+  return {
+    states: given.states?.map((word) => WORDS.JobState[word]),
+    queue: given.queue,
+    labels: given.labels,
+    schedule: given.schedule,
+    worker: given.worker,
+    sinceMs: given.sinceMs,
+    untilMs: given.untilMs,
+    text: given.text,
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenCountJobsRequest {
+  readonly filter?: GivenJobFilter | null | undefined;
+  readonly groupBy?: Word<'JobGrouping'> | undefined;
+}
+
+export function writeCountJobsRequest(given: GivenCountJobsRequest): WireCountJobsRequestInput {
+  return {
+    filter: given.filter && writeJobFilter(given.filter),
+    groupBy: given.groupBy && WORDS.JobGrouping[given.groupBy],
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenGetJobLinesRequest {
+  readonly jobId?: string | undefined;
+  readonly attempt?: number | undefined;
+  readonly stream?: Word<'LogStream'> | undefined;
+  readonly stdoutPosition?: number | string | undefined;
+  readonly stderrPosition?: number | string | undefined;
+  readonly limit?: number | undefined;
+  readonly tail?: number | undefined;
+  readonly search?: string | undefined;
+}
+
+export function writeGetJobLinesRequest(given: GivenGetJobLinesRequest): WireGetJobLinesRequestInput {
+  return {
+    jobId: given.jobId,
+    attempt: given.attempt,
+    stream: given.stream && WORDS.LogStream[given.stream],
+    stdoutPosition: given.stdoutPosition,
+    stderrPosition: given.stderrPosition,
+    limit: given.limit,
+    tail: given.tail,
+    search: given.search,
   };
 }
 
@@ -1462,6 +1818,7 @@ export interface GivenListJobsRequest {
   readonly states?: readonly (Word<'JobState'>)[] | undefined;
   readonly queue?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly text?: string | undefined;
   readonly schedule?: string | undefined;
   readonly worker?: string | undefined;
   readonly sinceMs?: number | string | undefined;
@@ -1476,6 +1833,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     states: given.states?.map((word) => WORDS.JobState[word]),
     queue: given.queue,
     labels: given.labels,
+    text: given.text,
     schedule: given.schedule,
     worker: given.worker,
     sinceMs: given.sinceMs,
@@ -1493,6 +1851,7 @@ export interface GivenShowPlacementRequest {
   readonly workerLabels?: Readonly<Record<string, string>> | undefined;
   readonly handler?: string | undefined;
   readonly count?: number | undefined;
+  readonly ringPlaces?: number | undefined;
 }
 
 export function writeShowPlacementRequest(given: GivenShowPlacementRequest): WireShowPlacementRequestInput {
@@ -1504,6 +1863,7 @@ export function writeShowPlacementRequest(given: GivenShowPlacementRequest): Wir
     workerLabels: given.workerLabels,
     handler: given.handler,
     count: given.count,
+    ringPlaces: given.ringPlaces,
   };
 }
 
@@ -1583,6 +1943,7 @@ export interface GivenScheduleSpec {
   readonly dst?: Word<'DstRule'> | undefined;
   readonly everyMs?: number | string | undefined;
   readonly offsetMs?: number | string | undefined;
+  readonly lateMs?: number | string | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -1600,6 +1961,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     dst: given.dst && WORDS.DstRule[given.dst],
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
+    lateMs: given.lateMs,
   };
 }
 
@@ -1964,6 +2326,7 @@ export interface GivenQueue {
   readonly waitingForKey?: number | undefined;
   readonly tokens?: number | undefined;
   readonly nextTokenMs?: number | string | undefined;
+  readonly oldestReadyMs?: number | string | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -1980,6 +2343,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     waitingForKey: given.waitingForKey,
     tokens: given.tokens,
     nextTokenMs: given.nextTokenMs,
+    oldestReadyMs: given.oldestReadyMs,
   };
 }
 
@@ -2004,6 +2368,9 @@ export interface GivenSchedule {
   readonly waitingJobIds?: readonly (string)[] | undefined;
   readonly submitter?: string | undefined;
   readonly file?: string | undefined;
+  readonly lastResult?: GivenScheduleResult | null | undefined;
+  readonly lastSuccessMs?: number | string | undefined;
+  readonly lateSinceMs?: number | string | undefined;
 }
 
 export function writeSchedule(given: GivenSchedule): WireScheduleInput {
@@ -2027,6 +2394,9 @@ export function writeSchedule(given: GivenSchedule): WireScheduleInput {
     waitingJobIds: given.waitingJobIds,
     submitter: given.submitter,
     file: given.file,
+    lastResult: given.lastResult && writeScheduleResult(given.lastResult),
+    lastSuccessMs: given.lastSuccessMs,
+    lateSinceMs: given.lateSinceMs,
   };
 }
 
@@ -2052,6 +2422,21 @@ export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecis
     count: given.count,
     jobId: given.jobId,
     decidedAtMs: given.decidedAtMs,
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenScheduleResult {
+  readonly jobId?: string | undefined;
+  readonly state?: Word<'JobState'> | undefined;
+  readonly finishedAtMs?: number | string | undefined;
+}
+
+export function writeScheduleResult(given: GivenScheduleResult): WireScheduleResultInput {
+  return {
+    jobId: given.jobId,
+    state: given.state && WORDS.JobState[given.state],
+    finishedAtMs: given.finishedAtMs,
   };
 }
 

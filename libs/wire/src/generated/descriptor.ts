@@ -518,6 +518,11 @@ const schema: unknown = {
                 "token": {
                   "type": "AccessToken",
                   "id": 3
+                },
+                "methods": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
                 }
               }
             },
@@ -783,6 +788,11 @@ const schema: unknown = {
                   "oneof": [
                     "nextTokenMs"
                   ]
+                },
+                "_oldestReadyMs": {
+                  "oneof": [
+                    "oldestReadyMs"
+                  ]
                 }
               },
               "fields": {
@@ -836,6 +846,13 @@ const schema: unknown = {
                 "nextTokenMs": {
                   "type": "int64",
                   "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "oldestReadyMs": {
+                  "type": "uint64",
+                  "id": 13,
                   "options": {
                     "proto3_optional": true
                   }
@@ -1762,6 +1779,10 @@ const schema: unknown = {
                 "PreviewSchedule": {
                   "requestType": "PreviewScheduleRequest",
                   "responseType": "PreviewScheduleResponse"
+                },
+                "GetCalendar": {
+                  "requestType": "GetCalendarRequest",
+                  "responseType": "GetCalendarResponse"
                 }
               }
             },
@@ -1873,6 +1894,11 @@ const schema: unknown = {
                   "oneof": [
                     "offsetMs"
                   ]
+                },
+                "_lateMs": {
+                  "oneof": [
+                    "lateMs"
+                  ]
                 }
               },
               "fields": {
@@ -1945,6 +1971,13 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "lateMs": {
+                  "type": "uint64",
+                  "id": 20,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2007,6 +2040,16 @@ const schema: unknown = {
                 "_nextNominalMs": {
                   "oneof": [
                     "nextNominalMs"
+                  ]
+                },
+                "_lastSuccessMs": {
+                  "oneof": [
+                    "lastSuccessMs"
+                  ]
+                },
+                "_lateSinceMs": {
+                  "oneof": [
+                    "lateSinceMs"
                   ]
                 }
               },
@@ -2092,6 +2135,40 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 19
+                },
+                "lastResult": {
+                  "type": "ScheduleResult",
+                  "id": 20
+                },
+                "lastSuccessMs": {
+                  "type": "int64",
+                  "id": 21,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "lateSinceMs": {
+                  "type": "int64",
+                  "id": 22,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "ScheduleResult": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "state": {
+                  "type": "JobState",
+                  "id": 2
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 3
                 }
               }
             },
@@ -2423,6 +2500,105 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "int64",
                   "id": 1
+                }
+              }
+            },
+            "GetCalendarRequest": {
+              "oneofs": {
+                "_fromMs": {
+                  "oneof": [
+                    "fromMs"
+                  ]
+                },
+                "_toMs": {
+                  "oneof": [
+                    "toMs"
+                  ]
+                }
+              },
+              "fields": {
+                "fromMs": {
+                  "type": "int64",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "toMs": {
+                  "type": "int64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "scheduleId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "GetCalendarResponse": {
+              "fields": {
+                "schedules": {
+                  "rule": "repeated",
+                  "type": "CalendarRow",
+                  "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "CalendarRow": {
+              "oneofs": {
+                "_knownFromMs": {
+                  "oneof": [
+                    "knownFromMs"
+                  ]
+                }
+              },
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "past": {
+                  "rule": "repeated",
+                  "type": "PastTime",
+                  "id": 2
+                },
+                "knownFromMs": {
+                  "type": "int64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "comingMs": {
+                  "rule": "repeated",
+                  "type": "int64",
+                  "id": 4
+                },
+                "moreComing": {
+                  "type": "bool",
+                  "id": 5
+                }
+              }
+            },
+            "PastTime": {
+              "fields": {
+                "decision": {
+                  "type": "FiringDecision",
+                  "id": 1
+                },
+                "jobState": {
+                  "type": "JobState",
+                  "id": 2
                 }
               }
             },
@@ -2855,6 +3031,10 @@ const schema: unknown = {
                 "lossless": {
                   "type": "bool",
                   "id": 7
+                },
+                "endsOnly": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },
@@ -2956,6 +3136,34 @@ const schema: unknown = {
                 "ListJobs": {
                   "requestType": "ListJobsRequest",
                   "responseType": "ListJobsResponse"
+                },
+                "CountJobs": {
+                  "requestType": "CountJobsRequest",
+                  "responseType": "CountJobsResponse"
+                },
+                "GetStats": {
+                  "requestType": "GetStatsRequest",
+                  "responseType": "GetStatsResponse"
+                },
+                "CancelJobs": {
+                  "requestType": "CancelJobsRequest",
+                  "responseType": "CancelJobsResponse"
+                },
+                "RetryJobs": {
+                  "requestType": "RetryJobsRequest",
+                  "responseType": "RetryJobsResponse"
+                },
+                "ChangeJobs": {
+                  "requestType": "ChangeJobsRequest",
+                  "responseType": "ChangeJobsResponse"
+                },
+                "ResubmitJob": {
+                  "requestType": "ResubmitJobRequest",
+                  "responseType": "ResubmitJobResponse"
+                },
+                "GetJobLines": {
+                  "requestType": "GetJobLinesRequest",
+                  "responseType": "GetJobLinesResponse"
                 },
                 "CancelJob": {
                   "requestType": "CancelJobRequest",
@@ -3187,6 +3395,10 @@ const schema: unknown = {
                   "type": "string",
                   "id": 5
                 },
+                "text": {
+                  "type": "string",
+                  "id": 12
+                },
                 "schedule": {
                   "type": "string",
                   "id": 6
@@ -3276,6 +3488,34 @@ const schema: unknown = {
                 "revision": {
                   "type": "uint64",
                   "id": 1
+                }
+              }
+            },
+            "ResubmitJobRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 2
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "ResubmitJobResponse": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "replayed": {
+                  "type": "bool",
+                  "id": 2
                 }
               }
             },
@@ -3401,6 +3641,18 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 3
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 4
+                },
+                "schedule": {
+                  "type": "string",
+                  "id": 5
+                },
+                "everyMs": {
+                  "type": "uint32",
+                  "id": 6
                 }
               }
             },
@@ -3491,6 +3743,10 @@ const schema: unknown = {
                 "lossless": {
                   "type": "bool",
                   "id": 7
+                },
+                "endsOnly": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },
@@ -3532,6 +3788,475 @@ const schema: unknown = {
                 "timeMs": {
                   "type": "int64",
                   "id": 2
+                }
+              }
+            },
+            "GetJobLinesRequest": {
+              "oneofs": {
+                "_stdoutPosition": {
+                  "oneof": [
+                    "stdoutPosition"
+                  ]
+                },
+                "_stderrPosition": {
+                  "oneof": [
+                    "stderrPosition"
+                  ]
+                }
+              },
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "stream": {
+                  "type": "LogStream",
+                  "id": 3
+                },
+                "stdoutPosition": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "stderrPosition": {
+                  "type": "uint64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "limit": {
+                  "type": "uint32",
+                  "id": 6
+                },
+                "tail": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "search": {
+                  "type": "string",
+                  "id": 8
+                }
+              }
+            },
+            "GetJobLinesResponse": {
+              "fields": {
+                "attempt": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "lines": {
+                  "rule": "repeated",
+                  "type": "LogLine",
+                  "id": 2
+                },
+                "stdout": {
+                  "type": "LogSpan",
+                  "id": 3
+                },
+                "stderr": {
+                  "type": "LogSpan",
+                  "id": 4
+                },
+                "ended": {
+                  "type": "bool",
+                  "id": 5
+                },
+                "more": {
+                  "type": "bool",
+                  "id": 6
+                }
+              }
+            },
+            "LogLine": {
+              "oneofs": {
+                "_timeMs": {
+                  "oneof": [
+                    "timeMs"
+                  ]
+                }
+              },
+              "fields": {
+                "stream": {
+                  "type": "LogStream",
+                  "id": 1
+                },
+                "position": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "text": {
+                  "type": "string",
+                  "id": 3
+                },
+                "timeMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 5
+                }
+              }
+            },
+            "LogSpan": {
+              "fields": {
+                "from": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "to": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "truncated": {
+                  "type": "bool",
+                  "id": 4
+                }
+              }
+            },
+            "JobFilter": {
+              "oneofs": {
+                "_sinceMs": {
+                  "oneof": [
+                    "sinceMs"
+                  ]
+                },
+                "_untilMs": {
+                  "oneof": [
+                    "untilMs"
+                  ]
+                }
+              },
+              "fields": {
+                "states": {
+                  "rule": "repeated",
+                  "type": "JobState",
+                  "id": 1
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 2
+                },
+                "labels": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 3
+                },
+                "schedule": {
+                  "type": "string",
+                  "id": 4
+                },
+                "worker": {
+                  "type": "string",
+                  "id": 5
+                },
+                "sinceMs": {
+                  "type": "int64",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "untilMs": {
+                  "type": "int64",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "text": {
+                  "type": "string",
+                  "id": 8
+                }
+              }
+            },
+            "JobGrouping": {
+              "values": {
+                "JOB_GROUPING_UNSPECIFIED": 0,
+                "JOB_GROUPING_STATE": 1,
+                "JOB_GROUPING_QUEUE": 2,
+                "JOB_GROUPING_SCHEDULE": 3,
+                "JOB_GROUPING_WORKER": 4
+              }
+            },
+            "CountJobsRequest": {
+              "fields": {
+                "filter": {
+                  "type": "JobFilter",
+                  "id": 1
+                },
+                "groupBy": {
+                  "type": "JobGrouping",
+                  "id": 2
+                }
+              }
+            },
+            "CountJobsResponse": {
+              "fields": {
+                "total": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "groups": {
+                  "rule": "repeated",
+                  "type": "JobCount",
+                  "id": 2
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "JobCount": {
+              "fields": {
+                "key": {
+                  "type": "string",
+                  "id": 1
+                },
+                "count": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "CancelJobsRequest": {
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "filter": {
+                  "type": "JobFilter",
+                  "id": 2
+                },
+                "dryRun": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "CancelJobsResponse": {
+              "fields": {
+                "result": {
+                  "type": "BulkResult",
+                  "id": 1
+                }
+              }
+            },
+            "RetryJobsRequest": {
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "filter": {
+                  "type": "JobFilter",
+                  "id": 2
+                },
+                "dryRun": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "RetryJobsResponse": {
+              "fields": {
+                "result": {
+                  "type": "BulkResult",
+                  "id": 1
+                }
+              }
+            },
+            "ChangeJobsRequest": {
+              "oneofs": {
+                "_priority": {
+                  "oneof": [
+                    "priority"
+                  ]
+                }
+              },
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "filter": {
+                  "type": "JobFilter",
+                  "id": 2
+                },
+                "dryRun": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "priority": {
+                  "type": "sint32",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "ChangeJobsResponse": {
+              "fields": {
+                "result": {
+                  "type": "BulkResult",
+                  "id": 1
+                }
+              }
+            },
+            "BulkResult": {
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "skipped": {
+                  "rule": "repeated",
+                  "type": "SkippedJob",
+                  "id": 2
+                },
+                "more": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "SkippedJob": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "GetStatsRequest": {
+              "oneofs": {
+                "_sinceMs": {
+                  "oneof": [
+                    "sinceMs"
+                  ]
+                }
+              },
+              "fields": {
+                "sinceMs": {
+                  "type": "int64",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "stepMs": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "GetStatsResponse": {
+              "fields": {
+                "points": {
+                  "rule": "repeated",
+                  "type": "StatsPoint",
+                  "id": 1
+                },
+                "total": {
+                  "type": "StatsPoint",
+                  "id": 2
+                },
+                "lastFailedJobId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "partial": {
+                  "type": "bool",
+                  "id": 4
+                }
+              }
+            },
+            "StatsPoint": {
+              "fields": {
+                "startMs": {
+                  "type": "int64",
+                  "id": 1
+                },
+                "succeeded": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "failed": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "cancelled": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "expired": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "wait": {
+                  "type": "Durations",
+                  "id": 6
+                },
+                "duration": {
+                  "type": "Durations",
+                  "id": 7
+                }
+              }
+            },
+            "Durations": {
+              "fields": {
+                "meanMs": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "p50Ms": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "p95Ms": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "maxMs": {
+                  "type": "uint64",
+                  "id": 4
                 }
               }
             },
@@ -3989,6 +4714,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "StoreStatus",
                   "id": 26
+                },
+                "httpAddress": {
+                  "type": "string",
+                  "id": 27
                 }
               }
             },
@@ -4243,6 +4972,250 @@ const schema: unknown = {
                 "outcome": {
                   "type": "TransferOutcome",
                   "id": 2
+                }
+              }
+            },
+            "NotificationService": {
+              "methods": {
+                "SetNotification": {
+                  "requestType": "SetNotificationRequest",
+                  "responseType": "SetNotificationResponse"
+                },
+                "DeleteNotification": {
+                  "requestType": "DeleteNotificationRequest",
+                  "responseType": "DeleteNotificationResponse"
+                },
+                "ListNotifications": {
+                  "requestType": "ListNotificationsRequest",
+                  "responseType": "ListNotificationsResponse"
+                },
+                "TestNotification": {
+                  "requestType": "TestNotificationRequest",
+                  "responseType": "TestNotificationResponse"
+                },
+                "RedriveNotification": {
+                  "requestType": "RedriveNotificationRequest",
+                  "responseType": "RedriveNotificationResponse"
+                }
+              }
+            },
+            "NotificationSpec": {
+              "fields": {
+                "to": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "on": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 3
+                },
+                "schedule": {
+                  "type": "string",
+                  "id": 4
+                },
+                "labels": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 5
+                },
+                "signingKey": {
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
+            "Notification": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "NotificationSpec",
+                  "id": 2
+                },
+                "incidents": {
+                  "rule": "repeated",
+                  "type": "Incident",
+                  "id": 3
+                },
+                "unsent": {
+                  "rule": "repeated",
+                  "type": "UnsentMessage",
+                  "id": 4
+                },
+                "dropped": {
+                  "type": "uint64",
+                  "id": 5
+                }
+              }
+            },
+            "Incident": {
+              "fields": {
+                "incidentKey": {
+                  "type": "string",
+                  "id": 1
+                },
+                "trouble": {
+                  "type": "string",
+                  "id": 2
+                },
+                "subject": {
+                  "type": "string",
+                  "id": 3
+                },
+                "sinceMs": {
+                  "type": "int64",
+                  "id": 4
+                },
+                "count": {
+                  "type": "uint64",
+                  "id": 5
+                }
+              }
+            },
+            "UnsentMessage": {
+              "oneofs": {
+                "_nextTryMs": {
+                  "oneof": [
+                    "nextTryMs"
+                  ]
+                }
+              },
+              "fields": {
+                "id": {
+                  "type": "string",
+                  "id": 1
+                },
+                "to": {
+                  "type": "string",
+                  "id": 2
+                },
+                "title": {
+                  "type": "string",
+                  "id": 3
+                },
+                "timeMs": {
+                  "type": "int64",
+                  "id": 4
+                },
+                "failedTries": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "error": {
+                  "type": "string",
+                  "id": 6
+                },
+                "nextTryMs": {
+                  "type": "int64",
+                  "id": 7,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "SetNotificationRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "NotificationSpec",
+                  "id": 2
+                }
+              }
+            },
+            "SetNotificationResponse": {
+              "fields": {
+                "change": {
+                  "type": "string",
+                  "id": 1
+                },
+                "signingKey": {
+                  "type": "string",
+                  "id": 2
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "DeleteNotificationRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteNotificationResponse": {
+              "fields": {}
+            },
+            "ListNotificationsRequest": {
+              "fields": {}
+            },
+            "ListNotificationsResponse": {
+              "fields": {
+                "notifications": {
+                  "rule": "repeated",
+                  "type": "Notification",
+                  "id": 1
+                }
+              }
+            },
+            "TestNotificationRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "TestNotificationResponse": {
+              "fields": {
+                "receivers": {
+                  "rule": "repeated",
+                  "type": "TestedReceiver",
+                  "id": 1
+                }
+              }
+            },
+            "TestedReceiver": {
+              "fields": {
+                "to": {
+                  "type": "string",
+                  "id": 1
+                },
+                "error": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "RedriveNotificationRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "RedriveNotificationResponse": {
+              "fields": {
+                "redriven": {
+                  "type": "uint32",
+                  "id": 1
                 }
               }
             },
@@ -5299,6 +6272,10 @@ const schema: unknown = {
                 "count": {
                   "type": "uint32",
                   "id": 7
+                },
+                "ringPlaces": {
+                  "type": "uint32",
+                  "id": 8
                 }
               }
             },
@@ -5316,6 +6293,15 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "PreferredWorker",
                   "id": 3
+                },
+                "keyPlace": {
+                  "type": "double",
+                  "id": 4
+                },
+                "ringOwners": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 5
                 }
               }
             },

@@ -14,18 +14,26 @@ import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
 import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
 import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Output } from './synod/v1/Ballot.js';
+import type { BulkResult as _synod_v1_BulkResult, BulkResult__Output as _synod_v1_BulkResult__Output } from './synod/v1/BulkResult.js';
 import type { CancelJobRequest as _synod_v1_CancelJobRequest, CancelJobRequest__Output as _synod_v1_CancelJobRequest__Output } from './synod/v1/CancelJobRequest.js';
 import type { CancelJobResponse as _synod_v1_CancelJobResponse, CancelJobResponse__Output as _synod_v1_CancelJobResponse__Output } from './synod/v1/CancelJobResponse.js';
+import type { CancelJobsRequest as _synod_v1_CancelJobsRequest, CancelJobsRequest__Output as _synod_v1_CancelJobsRequest__Output } from './synod/v1/CancelJobsRequest.js';
+import type { CancelJobsResponse as _synod_v1_CancelJobsResponse, CancelJobsResponse__Output as _synod_v1_CancelJobsResponse__Output } from './synod/v1/CancelJobsResponse.js';
 import type { Cancellations as _synod_v1_Cancellations, Cancellations__Output as _synod_v1_Cancellations__Output } from './synod/v1/Cancellations.js';
 import type { ChangeJobRequest as _synod_v1_ChangeJobRequest, ChangeJobRequest__Output as _synod_v1_ChangeJobRequest__Output } from './synod/v1/ChangeJobRequest.js';
 import type { ChangeJobResponse as _synod_v1_ChangeJobResponse, ChangeJobResponse__Output as _synod_v1_ChangeJobResponse__Output } from './synod/v1/ChangeJobResponse.js';
+import type { ChangeJobsRequest as _synod_v1_ChangeJobsRequest, ChangeJobsRequest__Output as _synod_v1_ChangeJobsRequest__Output } from './synod/v1/ChangeJobsRequest.js';
+import type { ChangeJobsResponse as _synod_v1_ChangeJobsResponse, ChangeJobsResponse__Output as _synod_v1_ChangeJobsResponse__Output } from './synod/v1/ChangeJobsResponse.js';
 import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceRequest__Output as _synod_v1_CheckFenceRequest__Output } from './synod/v1/CheckFenceRequest.js';
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from './synod/v1/CheckFenceResponse.js';
 import type { Chosen as _synod_v1_Chosen, Chosen__Output as _synod_v1_Chosen__Output } from './synod/v1/Chosen.js';
 import type { CommandsProposed as _synod_v1_CommandsProposed, CommandsProposed__Output as _synod_v1_CommandsProposed__Output } from './synod/v1/CommandsProposed.js';
 import type { Confirm as _synod_v1_Confirm, Confirm__Output as _synod_v1_Confirm__Output } from './synod/v1/Confirm.js';
 import type { Confirmed as _synod_v1_Confirmed, Confirmed__Output as _synod_v1_Confirmed__Output } from './synod/v1/Confirmed.js';
+import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
+import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
 import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from './synod/v1/Draining.js';
+import type { Durations as _synod_v1_Durations, Durations__Output as _synod_v1_Durations__Output } from './synod/v1/Durations.js';
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
 import type { Evictions as _synod_v1_Evictions, Evictions__Output as _synod_v1_Evictions__Output } from './synod/v1/Evictions.js';
 import type { ExchangeRequest as _synod_v1_ExchangeRequest, ExchangeRequest__Output as _synod_v1_ExchangeRequest__Output } from './synod/v1/ExchangeRequest.js';
@@ -45,10 +53,14 @@ import type { Fetched as _synod_v1_Fetched, Fetched__Output as _synod_v1_Fetched
 import type { ForwardRequest as _synod_v1_ForwardRequest, ForwardRequest__Output as _synod_v1_ForwardRequest__Output } from './synod/v1/ForwardRequest.js';
 import type { ForwardResponse as _synod_v1_ForwardResponse, ForwardResponse__Output as _synod_v1_ForwardResponse__Output } from './synod/v1/ForwardResponse.js';
 import type { ForwardedCommands as _synod_v1_ForwardedCommands, ForwardedCommands__Output as _synod_v1_ForwardedCommands__Output } from './synod/v1/ForwardedCommands.js';
+import type { GetJobLinesRequest as _synod_v1_GetJobLinesRequest, GetJobLinesRequest__Output as _synod_v1_GetJobLinesRequest__Output } from './synod/v1/GetJobLinesRequest.js';
+import type { GetJobLinesResponse as _synod_v1_GetJobLinesResponse, GetJobLinesResponse__Output as _synod_v1_GetJobLinesResponse__Output } from './synod/v1/GetJobLinesResponse.js';
 import type { GetJobLogsRequest as _synod_v1_GetJobLogsRequest, GetJobLogsRequest__Output as _synod_v1_GetJobLogsRequest__Output } from './synod/v1/GetJobLogsRequest.js';
 import type { GetJobLogsResponse as _synod_v1_GetJobLogsResponse, GetJobLogsResponse__Output as _synod_v1_GetJobLogsResponse__Output } from './synod/v1/GetJobLogsResponse.js';
 import type { GetJobRequest as _synod_v1_GetJobRequest, GetJobRequest__Output as _synod_v1_GetJobRequest__Output } from './synod/v1/GetJobRequest.js';
 import type { GetJobResponse as _synod_v1_GetJobResponse, GetJobResponse__Output as _synod_v1_GetJobResponse__Output } from './synod/v1/GetJobResponse.js';
+import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from './synod/v1/GetStatsRequest.js';
+import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from './synod/v1/GetStatsResponse.js';
 import type { GetWorkerRequest as _synod_v1_GetWorkerRequest, GetWorkerRequest__Output as _synod_v1_GetWorkerRequest__Output } from './synod/v1/GetWorkerRequest.js';
 import type { GetWorkerResponse as _synod_v1_GetWorkerResponse, GetWorkerResponse__Output as _synod_v1_GetWorkerResponse__Output } from './synod/v1/GetWorkerResponse.js';
 import type { Goodbye as _synod_v1_Goodbye, Goodbye__Output as _synod_v1_Goodbye__Output } from './synod/v1/Goodbye.js';
@@ -67,6 +79,8 @@ import type { Hindrance as _synod_v1_Hindrance, Hindrance__Output as _synod_v1_H
 import type { HistoryBlock as _synod_v1_HistoryBlock, HistoryBlock__Output as _synod_v1_HistoryBlock__Output } from './synod/v1/HistoryBlock.js';
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
+import type { JobCount as _synod_v1_JobCount, JobCount__Output as _synod_v1_JobCount__Output } from './synod/v1/JobCount.js';
+import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from './synod/v1/JobFilter.js';
 import type { JobServiceClient as _synod_v1_JobServiceClient, JobServiceDefinition as _synod_v1_JobServiceDefinition } from './synod/v1/JobService.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { JoinGroupRequest as _synod_v1_JoinGroupRequest, JoinGroupRequest__Output as _synod_v1_JoinGroupRequest__Output } from './synod/v1/JoinGroupRequest.js';
@@ -76,6 +90,8 @@ import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__
 import type { ListWorkersRequest as _synod_v1_ListWorkersRequest, ListWorkersRequest__Output as _synod_v1_ListWorkersRequest__Output } from './synod/v1/ListWorkersRequest.js';
 import type { ListWorkersResponse as _synod_v1_ListWorkersResponse, ListWorkersResponse__Output as _synod_v1_ListWorkersResponse__Output } from './synod/v1/ListWorkersResponse.js';
 import type { LogEntry as _synod_v1_LogEntry, LogEntry__Output as _synod_v1_LogEntry__Output } from './synod/v1/LogEntry.js';
+import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
+import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan__Output } from './synod/v1/LogSpan.js';
 import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
 import type { MemberSet as _synod_v1_MemberSet, MemberSet__Output as _synod_v1_MemberSet__Output } from './synod/v1/MemberSet.js';
 import type { Members as _synod_v1_Members, Members__Output as _synod_v1_Members__Output } from './synod/v1/Members.js';
@@ -98,17 +114,23 @@ import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, Repo
 import type { ReportGuardEndedResponse as _synod_v1_ReportGuardEndedResponse, ReportGuardEndedResponse__Output as _synod_v1_ReportGuardEndedResponse__Output } from './synod/v1/ReportGuardEndedResponse.js';
 import type { Reports as _synod_v1_Reports, Reports__Output as _synod_v1_Reports__Output } from './synod/v1/Reports.js';
 import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAcknowledged__Output as _synod_v1_ReportsAcknowledged__Output } from './synod/v1/ReportsAcknowledged.js';
+import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from './synod/v1/ResubmitJobRequest.js';
+import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from './synod/v1/ResubmitJobResponse.js';
 import type { RetryJobRequest as _synod_v1_RetryJobRequest, RetryJobRequest__Output as _synod_v1_RetryJobRequest__Output } from './synod/v1/RetryJobRequest.js';
 import type { RetryJobResponse as _synod_v1_RetryJobResponse, RetryJobResponse__Output as _synod_v1_RetryJobResponse__Output } from './synod/v1/RetryJobResponse.js';
+import type { RetryJobsRequest as _synod_v1_RetryJobsRequest, RetryJobsRequest__Output as _synod_v1_RetryJobsRequest__Output } from './synod/v1/RetryJobsRequest.js';
+import type { RetryJobsResponse as _synod_v1_RetryJobsResponse, RetryJobsResponse__Output as _synod_v1_RetryJobsResponse__Output } from './synod/v1/RetryJobsResponse.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { SessionRequest as _synod_v1_SessionRequest, SessionRequest__Output as _synod_v1_SessionRequest__Output } from './synod/v1/SessionRequest.js';
 import type { SessionResponse as _synod_v1_SessionResponse, SessionResponse__Output as _synod_v1_SessionResponse__Output } from './synod/v1/SessionResponse.js';
 import type { SetWorkerSchedulingRequest as _synod_v1_SetWorkerSchedulingRequest, SetWorkerSchedulingRequest__Output as _synod_v1_SetWorkerSchedulingRequest__Output } from './synod/v1/SetWorkerSchedulingRequest.js';
 import type { SetWorkerSchedulingResponse as _synod_v1_SetWorkerSchedulingResponse, SetWorkerSchedulingResponse__Output as _synod_v1_SetWorkerSchedulingResponse__Output } from './synod/v1/SetWorkerSchedulingResponse.js';
+import type { SkippedJob as _synod_v1_SkippedJob, SkippedJob__Output as _synod_v1_SkippedJob__Output } from './synod/v1/SkippedJob.js';
 import type { SlotEntry as _synod_v1_SlotEntry, SlotEntry__Output as _synod_v1_SlotEntry__Output } from './synod/v1/SlotEntry.js';
 import type { StateHash as _synod_v1_StateHash, StateHash__Output as _synod_v1_StateHash__Output } from './synod/v1/StateHash.js';
 import type { StateHashes as _synod_v1_StateHashes, StateHashes__Output as _synod_v1_StateHashes__Output } from './synod/v1/StateHashes.js';
 import type { StateHashesAgreed as _synod_v1_StateHashesAgreed, StateHashesAgreed__Output as _synod_v1_StateHashesAgreed__Output } from './synod/v1/StateHashesAgreed.js';
+import type { StatsPoint as _synod_v1_StatsPoint, StatsPoint__Output as _synod_v1_StatsPoint__Output } from './synod/v1/StatsPoint.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from './synod/v1/Submission.js';
 import type { SubmissionAnswer as _synod_v1_SubmissionAnswer, SubmissionAnswer__Output as _synod_v1_SubmissionAnswer__Output } from './synod/v1/SubmissionAnswer.js';
@@ -158,18 +180,26 @@ export interface ProtoGrpcType {
       AttemptState: EnumTypeDefinition
       Backoff: EnumTypeDefinition
       Ballot: MessageTypeDefinition<_synod_v1_Ballot, _synod_v1_Ballot__Output>
+      BulkResult: MessageTypeDefinition<_synod_v1_BulkResult, _synod_v1_BulkResult__Output>
       CancelJobRequest: MessageTypeDefinition<_synod_v1_CancelJobRequest, _synod_v1_CancelJobRequest__Output>
       CancelJobResponse: MessageTypeDefinition<_synod_v1_CancelJobResponse, _synod_v1_CancelJobResponse__Output>
+      CancelJobsRequest: MessageTypeDefinition<_synod_v1_CancelJobsRequest, _synod_v1_CancelJobsRequest__Output>
+      CancelJobsResponse: MessageTypeDefinition<_synod_v1_CancelJobsResponse, _synod_v1_CancelJobsResponse__Output>
       Cancellations: MessageTypeDefinition<_synod_v1_Cancellations, _synod_v1_Cancellations__Output>
       ChangeJobRequest: MessageTypeDefinition<_synod_v1_ChangeJobRequest, _synod_v1_ChangeJobRequest__Output>
       ChangeJobResponse: MessageTypeDefinition<_synod_v1_ChangeJobResponse, _synod_v1_ChangeJobResponse__Output>
+      ChangeJobsRequest: MessageTypeDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsRequest__Output>
+      ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
       CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
       CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
       Chosen: MessageTypeDefinition<_synod_v1_Chosen, _synod_v1_Chosen__Output>
       CommandsProposed: MessageTypeDefinition<_synod_v1_CommandsProposed, _synod_v1_CommandsProposed__Output>
       Confirm: MessageTypeDefinition<_synod_v1_Confirm, _synod_v1_Confirm__Output>
       Confirmed: MessageTypeDefinition<_synod_v1_Confirmed, _synod_v1_Confirmed__Output>
+      CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
+      CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
+      Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
       Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
       Evictions: MessageTypeDefinition<_synod_v1_Evictions, _synod_v1_Evictions__Output>
       ExchangeRequest: MessageTypeDefinition<_synod_v1_ExchangeRequest, _synod_v1_ExchangeRequest__Output>
@@ -190,10 +220,14 @@ export interface ProtoGrpcType {
       ForwardRequest: MessageTypeDefinition<_synod_v1_ForwardRequest, _synod_v1_ForwardRequest__Output>
       ForwardResponse: MessageTypeDefinition<_synod_v1_ForwardResponse, _synod_v1_ForwardResponse__Output>
       ForwardedCommands: MessageTypeDefinition<_synod_v1_ForwardedCommands, _synod_v1_ForwardedCommands__Output>
+      GetJobLinesRequest: MessageTypeDefinition<_synod_v1_GetJobLinesRequest, _synod_v1_GetJobLinesRequest__Output>
+      GetJobLinesResponse: MessageTypeDefinition<_synod_v1_GetJobLinesResponse, _synod_v1_GetJobLinesResponse__Output>
       GetJobLogsRequest: MessageTypeDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsRequest__Output>
       GetJobLogsResponse: MessageTypeDefinition<_synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsResponse__Output>
       GetJobRequest: MessageTypeDefinition<_synod_v1_GetJobRequest, _synod_v1_GetJobRequest__Output>
       GetJobResponse: MessageTypeDefinition<_synod_v1_GetJobResponse, _synod_v1_GetJobResponse__Output>
+      GetStatsRequest: MessageTypeDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsRequest__Output>
+      GetStatsResponse: MessageTypeDefinition<_synod_v1_GetStatsResponse, _synod_v1_GetStatsResponse__Output>
       GetWorkerRequest: MessageTypeDefinition<_synod_v1_GetWorkerRequest, _synod_v1_GetWorkerRequest__Output>
       GetWorkerResponse: MessageTypeDefinition<_synod_v1_GetWorkerResponse, _synod_v1_GetWorkerResponse__Output>
       Goodbye: MessageTypeDefinition<_synod_v1_Goodbye, _synod_v1_Goodbye__Output>
@@ -212,6 +246,9 @@ export interface ProtoGrpcType {
       HistoryBlock: MessageTypeDefinition<_synod_v1_HistoryBlock, _synod_v1_HistoryBlock__Output>
       HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
+      JobCount: MessageTypeDefinition<_synod_v1_JobCount, _synod_v1_JobCount__Output>
+      JobFilter: MessageTypeDefinition<_synod_v1_JobFilter, _synod_v1_JobFilter__Output>
+      JobGrouping: EnumTypeDefinition
       JobService: SubtypeConstructor<typeof grpc.Client, _synod_v1_JobServiceClient> & { service: _synod_v1_JobServiceDefinition }
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
@@ -224,6 +261,8 @@ export interface ProtoGrpcType {
       ListWorkersRequest: MessageTypeDefinition<_synod_v1_ListWorkersRequest, _synod_v1_ListWorkersRequest__Output>
       ListWorkersResponse: MessageTypeDefinition<_synod_v1_ListWorkersResponse, _synod_v1_ListWorkersResponse__Output>
       LogEntry: MessageTypeDefinition<_synod_v1_LogEntry, _synod_v1_LogEntry__Output>
+      LogLine: MessageTypeDefinition<_synod_v1_LogLine, _synod_v1_LogLine__Output>
+      LogSpan: MessageTypeDefinition<_synod_v1_LogSpan, _synod_v1_LogSpan__Output>
       LogStream: EnumTypeDefinition
       LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
       MemberSet: MessageTypeDefinition<_synod_v1_MemberSet, _synod_v1_MemberSet__Output>
@@ -248,17 +287,23 @@ export interface ProtoGrpcType {
       ReportGuardEndedResponse: MessageTypeDefinition<_synod_v1_ReportGuardEndedResponse, _synod_v1_ReportGuardEndedResponse__Output>
       Reports: MessageTypeDefinition<_synod_v1_Reports, _synod_v1_Reports__Output>
       ReportsAcknowledged: MessageTypeDefinition<_synod_v1_ReportsAcknowledged, _synod_v1_ReportsAcknowledged__Output>
+      ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>
+      ResubmitJobResponse: MessageTypeDefinition<_synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobResponse__Output>
       RetryJobRequest: MessageTypeDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobRequest__Output>
       RetryJobResponse: MessageTypeDefinition<_synod_v1_RetryJobResponse, _synod_v1_RetryJobResponse__Output>
+      RetryJobsRequest: MessageTypeDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsRequest__Output>
+      RetryJobsResponse: MessageTypeDefinition<_synod_v1_RetryJobsResponse, _synod_v1_RetryJobsResponse__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       SessionRequest: MessageTypeDefinition<_synod_v1_SessionRequest, _synod_v1_SessionRequest__Output>
       SessionResponse: MessageTypeDefinition<_synod_v1_SessionResponse, _synod_v1_SessionResponse__Output>
       SetWorkerSchedulingRequest: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingRequest, _synod_v1_SetWorkerSchedulingRequest__Output>
       SetWorkerSchedulingResponse: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingResponse, _synod_v1_SetWorkerSchedulingResponse__Output>
+      SkippedJob: MessageTypeDefinition<_synod_v1_SkippedJob, _synod_v1_SkippedJob__Output>
       SlotEntry: MessageTypeDefinition<_synod_v1_SlotEntry, _synod_v1_SlotEntry__Output>
       StateHash: MessageTypeDefinition<_synod_v1_StateHash, _synod_v1_StateHash__Output>
       StateHashes: MessageTypeDefinition<_synod_v1_StateHashes, _synod_v1_StateHashes__Output>
       StateHashesAgreed: MessageTypeDefinition<_synod_v1_StateHashesAgreed, _synod_v1_StateHashesAgreed__Output>
+      StatsPoint: MessageTypeDefinition<_synod_v1_StatsPoint, _synod_v1_StatsPoint__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Submission: MessageTypeDefinition<_synod_v1_Submission, _synod_v1_Submission__Output>
       SubmissionAnswer: MessageTypeDefinition<_synod_v1_SubmissionAnswer, _synod_v1_SubmissionAnswer__Output>

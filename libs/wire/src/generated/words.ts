@@ -117,6 +117,12 @@ export const WORDS = {
     stdout: 'LOG_STREAM_STDOUT',
     stderr: 'LOG_STREAM_STDERR',
   },
+  JobGrouping: {
+    state: 'JOB_GROUPING_STATE',
+    queue: 'JOB_GROUPING_QUEUE',
+    schedule: 'JOB_GROUPING_SCHEDULE',
+    worker: 'JOB_GROUPING_WORKER',
+  },
   WorkerState: {
     online: 'WORKER_STATE_ONLINE',
     lost: 'WORKER_STATE_LOST',

@@ -1,4 +1,4 @@
-import { TIME_FORM, timeOf } from '../query-time.js';
+import { time, withTimes } from '../query-time.js';
 import type { Route } from '../route.js';
 import type { UnaryRoute, UnaryRoutes } from '../unary-route.js';
 
@@ -28,16 +28,8 @@ const AUDIT: UnaryRoute = {
 };
 
 export function accessRoutes(unary: UnaryRoutes): Route[] {
-  return [...ROUTES.map((spec) => unary.route(spec)), auditRoute(unary)];
-}
-
-function auditRoute(unary: UnaryRoutes): Route {
-  const route = unary.route(AUDIT);
-  const description = `Only what was done at this time or later, ${TIME_FORM}.`;
-  return {
-    ...route,
-    query: { ...route.query, since: { schema: { type: 'string' }, description } },
-    handle: ({ query: { since, ...others }, ...input }) =>
-      route.handle({ ...input, query: { ...others, sinceMs: timeOf('since', since) } }),
-  };
+  return [
+    ...ROUTES.map((spec) => unary.route(spec)),
+    withTimes(unary.route(AUDIT), { since: time('Only what was done at this time or later') }),
+  ];
 }

@@ -1,7 +1,6 @@
 import { methodShape, IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
 import { jsonFromWire, wireFromJson } from '../message-json.js';
 import type { JsonSchema, MessageSchemas } from '../message-schemas.js';
-import { TIME_FORM, timeOf } from '../query-time.js';
 import type { Route, RouteAnswer, RouteInput } from '../route.js';
 import type { UnaryRoute, UnaryRoutes } from '../unary-route.js';
 
@@ -10,14 +9,6 @@ const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
 
 const OF_JOB = { tag: 'jobs', service: 'JobService', inPath: ['jobId'] } as const;
 const PATH = '/v1/jobs/{jobId}';
-
-const LIST: UnaryRoute = {
-  ...{ ...OF_JOB, method: 'GET', path: '/v1/jobs', rpc: 'listJobs', inPath: [] },
-  ...{
-    inQuery: ['pageSize', 'pageToken', 'states', 'queue', 'labels', 'schedule', 'worker', 'view'],
-    summary: 'Jobs, newest first, a page at a time',
-  },
-};
 
 const ROUTES: readonly UnaryRoute[] = [
   {
@@ -38,6 +29,15 @@ const ROUTES: readonly UnaryRoute[] = [
     ...{ summary: 'Run a job again', problems: [404, 409] },
   },
   {
+    ...{ ...OF_JOB, method: 'POST', path: `${PATH}:resubmit`, rpc: 'resubmitJob' },
+    ...{ summary: 'Submit a new job like this one', problems: [404, 409] },
+  },
+  {
+    ...{ ...OF_JOB, method: 'GET', path: `${PATH}/lines`, rpc: 'getJobLines' },
+    inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
+    ...{ summary: 'Some lines of the output, from any place, and its size', problems: [404] },
+  },
+  {
     ...{ ...OF_JOB, method: 'GET', path: `${PATH}/explain`, rpc: 'explainJob' },
     ...{ summary: 'Why a job does not run, and what would start it', problems: [404] },
   },
@@ -48,25 +48,7 @@ const ROUTES: readonly UnaryRoute[] = [
 ];
 
 export function jobRoutes(unary: UnaryRoutes, schemas: MessageSchemas): Route[] {
-  return [submitRoute(unary, schemas), listRoute(unary), ...ROUTES.map((spec) => unary.route(spec))];
-}
-
-/** Times in a query are what people type. */
-function listRoute(unary: UnaryRoutes): Route {
-  const route = unary.route(LIST);
-  const times = {
-    since: { schema: TEXT, description: `Only jobs that were submitted at this time or later, ${TIME_FORM}.` },
-    until: { schema: TEXT, description: `Only jobs that were submitted before this time, ${TIME_FORM}.` },
-  };
-  return {
-    ...route,
-    query: { ...route.query, ...times },
-    handle: ({ query, ...input }) => {
-      const { since, until, ...others } = query;
-      const span = { sinceMs: timeOf('since', since), untilMs: timeOf('until', until) };
-      return route.handle({ ...input, query: { ...others, ...span } });
-    },
-  };
+  return [submitRoute(unary, schemas), ...ROUTES.map((spec) => unary.route(spec))];
 }
 
 const TEXT: JsonSchema = { type: 'string' };

@@ -1,3 +1,4 @@
+import { time, withTimes } from '../query-time.js';
 import type { Route } from '../route.js';
 import type { UnaryRoute, UnaryRoutes } from '../unary-route.js';
 
@@ -55,6 +56,12 @@ const ROUTES: readonly UnaryRoute[] = [
   },
 ];
 
+const CALENDAR: UnaryRoute = {
+  ...{ ...OF_SCHEDULE, method: 'GET', path: '/v1/schedules:calendar', rpc: 'getCalendar', inPath: [] },
+  ...{ inQuery: ['scheduleId', 'pageToken'], summary: 'Past and coming times of schedules', problems: [404] },
+};
+
 export function scheduleRoutes(unary: UnaryRoutes): Route[] {
-  return ROUTES.map((spec) => unary.route(spec));
+  const span = { from: time('Nominal times from this one on'), to: time('Nominal times before this one', true) };
+  return [...ROUTES.map((spec) => unary.route(spec)), withTimes(unary.route(CALENDAR), span)];
 }

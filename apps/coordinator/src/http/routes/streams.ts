@@ -1,11 +1,17 @@
 import type { Timers } from '@synod/base';
-import { EVENT_TYPES, jobLogsFromWire, watchEventsFromWire } from '@synod/contracts';
+import { EVENT_TYPES, jobLinesFromWire, jobLogsFromWire, watchEventsFromWire } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
-import type { WireGetJobLogsRequest, WireWatchEventsRequest, WireWatchEventsResponseInput } from '@synod/wire';
+import type {
+  WireGetJobLinesRequest,
+  WireGetJobLogsRequest,
+  WireWatchEventsRequest,
+  WireWatchEventsResponseInput,
+} from '@synod/wire';
 import { findJobFor } from '../../access/caller.js';
 import { visibleEvents } from '../../access/visible-events.js';
 import type { EventWatch } from '../../events/event-watch.js';
 import type { ReadGate } from '../../leader/read-gate.js';
+import { wantedLines } from '../../logs/job-lines.js';
 import type { JobLogs } from '../../logs/job-logs.js';
 import { checkAttempt } from '../../services/check-attempt.js';
 import { patienceMs } from '../../services/service-context.js';
@@ -14,6 +20,7 @@ import type { LogPlace, LogStreamName, PlacedChunk } from '../log-follower.js';
 import { jsonFromWire, wireFromJson } from '../message-json.js';
 import type { MessageSchemas } from '../message-schemas.js';
 import { invalid } from '../problems.js';
+import { duration, withTimes } from '../query-time.js';
 import type { Parameter, Route, RouteAnswer, RouteInput } from '../route.js';
 import { SSE_TYPE, sseText } from '../sse.js';
 import type { SseEvent } from '../sse.js';
@@ -28,6 +35,7 @@ export interface StreamModules {
   readonly problem: (error: unknown) => unknown;
 }
 
+const BY_LINES = ['tail', 'limit', 'search'];
 const SSE_SCHEMA = { type: 'string' };
 const LAST_EVENT_ID: Parameter = {
   schema: { type: 'string', maxLength: 200 },
@@ -35,7 +43,10 @@ const LAST_EVENT_ID: Parameter = {
 };
 
 export function streamRoutes(modules: StreamModules, schemas: MessageSchemas): Route[] {
-  return [eventsRoute(modules, schemas), logsRoute(modules, schemas)];
+  const every = duration(
+    'Merges changes, such as 500ms: the last event of each job, worker, queue and schedule in that time, and `changesOmitted` beyond 50.',
+  );
+  return [withTimes(eventsRoute(modules, schemas), { every }), logsRoute(modules, schemas)];
 }
 
 function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
@@ -54,6 +65,7 @@ function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
       'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
     query: {
       ...{ cursor: parameter('cursor'), jobIds: parameter('jobIds') },
+      ...{ queue: parameter('queue'), schedule: parameter('schedule') },
       types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
@@ -128,13 +140,14 @@ function logsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
       },
       stdoutPosition: parameter('stdoutPosition'),
       stderrPosition: parameter('stderrPosition'),
+      ...Object.fromEntries(BY_LINES.map((name) => [name, { schema: schemas.property('GetJobLinesRequest', name) }])),
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
     responses: {
       200: { description: 'The output.', content: { 'text/plain': { type: 'string' }, [SSE_TYPE]: SSE_SCHEMA } },
     },
     problems: [404, 429],
-    handle: (input) => readLogs(modules, input),
+    handle: (input) => (BY_LINES.some((name) => name in input.query) ? readLines : readLogs)(modules, input),
   };
 }
 
@@ -161,6 +174,21 @@ async function readLogs(modules: StreamModules, input: RouteInput): Promise<Rout
     return { status: 200, chunks: sseText(outputEvents(chunks), { ...modules, signal }), contentType: SSE_TYPE };
   }
   return { status: 200, chunks: await begun(bytesOf(chunks), asked.follow), contentType: 'text/plain; charset=utf-8' };
+}
+
+async function readLines(modules: StreamModules, { path, query, call }: RouteInput): Promise<RouteAnswer> {
+  const { follow, lossless: _, ...fields } = query;
+  if (follow === true)
+    throw invalid([
+      { field: 'follow', description: 'goes without tail, limit and search: follow from the places that /lines gives' },
+    ]);
+  const request = wireFromJson('GetJobLinesRequest', { ...fields, ...path }) as unknown as WireGetJobLinesRequest;
+  const asked = { ...jobLinesFromWire(request), follow: false };
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, asked);
+  const count = 'tail' in query || 'limit' in query ? request.tail + request.limit : Infinity;
+  const lines = wantedLines(modules.jobLogs, job, { ...asked, count }, call.signal);
+  return { status: 200, chunks: await begun(lines, false), contentType: 'text/plain; charset=utf-8' };
 }
 
 function placeOf({ headers }: RouteInput): LogPlace | undefined {

@@ -7,10 +7,12 @@ export interface GetCallerResponse {
   'access'?: (_synod_v1_AccessMode) | undefined;
   'principal'?: (string) | undefined;
   'token'?: (_synod_v1_AccessToken | null) | undefined;
+  'methods'?: readonly (string)[] | undefined;
 }
 
 export interface GetCallerResponse__Output {
   'access': (_synod_v1_AccessMode__Output);
   'principal': (string);
   'token': (_synod_v1_AccessToken__Output | null);
+  'methods': (string)[];
 }

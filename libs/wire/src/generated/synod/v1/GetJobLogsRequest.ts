@@ -10,6 +10,7 @@ export interface GetJobLogsRequest {
   'stderrPosition'?: (number | string | Long) | undefined;
   'whole'?: (boolean) | undefined;
   'lossless'?: (boolean) | undefined;
+  'endsOnly'?: (boolean) | undefined;
 }
 
 export interface GetJobLogsRequest__Output {
@@ -20,4 +21,5 @@ export interface GetJobLogsRequest__Output {
   'stderrPosition': (string);
   'whole': (boolean);
   'lossless': (boolean);
+  'endsOnly': (boolean);
 }

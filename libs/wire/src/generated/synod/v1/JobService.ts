@@ -4,20 +4,34 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CancelJobRequest as _synod_v1_CancelJobRequest, CancelJobRequest__Output as _synod_v1_CancelJobRequest__Output } from '../../synod/v1/CancelJobRequest.js';
 import type { CancelJobResponse as _synod_v1_CancelJobResponse, CancelJobResponse__Output as _synod_v1_CancelJobResponse__Output } from '../../synod/v1/CancelJobResponse.js';
+import type { CancelJobsRequest as _synod_v1_CancelJobsRequest, CancelJobsRequest__Output as _synod_v1_CancelJobsRequest__Output } from '../../synod/v1/CancelJobsRequest.js';
+import type { CancelJobsResponse as _synod_v1_CancelJobsResponse, CancelJobsResponse__Output as _synod_v1_CancelJobsResponse__Output } from '../../synod/v1/CancelJobsResponse.js';
 import type { ChangeJobRequest as _synod_v1_ChangeJobRequest, ChangeJobRequest__Output as _synod_v1_ChangeJobRequest__Output } from '../../synod/v1/ChangeJobRequest.js';
 import type { ChangeJobResponse as _synod_v1_ChangeJobResponse, ChangeJobResponse__Output as _synod_v1_ChangeJobResponse__Output } from '../../synod/v1/ChangeJobResponse.js';
+import type { ChangeJobsRequest as _synod_v1_ChangeJobsRequest, ChangeJobsRequest__Output as _synod_v1_ChangeJobsRequest__Output } from '../../synod/v1/ChangeJobsRequest.js';
+import type { ChangeJobsResponse as _synod_v1_ChangeJobsResponse, ChangeJobsResponse__Output as _synod_v1_ChangeJobsResponse__Output } from '../../synod/v1/ChangeJobsResponse.js';
 import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceRequest__Output as _synod_v1_CheckFenceRequest__Output } from '../../synod/v1/CheckFenceRequest.js';
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from '../../synod/v1/CheckFenceResponse.js';
+import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from '../../synod/v1/CountJobsRequest.js';
+import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from '../../synod/v1/CountJobsResponse.js';
 import type { ExplainJobRequest as _synod_v1_ExplainJobRequest, ExplainJobRequest__Output as _synod_v1_ExplainJobRequest__Output } from '../../synod/v1/ExplainJobRequest.js';
 import type { ExplainJobResponse as _synod_v1_ExplainJobResponse, ExplainJobResponse__Output as _synod_v1_ExplainJobResponse__Output } from '../../synod/v1/ExplainJobResponse.js';
+import type { GetJobLinesRequest as _synod_v1_GetJobLinesRequest, GetJobLinesRequest__Output as _synod_v1_GetJobLinesRequest__Output } from '../../synod/v1/GetJobLinesRequest.js';
+import type { GetJobLinesResponse as _synod_v1_GetJobLinesResponse, GetJobLinesResponse__Output as _synod_v1_GetJobLinesResponse__Output } from '../../synod/v1/GetJobLinesResponse.js';
 import type { GetJobLogsRequest as _synod_v1_GetJobLogsRequest, GetJobLogsRequest__Output as _synod_v1_GetJobLogsRequest__Output } from '../../synod/v1/GetJobLogsRequest.js';
 import type { GetJobLogsResponse as _synod_v1_GetJobLogsResponse, GetJobLogsResponse__Output as _synod_v1_GetJobLogsResponse__Output } from '../../synod/v1/GetJobLogsResponse.js';
 import type { GetJobRequest as _synod_v1_GetJobRequest, GetJobRequest__Output as _synod_v1_GetJobRequest__Output } from '../../synod/v1/GetJobRequest.js';
 import type { GetJobResponse as _synod_v1_GetJobResponse, GetJobResponse__Output as _synod_v1_GetJobResponse__Output } from '../../synod/v1/GetJobResponse.js';
+import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from '../../synod/v1/GetStatsRequest.js';
+import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from '../../synod/v1/GetStatsResponse.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from '../../synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from '../../synod/v1/ListJobsResponse.js';
+import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from '../../synod/v1/ResubmitJobRequest.js';
+import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from '../../synod/v1/ResubmitJobResponse.js';
 import type { RetryJobRequest as _synod_v1_RetryJobRequest, RetryJobRequest__Output as _synod_v1_RetryJobRequest__Output } from '../../synod/v1/RetryJobRequest.js';
 import type { RetryJobResponse as _synod_v1_RetryJobResponse, RetryJobResponse__Output as _synod_v1_RetryJobResponse__Output } from '../../synod/v1/RetryJobResponse.js';
+import type { RetryJobsRequest as _synod_v1_RetryJobsRequest, RetryJobsRequest__Output as _synod_v1_RetryJobsRequest__Output } from '../../synod/v1/RetryJobsRequest.js';
+import type { RetryJobsResponse as _synod_v1_RetryJobsResponse, RetryJobsResponse__Output as _synod_v1_RetryJobsResponse__Output } from '../../synod/v1/RetryJobsResponse.js';
 import type { SubmitJobRequest as _synod_v1_SubmitJobRequest, SubmitJobRequest__Output as _synod_v1_SubmitJobRequest__Output } from '../../synod/v1/SubmitJobRequest.js';
 import type { SubmitJobResponse as _synod_v1_SubmitJobResponse, SubmitJobResponse__Output as _synod_v1_SubmitJobResponse__Output } from '../../synod/v1/SubmitJobResponse.js';
 import type { SubmitJobsRequest as _synod_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _synod_v1_SubmitJobsRequest__Output } from '../../synod/v1/SubmitJobsRequest.js';
@@ -37,6 +51,15 @@ export interface JobServiceClient extends grpc.Client {
   cancelJob(argument: _synod_v1_CancelJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CancelJobResponse__Output>): grpc.ClientUnaryCall;
   cancelJob(argument: _synod_v1_CancelJobRequest, callback: grpc.requestCallback<_synod_v1_CancelJobResponse__Output>): grpc.ClientUnaryCall;
   
+  CancelJobs(argument: _synod_v1_CancelJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  CancelJobs(argument: _synod_v1_CancelJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  CancelJobs(argument: _synod_v1_CancelJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  CancelJobs(argument: _synod_v1_CancelJobsRequest, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  cancelJobs(argument: _synod_v1_CancelJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  cancelJobs(argument: _synod_v1_CancelJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  cancelJobs(argument: _synod_v1_CancelJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  cancelJobs(argument: _synod_v1_CancelJobsRequest, callback: grpc.requestCallback<_synod_v1_CancelJobsResponse__Output>): grpc.ClientUnaryCall;
+  
   ChangeJob(argument: _synod_v1_ChangeJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobResponse__Output>): grpc.ClientUnaryCall;
   ChangeJob(argument: _synod_v1_ChangeJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ChangeJobResponse__Output>): grpc.ClientUnaryCall;
   ChangeJob(argument: _synod_v1_ChangeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobResponse__Output>): grpc.ClientUnaryCall;
@@ -46,6 +69,15 @@ export interface JobServiceClient extends grpc.Client {
   changeJob(argument: _synod_v1_ChangeJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobResponse__Output>): grpc.ClientUnaryCall;
   changeJob(argument: _synod_v1_ChangeJobRequest, callback: grpc.requestCallback<_synod_v1_ChangeJobResponse__Output>): grpc.ClientUnaryCall;
   
+  ChangeJobs(argument: _synod_v1_ChangeJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  ChangeJobs(argument: _synod_v1_ChangeJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  ChangeJobs(argument: _synod_v1_ChangeJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  ChangeJobs(argument: _synod_v1_ChangeJobsRequest, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  changeJobs(argument: _synod_v1_ChangeJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  changeJobs(argument: _synod_v1_ChangeJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  changeJobs(argument: _synod_v1_ChangeJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  changeJobs(argument: _synod_v1_ChangeJobsRequest, callback: grpc.requestCallback<_synod_v1_ChangeJobsResponse__Output>): grpc.ClientUnaryCall;
+  
   CheckFence(argument: _synod_v1_CheckFenceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
   CheckFence(argument: _synod_v1_CheckFenceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
   CheckFence(argument: _synod_v1_CheckFenceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
@@ -54,6 +86,15 @@ export interface JobServiceClient extends grpc.Client {
   checkFence(argument: _synod_v1_CheckFenceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
   checkFence(argument: _synod_v1_CheckFenceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
   checkFence(argument: _synod_v1_CheckFenceRequest, callback: grpc.requestCallback<_synod_v1_CheckFenceResponse__Output>): grpc.ClientUnaryCall;
+  
+  CountJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountJobs(argument: _synod_v1_CountJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  CountJobs(argument: _synod_v1_CountJobsRequest, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  countJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  countJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  countJobs(argument: _synod_v1_CountJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  countJobs(argument: _synod_v1_CountJobsRequest, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   
   ExplainJob(argument: _synod_v1_ExplainJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainJobResponse__Output>): grpc.ClientUnaryCall;
   ExplainJob(argument: _synod_v1_ExplainJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ExplainJobResponse__Output>): grpc.ClientUnaryCall;
@@ -73,10 +114,28 @@ export interface JobServiceClient extends grpc.Client {
   getJob(argument: _synod_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobResponse__Output>): grpc.ClientUnaryCall;
   getJob(argument: _synod_v1_GetJobRequest, callback: grpc.requestCallback<_synod_v1_GetJobResponse__Output>): grpc.ClientUnaryCall;
   
+  GetJobLines(argument: _synod_v1_GetJobLinesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  GetJobLines(argument: _synod_v1_GetJobLinesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  GetJobLines(argument: _synod_v1_GetJobLinesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  GetJobLines(argument: _synod_v1_GetJobLinesRequest, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  getJobLines(argument: _synod_v1_GetJobLinesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  getJobLines(argument: _synod_v1_GetJobLinesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  getJobLines(argument: _synod_v1_GetJobLinesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  getJobLines(argument: _synod_v1_GetJobLinesRequest, callback: grpc.requestCallback<_synod_v1_GetJobLinesResponse__Output>): grpc.ClientUnaryCall;
+  
   GetJobLogs(argument: _synod_v1_GetJobLogsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
   GetJobLogs(argument: _synod_v1_GetJobLogsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
   getJobLogs(argument: _synod_v1_GetJobLogsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
   getJobLogs(argument: _synod_v1_GetJobLogsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_GetJobLogsResponse__Output>;
+  
+  GetStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  GetStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  GetStats(argument: _synod_v1_GetStatsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  GetStats(argument: _synod_v1_GetStatsRequest, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  getStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  getStats(argument: _synod_v1_GetStatsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  getStats(argument: _synod_v1_GetStatsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
+  getStats(argument: _synod_v1_GetStatsRequest, callback: grpc.requestCallback<_synod_v1_GetStatsResponse__Output>): grpc.ClientUnaryCall;
   
   ListJobs(argument: _synod_v1_ListJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   ListJobs(argument: _synod_v1_ListJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
@@ -87,6 +146,15 @@ export interface JobServiceClient extends grpc.Client {
   listJobs(argument: _synod_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _synod_v1_ListJobsRequest, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   
+  ResubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _synod_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  ResubmitJob(argument: _synod_v1_ResubmitJobRequest, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _synod_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  resubmitJob(argument: _synod_v1_ResubmitJobRequest, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
+  
   RetryJob(argument: _synod_v1_RetryJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
   RetryJob(argument: _synod_v1_RetryJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
   RetryJob(argument: _synod_v1_RetryJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
@@ -95,6 +163,15 @@ export interface JobServiceClient extends grpc.Client {
   retryJob(argument: _synod_v1_RetryJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
   retryJob(argument: _synod_v1_RetryJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
   retryJob(argument: _synod_v1_RetryJobRequest, callback: grpc.requestCallback<_synod_v1_RetryJobResponse__Output>): grpc.ClientUnaryCall;
+  
+  RetryJobs(argument: _synod_v1_RetryJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  RetryJobs(argument: _synod_v1_RetryJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  RetryJobs(argument: _synod_v1_RetryJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  RetryJobs(argument: _synod_v1_RetryJobsRequest, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  retryJobs(argument: _synod_v1_RetryJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  retryJobs(argument: _synod_v1_RetryJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  retryJobs(argument: _synod_v1_RetryJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
+  retryJobs(argument: _synod_v1_RetryJobsRequest, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
   
   SubmitJob(argument: _synod_v1_SubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SubmitJobResponse__Output>): grpc.ClientUnaryCall;
   SubmitJob(argument: _synod_v1_SubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SubmitJobResponse__Output>): grpc.ClientUnaryCall;
@@ -129,19 +206,33 @@ export interface JobServiceClient extends grpc.Client {
 export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   CancelJob: grpc.handleUnaryCall<_synod_v1_CancelJobRequest__Output, _synod_v1_CancelJobResponse>;
   
+  CancelJobs: grpc.handleUnaryCall<_synod_v1_CancelJobsRequest__Output, _synod_v1_CancelJobsResponse>;
+  
   ChangeJob: grpc.handleUnaryCall<_synod_v1_ChangeJobRequest__Output, _synod_v1_ChangeJobResponse>;
   
+  ChangeJobs: grpc.handleUnaryCall<_synod_v1_ChangeJobsRequest__Output, _synod_v1_ChangeJobsResponse>;
+  
   CheckFence: grpc.handleUnaryCall<_synod_v1_CheckFenceRequest__Output, _synod_v1_CheckFenceResponse>;
+  
+  CountJobs: grpc.handleUnaryCall<_synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse>;
   
   ExplainJob: grpc.handleUnaryCall<_synod_v1_ExplainJobRequest__Output, _synod_v1_ExplainJobResponse>;
   
   GetJob: grpc.handleUnaryCall<_synod_v1_GetJobRequest__Output, _synod_v1_GetJobResponse>;
   
+  GetJobLines: grpc.handleUnaryCall<_synod_v1_GetJobLinesRequest__Output, _synod_v1_GetJobLinesResponse>;
+  
   GetJobLogs: grpc.handleServerStreamingCall<_synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse>;
+  
+  GetStats: grpc.handleUnaryCall<_synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse>;
   
   ListJobs: grpc.handleUnaryCall<_synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse>;
   
+  ResubmitJob: grpc.handleUnaryCall<_synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse>;
+  
   RetryJob: grpc.handleUnaryCall<_synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse>;
+  
+  RetryJobs: grpc.handleUnaryCall<_synod_v1_RetryJobsRequest__Output, _synod_v1_RetryJobsResponse>;
   
   SubmitJob: grpc.handleUnaryCall<_synod_v1_SubmitJobRequest__Output, _synod_v1_SubmitJobResponse>;
   
@@ -155,13 +246,20 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
 
 export interface JobServiceDefinition extends grpc.ServiceDefinition {
   CancelJob: MethodDefinition<_synod_v1_CancelJobRequest, _synod_v1_CancelJobResponse, _synod_v1_CancelJobRequest__Output, _synod_v1_CancelJobResponse__Output>
+  CancelJobs: MethodDefinition<_synod_v1_CancelJobsRequest, _synod_v1_CancelJobsResponse, _synod_v1_CancelJobsRequest__Output, _synod_v1_CancelJobsResponse__Output>
   ChangeJob: MethodDefinition<_synod_v1_ChangeJobRequest, _synod_v1_ChangeJobResponse, _synod_v1_ChangeJobRequest__Output, _synod_v1_ChangeJobResponse__Output>
+  ChangeJobs: MethodDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsRequest__Output, _synod_v1_ChangeJobsResponse__Output>
   CheckFence: MethodDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceResponse, _synod_v1_CheckFenceRequest__Output, _synod_v1_CheckFenceResponse__Output>
+  CountJobs: MethodDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsResponse, _synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse__Output>
   ExplainJob: MethodDefinition<_synod_v1_ExplainJobRequest, _synod_v1_ExplainJobResponse, _synod_v1_ExplainJobRequest__Output, _synod_v1_ExplainJobResponse__Output>
   GetJob: MethodDefinition<_synod_v1_GetJobRequest, _synod_v1_GetJobResponse, _synod_v1_GetJobRequest__Output, _synod_v1_GetJobResponse__Output>
+  GetJobLines: MethodDefinition<_synod_v1_GetJobLinesRequest, _synod_v1_GetJobLinesResponse, _synod_v1_GetJobLinesRequest__Output, _synod_v1_GetJobLinesResponse__Output>
   GetJobLogs: MethodDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse__Output>
+  GetStats: MethodDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsResponse, _synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse__Output>
   ListJobs: MethodDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsResponse, _synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse__Output>
+  ResubmitJob: MethodDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse__Output>
   RetryJob: MethodDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobResponse, _synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse__Output>
+  RetryJobs: MethodDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsResponse, _synod_v1_RetryJobsRequest__Output, _synod_v1_RetryJobsResponse__Output>
   SubmitJob: MethodDefinition<_synod_v1_SubmitJobRequest, _synod_v1_SubmitJobResponse, _synod_v1_SubmitJobRequest__Output, _synod_v1_SubmitJobResponse__Output>
   SubmitJobs: MethodDefinition<_synod_v1_SubmitJobsRequest, _synod_v1_SubmitJobsResponse, _synod_v1_SubmitJobsRequest__Output, _synod_v1_SubmitJobsResponse__Output>
   SubmitStream: MethodDefinition<_synod_v1_SubmitStreamRequest, _synod_v1_SubmitStreamResponse, _synod_v1_SubmitStreamRequest__Output, _synod_v1_SubmitStreamResponse__Output>

@@ -34,6 +34,7 @@ export interface Member {
   'learner'?: (boolean) | undefined;
   'certificateExpiresAtMs'?: (number | string | Long) | undefined;
   'stores'?: readonly (_synod_v1_StoreStatus)[] | undefined;
+  'httpAddress'?: (string) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
 }
@@ -65,6 +66,7 @@ export interface Member__Output {
   'learner': (boolean);
   'certificateExpiresAtMs'?: (string);
   'stores': (_synod_v1_StoreStatus__Output)[];
+  'httpAddress': (string);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
 }

@@ -16,8 +16,10 @@ export interface Queue {
   'waitingForKey'?: (number) | undefined;
   'tokens'?: (number) | undefined;
   'nextTokenMs'?: (number | string | Long) | undefined;
+  'oldestReadyMs'?: (number | string | Long) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
+  '_oldestReadyMs'?: "oldestReadyMs" | undefined;
 }
 
 export interface Queue__Output {
@@ -33,6 +35,8 @@ export interface Queue__Output {
   'waitingForKey': (number);
   'tokens'?: (number);
   'nextTokenMs'?: (string);
+  'oldestReadyMs'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
+  '_oldestReadyMs'?: "oldestReadyMs";
 }

@@ -2,6 +2,7 @@
 
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from '../../synod/v1/ScheduleSpec.js';
 import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from '../../synod/v1/FiringDecision.js';
+import type { ScheduleResult as _synod_v1_ScheduleResult, ScheduleResult__Output as _synod_v1_ScheduleResult__Output } from '../../synod/v1/ScheduleResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Schedule {
@@ -24,7 +25,12 @@ export interface Schedule {
   'waitingJobIds'?: readonly (string)[] | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'lastResult'?: (_synod_v1_ScheduleResult | null) | undefined;
+  'lastSuccessMs'?: (number | string | Long) | undefined;
+  'lateSinceMs'?: (number | string | Long) | undefined;
   '_nextNominalMs'?: "nextNominalMs" | undefined;
+  '_lastSuccessMs'?: "lastSuccessMs" | undefined;
+  '_lateSinceMs'?: "lateSinceMs" | undefined;
 }
 
 export interface Schedule__Output {
@@ -47,5 +53,10 @@ export interface Schedule__Output {
   'waitingJobIds': (string)[];
   'submitter': (string);
   'file': (string);
+  'lastResult': (_synod_v1_ScheduleResult__Output | null);
+  'lastSuccessMs'?: (string);
+  'lateSinceMs'?: (string);
   '_nextNominalMs'?: "nextNominalMs";
+  '_lastSuccessMs'?: "lastSuccessMs";
+  '_lateSinceMs'?: "lateSinceMs";
 }

@@ -6,6 +6,8 @@ import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, Back
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from '../../synod/v1/BackfillScheduleResponse.js';
 import type { DeleteScheduleRequest as _synod_v1_DeleteScheduleRequest, DeleteScheduleRequest__Output as _synod_v1_DeleteScheduleRequest__Output } from '../../synod/v1/DeleteScheduleRequest.js';
 import type { DeleteScheduleResponse as _synod_v1_DeleteScheduleResponse, DeleteScheduleResponse__Output as _synod_v1_DeleteScheduleResponse__Output } from '../../synod/v1/DeleteScheduleResponse.js';
+import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from '../../synod/v1/GetCalendarRequest.js';
+import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from '../../synod/v1/GetCalendarResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from '../../synod/v1/GetScheduleRequest.js';
 import type { GetScheduleResponse as _synod_v1_GetScheduleResponse, GetScheduleResponse__Output as _synod_v1_GetScheduleResponse__Output } from '../../synod/v1/GetScheduleResponse.js';
 import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedulesRequest__Output as _synod_v1_ListSchedulesRequest__Output } from '../../synod/v1/ListSchedulesRequest.js';
@@ -39,6 +41,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   deleteSchedule(argument: _synod_v1_DeleteScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteScheduleResponse__Output>): grpc.ClientUnaryCall;
   deleteSchedule(argument: _synod_v1_DeleteScheduleRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteScheduleResponse__Output>): grpc.ClientUnaryCall;
   deleteSchedule(argument: _synod_v1_DeleteScheduleRequest, callback: grpc.requestCallback<_synod_v1_DeleteScheduleResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  GetCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  GetCalendar(argument: _synod_v1_GetCalendarRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  GetCalendar(argument: _synod_v1_GetCalendarRequest, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  getCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  getCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  getCalendar(argument: _synod_v1_GetCalendarRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  getCalendar(argument: _synod_v1_GetCalendarRequest, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   
   GetSchedule(argument: _synod_v1_GetScheduleRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
   GetSchedule(argument: _synod_v1_GetScheduleRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetScheduleResponse__Output>): grpc.ClientUnaryCall;
@@ -110,6 +121,8 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
   
   DeleteSchedule: grpc.handleUnaryCall<_synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse>;
   
+  GetCalendar: grpc.handleUnaryCall<_synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse>;
+  
   GetSchedule: grpc.handleUnaryCall<_synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse>;
   
   ListSchedules: grpc.handleUnaryCall<_synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse>;
@@ -129,6 +142,7 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
 export interface ScheduleServiceDefinition extends grpc.ServiceDefinition {
   BackfillSchedule: MethodDefinition<_synod_v1_BackfillScheduleRequest, _synod_v1_BackfillScheduleResponse, _synod_v1_BackfillScheduleRequest__Output, _synod_v1_BackfillScheduleResponse__Output>
   DeleteSchedule: MethodDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse__Output>
+  GetCalendar: MethodDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarResponse, _synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse__Output>
   GetSchedule: MethodDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleResponse, _synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse__Output>
   ListSchedules: MethodDefinition<_synod_v1_ListSchedulesRequest, _synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesRequest__Output, _synod_v1_ListSchedulesResponse__Output>
   PauseSchedule: MethodDefinition<_synod_v1_PauseScheduleRequest, _synod_v1_PauseScheduleResponse, _synod_v1_PauseScheduleRequest__Output, _synod_v1_PauseScheduleResponse__Output>

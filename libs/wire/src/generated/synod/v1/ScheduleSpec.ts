@@ -21,12 +21,14 @@ export interface ScheduleSpec {
   'dst'?: (_synod_v1_DstRule) | undefined;
   'everyMs'?: (number | string | Long) | undefined;
   'offsetMs'?: (number | string | Long) | undefined;
+  'lateMs'?: (number | string | Long) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
   '_timeZone'?: "timeZone" | undefined;
   '_everyMs'?: "everyMs" | undefined;
   '_offsetMs'?: "offsetMs" | undefined;
+  '_lateMs'?: "lateMs" | undefined;
 }
 
 export interface ScheduleSpec__Output {
@@ -43,10 +45,12 @@ export interface ScheduleSpec__Output {
   'dst': (_synod_v1_DstRule__Output);
   'everyMs'?: (string);
   'offsetMs'?: (string);
+  'lateMs'?: (string);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
   '_timeZone'?: "timeZone";
   '_everyMs'?: "everyMs";
   '_offsetMs'?: "offsetMs";
+  '_lateMs'?: "lateMs";
 }

@@ -11,6 +11,7 @@ export interface ShowPlacementRequest {
   'workerLabels'?: ({[key: string]: string}) | undefined;
   'handler'?: (string) | undefined;
   'count'?: (number) | undefined;
+  'ringPlaces'?: (number) | undefined;
 }
 
 export interface ShowPlacementRequest__Output {
@@ -21,4 +22,5 @@ export interface ShowPlacementRequest__Output {
   'workerLabels': ({[key: string]: string});
   'handler': (string);
   'count': (number);
+  'ringPlaces': (number);
 }

@@ -6,10 +6,14 @@ export interface ShowPlacementResponse {
   'owner'?: (string) | undefined;
   'chosen'?: (string) | undefined;
   'preferred'?: readonly (_synod_v1_PreferredWorker)[] | undefined;
+  'keyPlace'?: (number | string) | undefined;
+  'ringOwners'?: readonly (string)[] | undefined;
 }
 
 export interface ShowPlacementResponse__Output {
   'owner': (string);
   'chosen': (string);
   'preferred': (_synod_v1_PreferredWorker__Output)[];
+  'keyPlace': (number);
+  'ringOwners': (string)[];
 }

@@ -10,6 +10,7 @@ export interface TailLogs {
   'stdoutPosition'?: (number | string | Long) | undefined;
   'stderrPosition'?: (number | string | Long) | undefined;
   'lossless'?: (boolean) | undefined;
+  'endsOnly'?: (boolean) | undefined;
 }
 
 export interface TailLogs__Output {
@@ -20,4 +21,5 @@ export interface TailLogs__Output {
   'stdoutPosition': (string);
   'stderrPosition': (string);
   'lossless': (boolean);
+  'endsOnly': (boolean);
 }

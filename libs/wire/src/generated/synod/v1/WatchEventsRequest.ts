@@ -5,10 +5,16 @@ export interface WatchEventsRequest {
   'cursor'?: (string) | undefined;
   'jobIds'?: readonly (string)[] | undefined;
   'types'?: readonly (string)[] | undefined;
+  'queue'?: (string) | undefined;
+  'schedule'?: (string) | undefined;
+  'everyMs'?: (number) | undefined;
 }
 
 export interface WatchEventsRequest__Output {
   'cursor': (string);
   'jobIds': (string)[];
   'types': (string)[];
+  'queue': (string);
+  'schedule': (string);
+  'everyMs': (number);
 }

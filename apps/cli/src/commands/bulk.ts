@@ -1,0 +1,82 @@
+import type { BulkResult, JobSelection } from '@synod/client';
+import { option, UsageError, type UsageCommand } from '@synod/config';
+import { PRIORITY_MAX } from '@synod/wire';
+import { checked, withExamples } from '../flags.js';
+import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
+import { counted } from '../output/counted.js';
+import type { CliSession } from '../session.js';
+
+const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
+const MOST_NAMED = 10;
+
+interface BulkFlags extends FilterFlags {
+  readonly dryRun?: boolean;
+  readonly reason?: string;
+  readonly priority?: number;
+  readonly toQueue?: string;
+}
+
+export function addBulkCommand(root: UsageCommand, session: CliSession): void {
+  const bulk = root.command('bulk').summary('cancel, retry or change many jobs at once');
+  const add = (
+    name: string,
+    summary: string,
+    done: string,
+    act: (selection: JobSelection, flags: BulkFlags) => Promise<BulkResult>,
+  ) =>
+    addFilterFlags(bulk.command(name))
+      .summary(summary)
+      .description(
+        `Prints the ids of the jobs that it has ${done}, at most 10,000 at a time. With ids and a filter: those of them that the filter finds.`,
+      )
+      .argument('[id...]', 'only these jobs')
+      .option('--dry-run', 'only print the ids')
+      .action(async (ids: string[], flags: BulkFlags) => {
+        await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
+      });
+
+  const cancel = add('cancel', 'cancel the jobs that a filter finds', 'cancelled', (selection, { reason }) =>
+    session.client.bulk.cancel({ ...selection, reason }),
+  );
+  withExamples(cancel.option('--reason <text>', 'why, for those who look at them later'), [
+    ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'look first'],
+    ['synod bulk cancel $(cat ids)', 'then those, and none that came since'],
+  ]);
+
+  const retry = add('retry', 'run jobs again; without --state those that failed or expired', 'retried', (selection) =>
+    session.client.bulk.retry(selection),
+  );
+  withExamples(retry, [['synod bulk retry --worker w3 --since 12h', 'what failed on a bad host']]);
+
+  const change = add('change', 'give waiting jobs another priority or queue', 'changed', (selection, flags) => {
+    if (flags.priority === undefined && flags.toQueue === undefined)
+      throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --to-queue or both');
+    return session.client.bulk.change({ ...selection, priority: flags.priority, queue: flags.toQueue });
+  });
+  change
+    .option('--priority <number>', 'from -1000 to 1000, higher is sooner', checked('--priority', priority))
+    .option('--to-queue <name>', 'queue that they go to');
+  withExamples(change, [['synod bulk change --label customer=42 --priority 100', 'before the others']]);
+}
+
+function selectionOf(ids: readonly string[], flags: BulkFlags): JobSelection {
+  // An empty variable of a script must not widen the filter.
+  const [empty] = Object.entries(flags).find(([name, value]) => name !== 'reason' && String(value) === '') ?? [];
+  if (empty !== undefined)
+    throw new UsageError(
+      { code: 'invalidValue', option: `--${empty}` },
+      `--${empty} is empty: give a value, or leave it out`,
+    );
+  return { jobIds: ids.length === 0 ? undefined : ids, filter: filterOf(flags), dryRun: flags.dryRun };
+}
+
+async function show(session: CliSession, result: BulkResult, done: string): Promise<void> {
+  const { jobIds, skipped, more } = result;
+  await session.show(result, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
+  if (session.structured) return;
+  for (const { jobId, reason } of skipped.slice(0, MOST_NAMED)) session.note(`job ${jobId} is skipped: ${reason}`);
+  const others = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
+  session.note(
+    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: run this again' : ''}`,
+  );
+}

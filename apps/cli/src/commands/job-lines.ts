@@ -1,0 +1,77 @@
+import type { JobLines, LinesQuery } from '@synod/client';
+import { option, type UsageCommand } from '@synod/config';
+import { LINES_MAX } from '@synod/wire';
+import { checked, withExamples } from '../flags.js';
+import type { CliSession } from '../session.js';
+
+const attempt = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'attempt, from 1' });
+const count = option.integer({ summary: '', min: 1, max: LINES_MAX, unit: 'lines' });
+const bytes = option.integer({ summary: '', min: 0, max: Number.MAX_SAFE_INTEGER, unit: 'bytes' });
+const stream = option.choice({ summary: '', choices: ['stdout', 'stderr'] });
+const DEFAULT_LINES = 200;
+
+export function addLines(job: UsageCommand, session: CliSession): void {
+  const command = job
+    .command('lines')
+    .summary('search the output of a job, or print a part of it')
+    .description(
+      'Prints lines of a long output without fetching all of it. --output json has their places, and the size of each stream.',
+    )
+    .argument('<id>', 'id of the job')
+    .option('--search <text>', 'only lines with this text, in upper or lower case')
+    .option(
+      '--limit <lines>',
+      `the first lines from the place on (default ${DEFAULT_LINES})`,
+      checked('--limit', count),
+    )
+    .option('--tail <lines>', 'the last lines before the place', checked('--tail', count))
+    .option('--attempt <number>', 'output of this attempt (default: the last)', checked('--attempt', attempt))
+    .option('--stream <name>', 'only stdout or stderr', checked('--stream', stream))
+    .option(
+      '--stdout-position <bytes>',
+      'the place in stdout (default: its start, or with --tail its end)',
+      checked('--stdout-position', bytes),
+    )
+    .option('--stderr-position <bytes>', 'the same in stderr', checked('--stderr-position', bytes));
+  withExamples(command, [['synod job lines ID --search error --tail 5', 'its last five complaints']]);
+  command.action(async (jobId: string, flags: LinesQuery) => {
+    const found = await gather(session, jobId, flags);
+    await session.show(found, ({ lines }) => lines.map(({ text }) => `${text}\n`).join(''));
+    const { more, stdout, stderr } = found;
+    if (stdout.truncated || stderr.truncated) session.note('older output is no longer kept');
+    if (more && flags.tail === undefined && !session.structured)
+      session.note(
+        `of ${stdout.sizeBytes + stderr.sizeBytes} bytes; go on with --stdout-position ${stdout.to} --stderr-position ${stderr.to}`,
+      );
+  });
+}
+
+/** One answer may end before it has as many lines as were asked for. */
+async function gather({ client }: CliSession, jobId: string, query: LinesQuery): Promise<JobLines> {
+  const wanted = query.tail ?? query.limit ?? DEFAULT_LINES;
+  const backwards = query.tail !== undefined;
+  let found = await client.lines(jobId, query);
+  while (found.more && found.lines.length < wanted) {
+    const edge = backwards ? 'from' : 'to';
+    const place = { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] };
+    // A line that may still grow comes again.
+    const settled = backwards ? found.lines : found.lines.filter((line) => line.position < found[line.stream].to);
+    const next = await client.lines(jobId, {
+      ...query,
+      ...place,
+      [backwards ? 'tail' : 'limit']: wanted - settled.length,
+    });
+    const span = (name: 'stdout' | 'stderr') => ({
+      ...found[name],
+      [edge]: next[name][edge],
+      truncated: found[name].truncated || next[name].truncated,
+    });
+    found = {
+      ...next,
+      lines: backwards ? [...next.lines, ...settled] : [...settled, ...next.lines],
+      stdout: span('stdout'),
+      stderr: span('stderr'),
+    };
+  }
+  return found;
+}

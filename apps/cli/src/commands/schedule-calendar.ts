@@ -1,0 +1,55 @@
+import type { CalendarRow } from '@synod/client';
+import type { UsageCommand } from '@synod/config';
+import { withExamples } from '../flags.js';
+import type { Column } from '../output/table.js';
+import { localTime } from '../output/times.js';
+import type { CliSession } from '../session.js';
+import { comingTimeFlag, pastTimeFlag } from '../timing.js';
+
+interface Time {
+  readonly timeMs: number;
+  readonly scheduleId: string;
+  readonly became: string;
+  readonly jobId?: string | undefined;
+}
+
+const COLUMNS: readonly Column<Time>[] = [
+  { title: 'time', value: ({ timeMs }) => localTime(timeMs) },
+  { title: 'schedule', value: ({ scheduleId }) => scheduleId, shrinks: true },
+  { title: 'became', value: ({ became }) => became },
+  { title: 'job', value: ({ jobId = '-' }) => jobId },
+];
+
+export function addCalendar(schedule: UsageCommand, session: CliSession): void {
+  const command = schedule
+    .command('calendar')
+    .summary('past and coming times of all schedules, in order')
+    .argument('[id]', 'only of this schedule')
+    .option('--from <time>', 'a time, or 12h for twelve hours ago (default 24h)', pastTimeFlag('--from'))
+    .option('--to <time>', 'a time, or 12h for twelve hours from now (default 24h)', comingTimeFlag('--to'));
+  withExamples(command, [['synod schedule calendar --from 12h --to 1h', 'how last night went, and what comes next']]);
+  command.action(
+    async (scheduleId: string | undefined, { from, to }: { readonly from?: number; readonly to?: number }) => {
+      const rows: CalendarRow[] = [];
+      for await (const row of session.client.schedules.calendar({ scheduleId, fromMs: from, toMs: to })) rows.push(row);
+      if (session.structured) return session.print(session.document(rows));
+      const times = rows.flatMap(timesOf).sort((left, right) => left.timeMs - right.timeMs);
+      await session.showList(times, COLUMNS, 'no schedule has a time in that stretch');
+      for (const { scheduleId: id, knownFromMs = 0, moreComing, past } of rows) {
+        if (knownFromMs > (from ?? 0) && knownFromMs >= (past[0]?.fromMs ?? 0))
+          session.note(`the ledger of ${id} begins at ${localTime(knownFromMs)}`);
+        if (moreComing) session.note(`${id} has more times than these`);
+      }
+    },
+  );
+}
+
+function timesOf({ scheduleId, past, comingMs }: CalendarRow): readonly Time[] {
+  return [
+    ...past.map(({ fromMs, jobId, jobState, outcome, reason, count }) => ({
+      ...{ timeMs: fromMs, scheduleId, jobId },
+      became: jobState ?? `${outcome} (${reason})${count > 1 ? `, ${count} times` : ''}`,
+    })),
+    ...comingMs.map((timeMs) => ({ timeMs, scheduleId, became: 'to come' })),
+  ];
+}

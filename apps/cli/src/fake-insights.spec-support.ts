@@ -1,0 +1,32 @@
+import { unary } from '@synod/rpc';
+import type { Handlers } from '@synod/rpc';
+import type { services, WireNotificationInput } from '@synod/wire';
+
+const bulk = () =>
+  unary(async () => ({
+    result: { jobIds: ['j1'], skipped: [{ jobId: 'j2', reason: 'its state is running' }], more: true },
+  }));
+const point = { startMs: 1_700_000_000_000, succeeded: 7, failed: 2, wait: { p50Ms: 5, p95Ms: 1_500 } };
+
+/** Fixed answers to what is asked of many jobs at once. */
+export const JOB_SET_ANSWERS = {
+  ...{ cancelJobs: bulk(), retryJobs: bulk(), changeJobs: bulk() },
+  countJobs: unary(async () => ({ total: 12 })),
+  getStats: unary(async () => ({ points: [point], total: point })),
+  getJobLines: unary(async () => ({ attempt: 1, lines: [{ text: 'hi' }], stdout: { to: 3, sizeBytes: 3 } })),
+  resubmitJob: unary(async () => ({ jobId: 'j2' })),
+};
+
+/** Keeps what is set, in `kept`. */
+export function fakeNotifications(kept: WireNotificationInput[]): Handlers<typeof services.NotificationService> {
+  return {
+    setNotification: unary(async ({ name, spec }) => {
+      kept.push({ name, spec });
+      return { change: 'created', warnings: ['no mail server is set'] };
+    }),
+    listNotifications: unary(async () => ({ notifications: kept })),
+    deleteNotification: unary(async () => ({})),
+    redriveNotification: unary(async () => ({ redriven: 2 })),
+    testNotification: unary(async () => ({ receivers: [{ to: 'mailto:ops@example.org' }] })),
+  };
+}

@@ -1,0 +1,47 @@
+import type { WatchEventsQuery } from '@synod/contracts';
+import type { JobEvent, JobRecord } from '@synod/jobs';
+import type { PlacedEvent } from './event-log.js';
+
+export type FindJob = (jobId: string) => Promise<JobRecord | undefined>;
+
+/** Those that a watch asks for. Events don't say the queue or the schedule of their job: it is looked up, as it is now. */
+export async function wantedEvents(
+  events: readonly PlacedEvent[],
+  query: WatchEventsQuery,
+  findJob: FindJob,
+): Promise<readonly PlacedEvent[]> {
+  const { types, jobIds, queue, schedule } = query;
+  const named = events.filter(
+    ({ event }) => (types.size === 0 || types.has(event.type)) && (jobIds.size === 0 || jobIds.has(jobIdOf(event))),
+  );
+  if (queue === undefined && schedule === undefined) return named;
+  const jobs = new Map<string, JobRecord | undefined>();
+  for (const jobId of new Set(named.map(({ event }) => jobIdOf(event))))
+    if (jobId !== '') jobs.set(jobId, await findJob(jobId));
+  return named.filter(({ event }) => {
+    const job = jobs.get(jobIdOf(event));
+    if (queue !== undefined && queue !== ('queue' in event ? event.queue : job?.spec.queue)) return false;
+    return schedule === undefined || schedule === ('scheduleId' in event ? event.scheduleId : job?.firing?.scheduleId);
+  });
+}
+
+/** Of events that are newest first, the first of each job, worker, queue and schedule. */
+export function lastOfEach(events: readonly PlacedEvent[]): readonly PlacedEvent[] {
+  const last = new Map<string, PlacedEvent>();
+  for (const placed of events) {
+    const subject = subjectOf(placed.event);
+    if (!last.has(subject)) last.set(subject, placed);
+  }
+  return [...last.values()];
+}
+
+function subjectOf(event: JobEvent): string {
+  if ('jobId' in event) return event.jobId;
+  if ('workerId' in event) return `worker ${event.workerId}`;
+  if ('scheduleId' in event) return `schedule ${event.scheduleId}`;
+  return 'queue' in event ? `queue ${event.queue}` : '';
+}
+
+function jobIdOf(event: JobEvent): string {
+  return 'jobId' in event ? event.jobId : '';
+}

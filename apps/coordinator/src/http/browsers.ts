@@ -1,0 +1,45 @@
+import type { TLSSocket } from 'node:tls';
+import type { FastifyInstance } from 'fastify';
+import { checkOrigin } from './guards.js';
+import type { MemberOrigins } from './member-origins.js';
+import { HttpError, problemOf } from './problems.js';
+
+const PREFLIGHT = {
+  'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
+  'access-control-allow-headers':
+    'authorization, content-type, idempotency-key, last-event-id, prefer, synod-submitter',
+  'access-control-max-age': '600',
+};
+
+/** Pages of this cluster's consoles may call; those of any other origin can neither read an answer nor change anything. */
+export function admitConsoles(app: FastifyInstance, origins: MemberOrigins, loopbackOnly: boolean): void {
+  app.addHook('onListen', async () => origins.start());
+  app.addHook('onClose', async () => origins.stop());
+  app.addHook('onRequest', async ({ method, headers: { host, origin } }, reply) => {
+    // Output that looks like a script must not be run by another page.
+    reply.header('x-content-type-options', 'nosniff');
+    const isConsole = origin !== undefined && origins.known().includes(origin);
+    checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly);
+    if (!isConsole) return;
+    reply.headers({
+      'access-control-allow-origin': origin,
+      'access-control-allow-credentials': 'true',
+      vary: 'origin',
+    });
+    if (method === 'OPTIONS') await reply.status(204).headers(PREFLIGHT).send();
+  });
+}
+
+/** For a server with an authority. While tokens say who calls, nobody is asked for a certificate: browsers have none. */
+export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
+  app.server.prependListener('connection', () => {
+    Object.assign(app.server, { requestCert: !needsTokens() });
+  });
+  // A connection may be older than the opening of the cluster.
+  app.addHook('onRequest', async ({ socket }, reply) => {
+    if (needsTokens() || (socket as TLSSocket).authorized) return;
+    reply.header('connection', 'close');
+    const detail = 'This cluster needs no tokens any more, and so a client certificate: connect anew with one.';
+    throw new HttpError(problemOf(403, 'CERTIFICATE_NEEDED', 'Not allowed', detail));
+  });
+}

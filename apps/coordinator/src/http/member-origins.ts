@@ -1,0 +1,61 @@
+import type { CancelTimer, Timers } from '@synod/base';
+
+export interface MemberOriginsModules {
+  readonly ownUrl: () => string | undefined;
+  readonly consoleUrl: string | undefined;
+  readonly others: () => readonly string[];
+  /** The HTTP address of another member; empty when it has none. */
+  readonly ask: (memberId: string, deadlineMs: number) => Promise<string>;
+  readonly timers: Timers;
+}
+
+const ROUND_MS = 1_000;
+/** A member that has answered is asked again after this many rounds: it may have moved. */
+const ROUNDS_KNOWN = 30;
+/** A page doesn't wait longer for a member that hangs. */
+const PAGE_PATIENCE_MS = 250;
+
+/**
+ * Where the consoles of this cluster are served. A page of one may call the others, so that it goes on when its own coordinator has died. They
+ * are asked in advance, as a dead one says nothing.
+ */
+export class MemberOrigins {
+  private readonly addresses = new Map<string, string>();
+  private cancel: CancelTimer | undefined;
+
+  constructor(private readonly modules: MemberOriginsModules) {}
+
+  start(): void {
+    let round = 0;
+    this.cancel = this.modules.timers.every(
+      ROUND_MS,
+      () => void this.learn(ROUND_MS, (round += 1) % ROUNDS_KNOWN === 0),
+    );
+  }
+
+  stop(): void {
+    this.cancel?.();
+  }
+
+  known(): readonly string[] {
+    const { ownUrl, consoleUrl = '', others } = this.modules;
+    const own = ownUrl() ?? '';
+    const [scheme] = own.split(':');
+    const urls = [own, ...others().map((id) => `${scheme}://${this.addresses.get(id) ?? ''}`)];
+    const all = [...urls, ...urls.map((url) => url.replace('//127.0.0.1:', '//localhost:')), consoleUrl];
+    return [...new Set(all.filter((url) => URL.canParse(url)).map((url) => new URL(url).origin))];
+  }
+
+  /** The same, after those were asked that have not answered yet. */
+  async all(): Promise<readonly string[]> {
+    await this.learn(PAGE_PATIENCE_MS, false);
+    return this.known();
+  }
+
+  private async learn(deadlineMs: number, ofAll: boolean): Promise<void> {
+    const others = this.modules.others();
+    for (const id of this.addresses.keys()) if (!others.includes(id)) this.addresses.delete(id);
+    const asked = others.filter((id) => ofAll || !this.addresses.has(id));
+    await Promise.allSettled(asked.map(async (id) => this.addresses.set(id, await this.modules.ask(id, deadlineMs))));
+  }
+}

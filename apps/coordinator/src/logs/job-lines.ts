@@ -1,0 +1,109 @@
+import type { LinesQuery, StreamName } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
+import { LINES_MAX, WORDS } from '@synod/wire';
+import type { WireGetJobLinesResponseInput, WireLogSpanInput } from '@synod/wire';
+import type { JobLogs } from './job-logs.js';
+import { StreamLines } from './stream-lines.js';
+import type { Line } from './stream-lines.js';
+import { openStreams } from './stream-sources.js';
+
+const MAX_ANSWER_BYTES = 2 ** 20;
+/** Last lines are held until the first of them is found. */
+const MAX_HELD_ANSWERS = 64;
+
+interface StreamLine extends Line {
+  readonly stream: StreamName;
+}
+
+/** Some lines of a job's output. What it costs follows their number, not their place or the size of the output. */
+export async function readJobLines(
+  logs: Pick<JobLogs, 'read'>,
+  job: Pick<JobRecord, 'jobId' | 'attempts'>,
+  query: LinesQuery,
+  signal: AbortSignal,
+): Promise<WireGetJobLinesResponseInput> {
+  const record = job.attempts.findLast(({ attempt }) => attempt === (query.attempt ?? attempt));
+  if (record === undefined) return { stdout: {}, stderr: {} };
+  const ended = record.end !== undefined;
+  const sources = await openStreams(logs, job.jobId, record.attempt, signal);
+  const readers = {
+    stdout: new StreamLines(sources.stdout, query.place.stdout, query),
+    stderr: new StreamLines(sources.stderr, query.place.stderr, query),
+  };
+  const wanted = (['stdout', 'stderr'] as const).filter((stream) => stream === (query.stream ?? stream));
+  const lines = await mergedLines(readers, wanted, query);
+
+  const spanOf = async (stream: StreamName): Promise<WireLogSpanInput> => {
+    const { start, reached, truncated } = readers[stream];
+    const { size, isLastPart } = sources[stream];
+    const [from, to] = [Math.min(start, reached), Math.max(start, reached)];
+    const last = ended || to < size ? undefined : await new StreamLines(sources[stream], size, LAST_LINE).peek();
+    return {
+      from,
+      to: last?.partial ? last.position : to,
+      sizeBytes: size,
+      truncated: truncated || (isLastPart && from === 0),
+    };
+  };
+  return {
+    ...{ attempt: record.attempt, ended, stdout: await spanOf('stdout'), stderr: await spanOf('stderr') },
+    lines: lines.map(({ stream, end: _, ...line }) => ({ ...line, stream: WORDS.LogStream[stream] })),
+    more: wanted.some((stream) => readers[stream].hasMore),
+  };
+}
+
+/** The same as text, from as many answers as it takes to have `count` lines. */
+export async function* wantedLines(
+  logs: Pick<JobLogs, 'read'>,
+  job: Pick<JobRecord, 'jobId' | 'attempts'>,
+  query: LinesQuery,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
+  const later: Buffer[] = [];
+  for (let { place, count } = query; count > 0 && later.length < MAX_HELD_ANSWERS && !signal.aborted;) {
+    const {
+      lines = [],
+      stdout,
+      stderr,
+      more,
+    } = await readJobLines(logs, job, { ...query, place, count: Math.min(count, LINES_MAX) }, signal);
+    const text = Buffer.from(lines.map((line) => `${line.text}\n`).join(''));
+    if (!query.backwards) yield text;
+    else if (text.length > 0) later.unshift(text);
+    if (!more) break;
+    // Behind a line that may still grow: it is not wanted twice.
+    const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
+      const last = lines.findLast((line) => line.stream === WORDS.LogStream[stream]);
+      return query.backwards
+        ? Number(span?.from)
+        : Math.max(place[stream], Number(span?.to), Number(last?.position ?? -1) + 1);
+    };
+    place = { stdout: next('stdout', stdout), stderr: next('stderr', stderr) };
+    count -= lines.length;
+  }
+  yield* later;
+}
+
+const LAST_LINE = { backwards: true, search: '', count: 1 };
+
+/** Oldest first. Within a millisecond, stdout comes before stderr. */
+async function mergedLines(
+  readers: Record<StreamName, StreamLines>,
+  wanted: readonly StreamName[],
+  { count, backwards }: LinesQuery,
+): Promise<StreamLine[]> {
+  const lines: StreamLine[] = [];
+  for (let bytes = 0; lines.length < count && bytes < MAX_ANSWER_BYTES;) {
+    const heads: StreamLine[] = [];
+    for (const stream of wanted) {
+      const line = await readers[stream].peek();
+      if (line !== undefined) heads.push({ ...line, stream });
+    }
+    const next = heads.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0)).at(backwards ? -1 : 0);
+    if (next === undefined) break;
+    readers[next.stream].take();
+    lines.push(next);
+    bytes += next.end - next.position;
+  }
+  return backwards ? lines.reverse() : lines;
+}

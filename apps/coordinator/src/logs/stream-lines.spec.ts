@@ -1,0 +1,66 @@
+import fc from 'fast-check';
+import { StreamLines } from './stream-lines.js';
+import type { Line, StreamSource } from './stream-lines.js';
+
+function sourceOf(data: Buffer, keptFrom = 0): StreamSource {
+  return {
+    size: data.length,
+    read: async (from, to) => ({
+      position: Math.max(from, keptFrom),
+      data: data.subarray(Math.max(from, keptFrom), to),
+      times: [],
+    }),
+  };
+}
+
+/** Oldest first, by a new reader for each few lines. */
+async function paged(source: StreamSource, place: number, backwards: boolean, search = ''): Promise<Line[]> {
+  const lines: Line[] = [];
+  for (let more = true; more;) {
+    const reader = new StreamLines(source, place, { backwards, search, count: 3 });
+    for (let taken = 0; taken < 3; taken += 1) {
+      const line = await reader.peek();
+      if (line !== undefined) lines.push(line);
+      reader.take();
+    }
+    [place, more] = [reader.reached, reader.hasMore];
+  }
+  return backwards ? lines.reverse() : lines;
+}
+
+const anyPart = fc.oneof(
+  fc.constantFrom('\n', '\n\n', 'short\n'),
+  fc
+    .tuple(fc.constantFrom('x', 'é', '😀'), fc.oneof(fc.nat(40_000), fc.integer({ min: 16_376, max: 16_390 })))
+    .map(([letter, count]) => letter.repeat(count)),
+);
+
+describe('the lines of a stream', () => {
+  it('are the whole of it, each once and cut alike, from any place backwards and forwards', async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(anyPart, { maxLength: 8 }), fc.nat(1_000), async (parts, thousandth) => {
+        const source = sourceOf(Buffer.from(parts.join('')));
+        const place = Math.floor((source.size * thousandth) / 1_000);
+        const lines = [...(await paged(source, place, true)), ...(await paged(source, place, false))];
+        expect(lines.map(({ text, partial }) => (partial ? text : `${text}\n`)).join('') === parts.join('')).toBe(true);
+        expect(lines.map(({ position }) => position)).toEqual(
+          (await paged(source, 0, false)).map(({ position }) => position),
+        );
+      }),
+    );
+  });
+
+  it('are searched beyond what one answer looks at', async () => {
+    const source = sourceOf(Buffer.from(`An ERROR\r\n${`${'x'.repeat(999)}\n`.repeat(20_000)}error two`));
+    for (const backwards of [false, true]) {
+      const found = await paged(source, backwards ? Infinity : 0, backwards, 'error');
+      expect(found.map(({ text }) => text)).toEqual(['An ERROR', 'error two']);
+    }
+  });
+
+  it('begin where the output is still kept', async () => {
+    const source = sourceOf(Buffer.from(`${'gone\n'.repeat(100_000)}a\nb\n`), 500_000);
+    expect(await paged(source, 0, false)).toMatchObject([{ text: 'a' }, { text: 'b' }]);
+    expect(await paged(source, Infinity, true)).toMatchObject([{ text: 'a' }, { text: 'b' }]);
+  });
+});

@@ -1,0 +1,127 @@
+import type { LinesQuery } from '@synod/contracts';
+
+/** Bytes of one stream of output, without a gap. */
+export interface Piece {
+  readonly position: number;
+  readonly data: Buffer;
+  /** By rising position: each holds up to the next. */
+  readonly times: readonly { readonly position: number; readonly timeMs: number }[];
+}
+
+export interface StreamSource {
+  readonly size: number;
+  /** It begins later where older output is no longer kept. */
+  read(from: number, to: number): Promise<Piece>;
+}
+
+export interface Line {
+  readonly position: number;
+  /** Behind its last byte. */
+  readonly end: number;
+  readonly text: string;
+  readonly timeMs: number | undefined;
+  readonly partial: boolean;
+}
+
+const NEWLINE = 0x0a;
+/** A longer line is cut at multiples of this, so that its parts are the same wherever a reader begins. */
+const CUT_BYTES = 16 * 1024;
+const CHARACTER_BYTES = 4;
+/** No part is longer. */
+const MARGIN_BYTES = 2 * CUT_BYTES + CHARACTER_BYTES;
+const FIRST_WINDOW_BYTES = 32 * 1024;
+const MAX_WINDOW_BYTES = 2 ** 20;
+const MAX_LOOKED_AT_BYTES = 16 * 2 ** 20;
+
+/** The lines of one stream from a place on, forwards or backwards. They are read in windows, which grow while more is wanted. */
+export class StreamLines {
+  readonly start: number;
+  /** Output that was looked for is no longer kept. */
+  truncated = false;
+  /** Lines that begin between `start` and here have been read. */
+  private edge: number;
+  /** The next one comes last. */
+  private pending: Line[] = [];
+  private windowBytes = FIRST_WINDOW_BYTES;
+  private lookedAtBytes = 0;
+
+  constructor(
+    private readonly source: StreamSource,
+    place: number,
+    private readonly query: Pick<LinesQuery, 'backwards' | 'search' | 'count'>,
+  ) {
+    this.edge = this.start = Math.min(place, source.size);
+  }
+
+  /** Where to go on behind the lines that were taken. */
+  get reached(): number {
+    const next = this.pending.at(-1);
+    if (next === undefined) return this.edge;
+    return this.query.backwards ? Math.min(next.end, this.start) : next.position;
+  }
+
+  get hasMore(): boolean {
+    if (this.pending.length > 0) return true;
+    return this.query.backwards ? this.edge > 0 && !this.truncated : this.edge < this.source.size;
+  }
+
+  /** Undefined at the end, and when enough was looked at for one answer. */
+  async peek(): Promise<Line | undefined> {
+    while (this.pending.length === 0 && this.hasMore && this.lookedAtBytes < MAX_LOOKED_AT_BYTES)
+      await this.readWindow();
+    return this.pending.at(-1);
+  }
+
+  take(): void {
+    this.pending.pop();
+  }
+
+  private async readWindow(): Promise<void> {
+    const { source, query, edge, windowBytes } = this;
+    const [from, to] = query.backwards
+      ? [Math.max(0, edge - windowBytes), edge]
+      : [edge, Math.min(source.size, edge + windowBytes)];
+    const piece = await source.read(Math.max(0, from - MARGIN_BYTES), Math.min(source.size, to + MARGIN_BYTES));
+    const lines = linesIn(piece, from, to, query.search);
+    this.pending = query.backwards ? lines : lines.reverse();
+    this.truncated ||= piece.position > from;
+    this.edge = query.backwards ? Math.min(to, Math.max(from, piece.position)) : Math.max(to, piece.position);
+    this.lookedAtBytes += windowBytes;
+    // Where lines are many, a larger window would hold more than are wanted.
+    if (4 * lines.length < query.count) this.windowBytes = Math.min(MAX_WINDOW_BYTES, 4 * windowBytes);
+  }
+}
+
+/** Those that begin at `from` or later, and before `to`. */
+function linesIn(piece: Piece, from: number, to: number, search: string): Line[] {
+  const { data, position: base, times } = piece;
+  if (search !== '' && !data.toString().toLowerCase().includes(search)) return [];
+  const lines: Line[] = [];
+  let time = 0;
+  for (let at = 0, end = 0; at < data.length && base + at < to; at = end) {
+    end = endOfLine(piece, at);
+    if (base + at < from) continue;
+    const text = data.toString('utf8', at, end).replace(/\r?\n$/, '');
+    if (!text.toLowerCase().includes(search)) continue;
+    while ((times[time + 1]?.position ?? Infinity) <= base + at) time += 1;
+    lines.push({
+      position: base + at,
+      end: base + end,
+      text,
+      timeMs: times[time]?.timeMs,
+      partial: data[end - 1] !== NEWLINE,
+    });
+  }
+  return lines;
+}
+
+function endOfLine({ data, position }: Piece, at: number): number {
+  const multiple = Math.ceil((position + at + CUT_BYTES - CHARACTER_BYTES) / CUT_BYTES) * CUT_BYTES - position;
+  let cut = multiple;
+  while (cut < multiple + CHARACTER_BYTES - 1 && isInsideCharacter(data[cut])) cut += 1;
+  return Math.min(cut, data.indexOf(NEWLINE, at) + 1 || data.length);
+}
+
+function isInsideCharacter(byte = 0): boolean {
+  return (byte & 0xc0) === 0x80;
+}

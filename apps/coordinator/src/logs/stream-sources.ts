@@ -1,0 +1,76 @@
+import type { StreamName } from '@synod/contracts';
+import { LOG_END_BYTES, WORDS } from '@synod/wire';
+import type { WireGetJobLogsResponseInput } from '@synod/wire';
+import type { JobLogs, JobLogsRequest } from './job-logs.js';
+import { logIncomplete } from './recorded-output.js';
+import type { Piece, StreamSource } from './stream-lines.js';
+
+export interface AttemptStream extends StreamSource {
+  /** It is only the last part of the output, as the record of the job has it. */
+  readonly isLastPart: boolean;
+}
+
+/** Chunks of one stream, joined; what lies before a gap is dropped. */
+class Gathered {
+  end = 0;
+  isLastPart = false;
+  private pieces: Piece[] = [];
+
+  constructor(private readonly keptBytes = Infinity) {}
+
+  add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
+    const [position, data] = [Number(at ?? 0), Buffer.from((bytes ?? []) as Uint8Array)];
+    if (position !== this.end) this.pieces = [];
+    this.isLastPart ||= position === 0 && truncated === true;
+    this.pieces.push({
+      position,
+      data,
+      times: times.map((time) => ({ position: Number(time.position), timeMs: Number(time.timeMs) })),
+    });
+    this.end = position + data.length;
+    while ((this.pieces[1]?.position ?? Infinity) <= this.end - this.keptBytes) this.pieces.shift();
+  }
+
+  /** Up to `to`. */
+  piece(to = this.end): Piece {
+    const { pieces } = this;
+    const position = pieces[0]?.position ?? 0;
+    const data = Buffer.concat(pieces.map((it) => it.data)).subarray(0, Math.max(0, to - position));
+    return { position, data, times: pieces.flatMap((it) => it.times) };
+  }
+}
+
+/** The two streams of an attempt, as long as they are now. Their ends come along with their sizes: most readers want no more. */
+export async function openStreams(
+  logs: Pick<JobLogs, 'read'>,
+  jobId: string,
+  attempt: number,
+  signal: AbortSignal,
+): Promise<Record<StreamName, AttemptStream>> {
+  const chunks = (place: Pick<JobLogsRequest, 'stdoutPosition' | 'stderrPosition' | 'endsOnly'>) =>
+    logs.read({ jobId, attempt, follow: false, whole: false, lossless: false, relayed: false, ...place }, signal);
+  const ends = { stdout: new Gathered(LOG_END_BYTES), stderr: new Gathered(LOG_END_BYTES) };
+  for await (const chunk of chunks({ stdoutPosition: 0, stderrPosition: 0, endsOnly: true }))
+    ends[streamOf(chunk)].add(chunk);
+
+  const open = (stream: StreamName): AttemptStream => {
+    const { end: size, isLastPart } = ends[stream];
+    const last = ends[stream].piece();
+    const read = async (from: number, to: number): Promise<Piece> => {
+      if (from >= last.position) return last;
+      const place = { stdout: ends.stdout.end, stderr: ends.stderr.end, [stream]: from };
+      const gathered = new Gathered();
+      for await (const chunk of chunks({ stdoutPosition: place.stdout, stderrPosition: place.stderr })) {
+        if (streamOf(chunk) === stream) gathered.add(chunk);
+        if (gathered.end >= to) return gathered.piece(to);
+      }
+      throw logIncomplete(jobId);
+    };
+    return { size, isLastPart, read };
+  };
+  return { stdout: open('stdout'), stderr: open('stderr') };
+}
+
+function streamOf({ stream }: WireGetJobLogsResponseInput): StreamName {
+  return stream === WORDS.LogStream.stderr ? 'stderr' : 'stdout';
+}

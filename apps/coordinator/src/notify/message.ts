@@ -1,0 +1,162 @@
+import { stripVTControlCharacters } from 'node:util';
+import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Trouble } from '@synod/jobs';
+
+/** What a receiver is told. A webhook gets it as it is, in JSON. */
+export interface Message {
+  /** The same when it is sent again. */
+  readonly id: string;
+  readonly incidentKey: string;
+  readonly type: Trouble | 'test';
+  readonly status: OutboxMessage['phase'];
+  readonly notification: string;
+  readonly title: string;
+  /** For people, a line each. */
+  readonly details: readonly string[];
+  readonly timeMs: number;
+  readonly sinceMs: number;
+  readonly count: number;
+  readonly link?: string | undefined;
+  readonly scheduleId?: string | undefined;
+  readonly memberId?: string | undefined;
+  readonly nominalMs?: number | undefined;
+  readonly workers?: IncidentRecord['facts']['workers'];
+  readonly job?: (Omit<FailedJob, 'stdoutTail' | 'stderrTail'> & { readonly lastLines: readonly string[] }) | undefined;
+}
+
+export interface MessageSource {
+  readonly clusterId: string;
+  /** Undefined: there is no console to link to. */
+  readonly consoleUrl: () => string | undefined;
+}
+
+const LINES_OF_EACH_STREAM = 10;
+
+export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): string {
+  return `${clusterId}-i${order}`;
+}
+
+export function messageOf(
+  { order, phase, incident }: OutboxMessage,
+  { clusterId, consoleUrl }: MessageSource,
+): Message {
+  const { subject, facts, notification, sinceMs, count } = incident;
+  const base = consoleUrl();
+  const job = phase === 'over' ? undefined : facts.job;
+  return {
+    ...{ id: `${clusterId}-m${order}`, incidentKey: incidentKeyOf(clusterId, incident) },
+    ...{ type: subject.trouble, status: phase, notification },
+    title:
+      phase === 'over'
+        ? titleOfEnd(incident)
+        : `${titleOf(incident)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
+    details: [...(job ? jobDetails(job) : []), ...details(incident, phase)],
+    ...{ timeMs: incident.toldAtMs, sinceMs, count },
+    link: base && `${base}${job ? `/jobs/${job.jobId}` : pathOf(subject)}`,
+    scheduleId: subject.kind === 'schedule' ? subject.id : undefined,
+    memberId: subject.kind === 'member' ? subject.id : undefined,
+    ...{ nominalMs: facts.nominalMs, workers: facts.workers, job: job && withLines(job) },
+  };
+}
+
+export function testMessage(notification: string, timeMs: number, { clusterId, consoleUrl }: MessageSource): Message {
+  const id = `${clusterId}-t${timeMs}`;
+  return {
+    ...{
+      id,
+      incidentKey: id,
+      type: 'test',
+      status: 'began',
+      notification,
+      title: `Test of the notification ${notification}`,
+    },
+    ...{
+      details: ['Nothing is wrong. When something is, you are told here.'],
+      timeMs,
+      sinceMs: timeMs,
+      count: 1,
+      link: consoleUrl(),
+    },
+  };
+}
+
+/** What is wrong. */
+export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord): string {
+  switch (kind) {
+    case 'schedule':
+      return `Schedule ${id} ${trouble === 'late' ? 'is late' : 'failed'}`;
+    case 'queue':
+      return `A job of the queue ${id} failed`;
+    case 'workers':
+      return workers.length === 1 ? `Worker ${workers[0]?.workerId} was lost` : 'Workers were lost';
+    case 'member':
+      return `The cluster is short of the coordinator ${id}`;
+    case 'others':
+      return `More trouble of the kind "${trouble}" than can be told apart`;
+  }
+}
+
+function titleOfEnd(incident: IncidentRecord): string {
+  const {
+    subject: { kind, id },
+    ends,
+  } = incident;
+  if (ends?.ending !== 'recovered') return `Closed: ${titleOf(incident)}`;
+  if (kind === 'schedule') return `Over: Schedule ${id} has succeeded`;
+  if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;
+  return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
+}
+
+function jobDetails({ jobId, state, exitCode, signal, message, workerId, host }: FailedJob): readonly string[] {
+  const why = state === 'expired' ? 'no worker started it in time' : plain(message);
+  const facts = { Job: jobId, 'Exit status': exitCode ?? '', Signal: signal, Why: why, Host: host, Worker: workerId };
+  return Object.entries(facts).flatMap(([name, value]) => (value === '' ? [] : `${name}: ${value}`));
+}
+
+const ENDINGS = {
+  recovered: [],
+  quiet: ['Nothing more has happened for a day.'],
+  changed: ['It was changed or removed.'],
+};
+
+function details(
+  { facts: { nominalMs, workers = [] }, sinceMs, count, ends }: IncidentRecord,
+  phase: Message['status'],
+): readonly string[] {
+  return [
+    ...(nominalMs === undefined || phase === 'over' ? [] : [`No success since it was due at ${timeText(nominalMs)}`]),
+    ...workers.map(({ workerId, host }) => `Lost: ${workerId}${host === '' ? '' : ` on ${host}`}`),
+    `Began: ${timeText(sinceMs)}`,
+    ...(count > 1 ? [`Happened: ${count} times`] : []),
+    ...(phase === 'over' && ends !== undefined ? ENDINGS[ends.ending] : []),
+  ];
+}
+
+function pathOf({ kind, id }: Subject): string {
+  const name = encodeURIComponent(id);
+  return {
+    schedule: `/schedules/${name}`,
+    queue: `/jobs?queue=${name}`,
+    workers: '/workers',
+    member: '/cluster',
+    others: '/',
+  }[kind];
+}
+
+function withLines({ stdoutTail, stderrTail, ...job }: FailedJob): Message['job'] {
+  const texts = [stdoutTail, stderrTail].map((tail) => plain(Buffer.from(tail, 'base64').toString()).trimEnd());
+  return {
+    ...job,
+    lastLines: texts.flatMap((text) => (text === '' ? [] : text.split('\n').slice(-LINES_OF_EACH_STREAM))),
+  };
+}
+
+/** Without colours, and what else only a terminal reads. */
+function plain(text: string): string {
+  return stripVTControlCharacters(text)
+    .replace(/\r\n?/g, '\n')
+    .replace(/[^\P{Cc}\n\t]/gu, '');
+}
+
+function timeText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}

@@ -1,0 +1,60 @@
+import { hostname } from 'node:os';
+import { option, UsageError } from '@synod/config';
+import type { ResolvedOptions } from '@synod/config';
+
+const group = 'Notifications and traces';
+
+export const NOTIFY_OPTIONS = {
+  smtp: option.string({
+    summary:
+      'Mail server for notifications: smtp://host:587, or smtps://host:465, with user:password@ before the host where it asks for them. ' +
+      'The same on every coordinator',
+    ...{ valueName: 'url', secret: true, group },
+  }),
+  mailFrom: option.string({
+    summary: 'Sender of those mails; default: synod@ and the name of this host',
+    ...{
+      valueName: 'address',
+      pattern: /^[^\n\r]+@[^\s@]+$/,
+      patternText: 'a mail address, such as synod@example.org',
+      group,
+    },
+  }),
+  consoleUrl: option.string({
+    summary:
+      'Where people open the console, for the links in notifications; default: the HTTP address of the coordinator that sends',
+    ...{ valueName: 'url', group },
+  }),
+  otlpEndpoint: option.string({
+    summary:
+      'Collector of OpenTelemetry that gets a trace of each job that ends, by OTLP over HTTP, such as http://127.0.0.1:4318',
+    ...{ valueName: 'url', group },
+  }),
+};
+
+export interface NotifySettings {
+  readonly smtp?: { readonly url: string; readonly from: string } | undefined;
+  /** Without a slash at its end. */
+  readonly consoleUrl?: string | undefined;
+  readonly otlpEndpoint?: string | undefined;
+}
+
+/** Throws UsageError for what can't work. */
+export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): NotifySettings {
+  const url = checkedUrl(
+    'smtp',
+    values.smtp,
+    /^smtps?:\/\/./,
+    'smtp://mail.example.org:587; signs such as / # ? in a password are written %2F %23 %3F',
+  );
+  return {
+    smtp: url === undefined ? undefined : { url, from: values.mailFrom ?? `synod@${hostname()}` },
+    consoleUrl: checkedUrl('console-url', values.consoleUrl, /^https?:\/\/./, 'https://synod.example.org'),
+    otlpEndpoint: checkedUrl('otlp-endpoint', values.otlpEndpoint, /^https?:\/\/[^@]+$/, 'http://127.0.0.1:4318'),
+  };
+}
+
+function checkedUrl(name: string, value: string | undefined, form: RegExp, example: string): string | undefined {
+  if (value === undefined || (form.test(value) && URL.canParse(value))) return value?.replace(/\/+$/, '');
+  throw new UsageError({ code: 'invalidCombination', option: name }, `--${name} must be a URL such as ${example}`);
+}

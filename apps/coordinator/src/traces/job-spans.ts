@@ -1,0 +1,64 @@
+import { createHash } from 'node:crypto';
+import type { JobRecord } from '@synod/jobs';
+
+// A job that has ended, as spans in the JSON of OTLP.
+
+const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
+const KINDS = { internal: 1, consumer: 5 };
+const STATUS_ERROR = 2;
+
+/** One from its submission to its end, and one below that for each attempt. None when its submitter's trace isn't sampled. */
+export function spansOf(job: JobRecord): readonly object[] {
+  const { jobId, spec, state, firing, submittedAtMs, retriedAtMs: fromMs = submittedAtMs, finishedAtMs = fromMs } = job;
+  const [, traceId = idOf(jobId, 32), parentSpanId, flags = '01'] =
+    TRACEPARENT.exec(spec.labels['traceparent'] ?? '') ?? [];
+  if ((Number.parseInt(flags, 16) & 1) === 0) return [];
+  const spanId = idOf(`${jobId} from ${fromMs}`, 16);
+  const attempts = job.attempts.filter(({ assignedAtMs }) => assignedAtMs >= fromMs);
+  return [
+    {
+      ...{ traceId, spanId, parentSpanId, name: `job ${firing?.scheduleId ?? spec.queue}`, kind: KINDS.consumer },
+      ...course(fromMs, finishedAtMs, state),
+      attributes: attributes({
+        'synod.job.id': jobId,
+        'synod.job.state': state,
+        'synod.queue': spec.queue,
+        'synod.schedule': firing?.scheduleId,
+      }),
+    },
+    ...attempts.map(({ attempt, workerId, assignedAtMs, startedAtMs = assignedAtMs, end, ...record }) => ({
+      ...{
+        traceId,
+        spanId: idOf(`${jobId} attempt ${attempt}`, 16),
+        parentSpanId: spanId,
+        name: 'attempt',
+        kind: KINDS.internal,
+      },
+      ...course(startedAtMs, record.finishedAtMs ?? finishedAtMs, record.state),
+      attributes: attributes({
+        'synod.attempt': attempt,
+        'synod.worker': workerId,
+        'process.exit.code': end?.exitCode,
+      }),
+    })),
+  ];
+}
+
+export function attributes(values: Readonly<Record<string, string | number | undefined>>): readonly object[] {
+  return Object.entries(values)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => ({
+      key,
+      value: typeof value === 'number' ? { intValue: String(value) } : { stringValue: value },
+    }));
+}
+
+function course(fromMs: number, toMs: number, state: string): object {
+  const status = state === 'succeeded' || state === 'cancelled' ? {} : { code: STATUS_ERROR, message: state };
+  return { startTimeUnixNano: `${fromMs}000000`, endTimeUnixNano: `${Math.max(fromMs, toMs)}000000`, status };
+}
+
+/** The same on every coordinator. */
+function idOf(text: string, digits: number): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, digits);
+}

@@ -1,0 +1,32 @@
+import type { JobFilter, JobState } from '@synod/jobs';
+import type { WireJobFilter } from '@synod/wire';
+import { jobStates } from './enums.js';
+import { readLabels } from './rules.js';
+import type { TextRule, Violations } from './violations.js';
+
+/** Any name can be asked for: a queue that never had a job has none to list. */
+export const SOUGHT_RULE: TextRule = { maxCharacters: 1_000 };
+
+/** The fields of a filter, which a list has among its own. */
+export function readFilter(wire: Partial<WireJobFilter>, violations: Violations, prefix = ''): JobFilter {
+  const states: JobState[] = [];
+  for (const [index, wireState] of (wire.states ?? []).entries()) {
+    const state = jobStates.fromWire(wireState);
+    if (state === undefined) violations.add(prefix, `states[${index}]`, `is not a state of jobs: ${wireState}`);
+    else states.push(state);
+  }
+  const queue = violations.text(prefix, 'queue', wire.queue, SOUGHT_RULE);
+  const labels = readLabels(violations, prefix, 'labels', wire.labels);
+  const schedule = violations.text(prefix, 'schedule', wire.schedule, SOUGHT_RULE);
+  const worker = violations.text(prefix, 'worker', wire.worker, SOUGHT_RULE);
+  const text = violations.text(prefix, 'text', wire.text, SOUGHT_RULE).toLowerCase();
+  return {
+    ...{ states, queue },
+    ...(wire.sinceMs === undefined ? {} : { sinceMs: violations.unsigned(prefix, 'since_ms', wire.sinceMs) }),
+    ...(wire.untilMs === undefined ? {} : { untilMs: violations.unsigned(prefix, 'until_ms', wire.untilMs) }),
+    ...(schedule === '' ? {} : { schedule }),
+    ...(worker === '' ? {} : { worker }),
+    ...(text === '' ? {} : { text }),
+    ...(Object.keys(labels).length === 0 ? {} : { labels }),
+  };
+}

@@ -1,0 +1,52 @@
+import { LINES_MAX, WORDS } from '@synod/wire';
+import type { WireGetJobLinesRequest } from '@synod/wire';
+import { enumCodec } from './enums.js';
+import { SOUGHT_RULE } from './job-filter.js';
+import { word } from './reader.js';
+import { JOB_ID_RULE } from './rules.js';
+import { Violations } from './violations.js';
+
+export type StreamName = keyof typeof WORDS.LogStream;
+
+export interface LinesQuery {
+  readonly jobId: string;
+  /** Undefined: the last. */
+  readonly attempt: number | undefined;
+  /** Undefined: both. */
+  readonly stream: StreamName | undefined;
+  /** Infinity: the end. */
+  readonly place: Readonly<Record<StreamName, number>>;
+  readonly backwards: boolean;
+  readonly count: number;
+  /** In lower case; empty: all lines. */
+  readonly search: string;
+}
+
+const DEFAULT_LINES = 200;
+const readStream = word(enumCodec(WORDS.LogStream), undefined);
+
+/** Throws `invalidRequest`. */
+export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {
+  const violations = new Violations();
+  const rule = { min: 0, max: LINES_MAX, unit: 'lines' };
+  const tail = violations.integer('', 'tail', request.tail, rule);
+  const limit = violations.integer('', 'limit', request.limit, rule);
+  if (tail > 0 && limit > 0)
+    violations.add('', 'limit', 'counts from the front and tail from the end: give one of them');
+  const position = (field: string, value: string | undefined): number =>
+    value === undefined && tail > 0 ? Infinity : violations.unsigned('', field, value);
+  const query = {
+    jobId: violations.text('', 'job_id', request.jobId, JOB_ID_RULE),
+    attempt: request.attempt || undefined,
+    stream: readStream(request.stream, violations, '', 'stream'),
+    place: {
+      stdout: position('stdout_position', request.stdoutPosition),
+      stderr: position('stderr_position', request.stderrPosition),
+    },
+    backwards: tail > 0,
+    count: tail || limit || DEFAULT_LINES,
+    search: violations.text('', 'search', request.search, SOUGHT_RULE).toLowerCase(),
+  };
+  violations.throwIfAny();
+  return query;
+}

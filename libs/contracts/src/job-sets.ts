@@ -1,0 +1,97 @@
+import type { ChangeJob, JobFilter } from '@synod/jobs';
+import { BULK_MAX_JOBS, WORDS } from '@synod/wire';
+import type {
+  WireCancelJobsRequest,
+  WireChangeJobsRequest,
+  WireCountJobsRequest,
+  WireGetStatsRequest,
+  WireRetryJobsRequest,
+} from '@synod/wire';
+import { enumCodec } from './enums.js';
+import { readFilter, SOUGHT_RULE } from './job-filter.js';
+import { readChange } from './job-requests.js';
+import { word } from './reader.js';
+import { JOB_ID_RULE, REASON_RULE } from './rules.js';
+import { Violations } from './violations.js';
+
+// Requests about many jobs at once, validated. Each function throws `invalidRequest` with all violations.
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const DAY_MS = 24 * HOUR_MS;
+const readGrouping = word(enumCodec(WORDS.JobGrouping), undefined);
+
+export interface CountQuery {
+  readonly filter: JobFilter;
+  readonly groupBy: keyof typeof WORDS.JobGrouping | undefined;
+}
+
+export function countJobsFromWire(request: WireCountJobsRequest): CountQuery {
+  const violations = new Violations();
+  const filter = readFilter(request.filter ?? {}, violations, 'filter');
+  const groupBy = readGrouping(request.groupBy, violations, '', 'group_by');
+  violations.throwIfAny();
+  return { filter, groupBy };
+}
+
+export interface StatsQuery {
+  /** A multiple of the step. */
+  readonly fromMs: number;
+  readonly stepMs: number;
+  /** Empty: all. */
+  readonly queue: string;
+}
+
+export function statsFromWire(request: WireGetStatsRequest, nowMs: number): StatsQuery {
+  const violations = new Violations();
+  const stepMs = violations.integer('', 'step_ms', request.stepMs, {
+    min: MINUTE_MS,
+    max: DAY_MS,
+    fallback: MINUTE_MS,
+    unit: 'ms',
+  });
+  if (stepMs % MINUTE_MS !== 0) violations.add('', 'step_ms', 'must be whole minutes');
+  const sinceMs = violations.unsigned('', 'since_ms', request.sinceMs ?? nowMs - HOUR_MS);
+  // The caller's clock may differ.
+  if (sinceMs < nowMs - DAY_MS - HOUR_MS)
+    violations.add('', 'since_ms', 'is more than 24 hours ago: older figures are not kept');
+  const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
+  violations.throwIfAny();
+  return { fromMs: Math.floor(Math.min(sinceMs, nowMs) / stepMs) * stepMs, stepMs, queue };
+}
+
+/** The jobs that a bulk action is for. */
+export interface Selection {
+  /** Each once; none: those of the filter. */
+  readonly jobIds: readonly string[];
+  readonly filter: JobFilter;
+  readonly dryRun: boolean;
+}
+
+export function retryJobsFromWire(request: WireRetryJobsRequest): Selection {
+  return selectionOf(request, new Violations());
+}
+
+export function cancelJobsFromWire(request: WireCancelJobsRequest): Selection & { readonly reason: string } {
+  const violations = new Violations();
+  const reason = violations.text('', 'reason', request.reason, REASON_RULE);
+  return { reason, ...selectionOf(request, violations) };
+}
+
+export function changeJobsFromWire(request: WireChangeJobsRequest): Selection & Pick<ChangeJob, 'priority' | 'queue'> {
+  const violations = new Violations();
+  return { ...readChange(request, violations), ...selectionOf(request, violations) };
+}
+
+function selectionOf(request: WireRetryJobsRequest, violations: Violations): Selection {
+  const jobIds = violations
+    .list('', 'job_ids', request.jobIds, BULK_MAX_JOBS)
+    .map((jobId, index) => violations.text('', `job_ids[${index}]`, jobId, JOB_ID_RULE));
+  const filter = readFilter(request.filter ?? {}, violations, 'filter');
+  const { states, queue, ...others } = filter;
+  const isAll = request.jobIds.length === 0 && states.length === 0 && queue === '' && Object.keys(others).length === 0;
+  if (isAll && !request.dryRun)
+    violations.add('', 'filter', 'is missing: say which jobs, by their ids or by a filter; for all, name their states');
+  violations.throwIfAny();
+  return { jobIds: [...new Set(jobIds)], filter, dryRun: request.dryRun };
+}

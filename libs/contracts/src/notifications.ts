@@ -1,0 +1,90 @@
+import { TROUBLES } from '@synod/jobs';
+import type { NotificationSpec, Trouble } from '@synod/jobs';
+import type { WireSetNotificationRequest } from '@synod/wire';
+import { QUEUE_RULE, readLabels, SCHEDULE_ID_RULE } from './rules.js';
+import { shown, Violations } from './violations.js';
+
+/** Where messages go. */
+export type Receiver =
+  | { readonly kind: 'mail'; readonly address: string }
+  | { readonly kind: 'slack' | 'webhook'; readonly url: URL };
+
+const MAX_RECEIVERS = 16;
+const NAME_RULE = { ...QUEUE_RULE, required: true };
+const KEY_RULE = {
+  maxCharacters: 94,
+  pattern: /^whsec_[A-Za-z0-9+/]{32,}={0,2}$/,
+  form: 'whsec_ and 24 to 64 bytes in base64, as from: echo whsec_$(openssl rand -base64 32)',
+};
+/** Without a domain too, as cron takes it: a local mail server knows `root`. */
+const MAIL_ADDRESS = /^[\p{L}\p{N}._%+=/'-]+(?:@[\p{L}\p{N}.-]+)?$/u;
+/** Stands for the secret part of a URL. */
+const HIDDEN = '/…';
+
+/** Undefined for what is none. */
+export function parseReceiver(text: string): Receiver | undefined {
+  if (text.startsWith('mailto:')) {
+    const address = text.slice('mailto:'.length);
+    return MAIL_ADDRESS.test(address) ? { kind: 'mail', address } : undefined;
+  }
+  const [, slack, url = ''] = /^(slack:)?(https?:\/\/\S+)$/.exec(text) ?? [];
+  return URL.canParse(url) ? { kind: slack === undefined ? 'webhook' : 'slack', url: new URL(url) } : undefined;
+}
+
+/** As readers and logs get it: who knows the whole URL can post there. */
+export function shownReceiver(text: string): string {
+  const receiver = parseReceiver(text);
+  if (receiver === undefined || receiver.kind === 'mail') return text;
+  return `${receiver.kind === 'slack' ? 'slack:' : ''}${receiver.url.origin}${HIDDEN}`;
+}
+
+/** Throws `invalidRequest`. */
+export function notificationNameFromWire(request: { readonly name: string }): string {
+  const violations = new Violations();
+  const name = violations.text('', 'name', request.name, NAME_RULE);
+  violations.throwIfAny();
+  return name;
+}
+
+/** Throws `invalidRequest`. */
+export function notificationSpecFromWire({ spec }: WireSetNotificationRequest): NotificationSpec {
+  const violations = new Violations();
+  const to = readReceivers(spec?.to ?? [], violations);
+  const queue = violations.text('spec', 'queue', spec?.queue, QUEUE_RULE);
+  const schedule = violations.text('spec', 'schedule', spec?.schedule, { ...SCHEDULE_ID_RULE, required: false });
+  const labels = readLabels(violations, 'spec', 'labels', spec?.labels);
+  const isForSome = queue !== '' || schedule !== '' || Object.keys(labels).length > 0;
+  const given = readTroubles(spec?.on ?? [], violations);
+  const on: readonly Trouble[] = given.length > 0 ? given : isForSome ? ['failed', 'late'] : TROUBLES;
+  const signingKey = violations.text('spec', 'signing_key', spec?.signingKey, KEY_RULE);
+  violations.throwIfAny();
+  return { to, on, queue, schedule, labels, ...(signingKey === '' ? {} : { signingKey }) };
+}
+
+function readTroubles(given: readonly string[], violations: Violations): readonly Trouble[] {
+  for (const [index, word] of given.entries()) {
+    if (!TROUBLES.includes(word as Trouble))
+      violations.add('spec', `on[${index}]`, `must be one of ${TROUBLES.join(', ')}, not ${shown(word)}`);
+  }
+  return TROUBLES.filter((trouble) => given.includes(trouble));
+}
+
+function readReceivers(given: readonly string[], violations: Violations): readonly string[] {
+  if (given.length === 0) violations.add('spec', 'to', 'is missing: say who is told, such as mailto:ops@example.org');
+  for (const [index, value] of violations.list('spec', 'to', given, MAX_RECEIVERS).entries()) {
+    const problem = receiverProblem(violations.text('spec', `to[${index}]`, value, { maxCharacters: 2_000 }));
+    if (problem !== undefined) violations.add('spec', `to[${index}]`, problem);
+  }
+  return [...new Set(given)];
+}
+
+function receiverProblem(text: string): string | undefined {
+  const receiver = parseReceiver(text);
+  if (receiver === undefined) {
+    if (text.includes('@') && MAIL_ADDRESS.test(text)) return `needs its kind: write mailto:${text}`;
+    return 'must be mailto: with one address, slack: with the URL of a Slack webhook, or the http or https URL of a webhook';
+  }
+  if (text.endsWith(HIDDEN)) return 'is a URL as lists show it, without its secret part: give the whole';
+  const isOfSlack = receiver.kind === 'webhook' && receiver.url.hostname === 'hooks.slack.com';
+  return isOfSlack ? 'is of Slack, which takes only its own format: write slack: before it' : undefined;
+}

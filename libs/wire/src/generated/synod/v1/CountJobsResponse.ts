@@ -1,0 +1,16 @@
+// Original file: synod/v1/job_sets.proto
+
+import type { JobCount as _synod_v1_JobCount, JobCount__Output as _synod_v1_JobCount__Output } from '../../synod/v1/JobCount.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface CountJobsResponse {
+  'total'?: (number | string | Long) | undefined;
+  'groups'?: readonly (_synod_v1_JobCount)[] | undefined;
+  'partial'?: (boolean) | undefined;
+}
+
+export interface CountJobsResponse__Output {
+  'total': (string);
+  'groups': (_synod_v1_JobCount__Output)[];
+  'partial': (boolean);
+}

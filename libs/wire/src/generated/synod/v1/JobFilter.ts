@@ -1,0 +1,30 @@
+// Original file: synod/v1/job_sets.proto
+
+import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface JobFilter {
+  'states'?: readonly (_synod_v1_JobState)[] | undefined;
+  'queue'?: (string) | undefined;
+  'labels'?: ({[key: string]: string}) | undefined;
+  'schedule'?: (string) | undefined;
+  'worker'?: (string) | undefined;
+  'sinceMs'?: (number | string | Long) | undefined;
+  'untilMs'?: (number | string | Long) | undefined;
+  'text'?: (string) | undefined;
+  '_sinceMs'?: "sinceMs" | undefined;
+  '_untilMs'?: "untilMs" | undefined;
+}
+
+export interface JobFilter__Output {
+  'states': (_synod_v1_JobState__Output)[];
+  'queue': (string);
+  'labels': ({[key: string]: string});
+  'schedule': (string);
+  'worker': (string);
+  'sinceMs'?: (string);
+  'untilMs'?: (string);
+  'text': (string);
+  '_sinceMs'?: "sinceMs";
+  '_untilMs'?: "untilMs";
+}

@@ -1,0 +1,16 @@
+// Original file: synod/v1/schedule_service.proto
+
+import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface ScheduleResult {
+  'jobId'?: (string) | undefined;
+  'state'?: (_synod_v1_JobState) | undefined;
+  'finishedAtMs'?: (number | string | Long) | undefined;
+}
+
+export interface ScheduleResult__Output {
+  'jobId': (string);
+  'state': (_synod_v1_JobState__Output);
+  'finishedAtMs': (string);
+}
