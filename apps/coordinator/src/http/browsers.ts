@@ -1,9 +1,11 @@
-import type { TLSSocket } from 'node:tls';
+import { randomBytes } from 'node:crypto';
+import type { Server, TLSSocket } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { checkOrigin } from './guards.js';
 import type { MemberOrigins } from './member-origins.js';
 import { HttpError, problemOf } from './problems.js';
 
+const TICKET_KEY_BYTES = 48;
 const PREFLIGHT = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
   'access-control-allow-headers':
@@ -32,12 +34,17 @@ export function admitConsoles(app: FastifyInstance, origins: MemberOrigins, loop
 
 /** For a server with an authority. While tokens say who calls, nobody is asked for a certificate: browsers have none. */
 export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
-  app.server.prependListener('connection', () => {
-    Object.assign(app.server, { requestCert: !needsTokens() });
+  const server = app.server as unknown as Server & { requestCert: boolean };
+  server.prependListener('connection', () => {
+    if (server.requestCert !== needsTokens()) return;
+    server.requestCert = !needsTokens();
+    // A session that began without a certificate would be resumed without one, and count as authorized.
+    server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
   // A connection may be older than the opening of the cluster.
   app.addHook('onRequest', async ({ socket }, reply) => {
-    if (needsTokens() || (socket as TLSSocket).authorized) return;
+    const peer = socket as TLSSocket;
+    if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;
     reply.header('connection', 'close');
     const detail = 'This cluster needs no tokens any more, and so a client certificate: connect anew with one.';
     throw new HttpError(problemOf(403, 'CERTIFICATE_NEEDED', 'Not allowed', detail));
