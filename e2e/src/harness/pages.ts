@@ -11,6 +11,7 @@ export const FOLLOWED = {
     'libs/client/README.md',
     'docs/from-cron.md',
     'docs/schedules.md',
+    'docs/notifications.md',
     'docs/queues.md',
     'docs/PLACEMENT.md',
     'apps/cli/README.md',

@@ -395,6 +395,10 @@ describe('the server', () => {
     const names = [...text.matchAll(/^# TYPE (synod_\w+)/gm)].map(([, name]) => name ?? '');
     expect(names.length).toBeGreaterThan(30);
     expect(names.filter((name) => !page.includes(`\`${name}`))).toEqual([]);
+    for (const file of ['alerts.yaml', 'grafana.json']) {
+      const used = readFileSync(join(__dirname, '../../../../deploy/monitoring', file), 'utf8').match(/synod_\w+/g);
+      expect(used?.filter((name) => !names.includes(name.replace(/_bucket$/, '')))).toEqual([]);
+    }
   });
 
   it('documentation is a page that fetches nothing from elsewhere', async () => {

@@ -1,0 +1,95 @@
+# For rule_files of Prometheus. Scrape all coordinators of a cluster in one job.
+groups:
+  - name: synod
+    rules:
+      - alert: SynodNoLeader
+        expr: max by (job) (synod_leader) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No coordinator leads: nothing is decided, and no notification is sent.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodUnreachable
+        expr: absent(synod_leader)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No coordinator answers Prometheus.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodMemberAway
+        expr: min by (job, peer) (synod_peer_silent_seconds) > 10
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Coordinator {{ $labels.peer }} is not heard by the others.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodDiskUnwell
+        expr: synod_disk_state{state!="ok"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is {{ $labels.state }}.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodNoWorkers
+        expr: max by (job) (synod_workers{state="online"}) == 0 and max by (job) (synod_jobs{state="ready"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Jobs are ready, and no worker is there.'
+          description: 'Begin with: synod worker list'
+      - alert: SynodQueueWaits
+        expr: max by (job, queue) (synod_queue_head_wait_seconds) > 900 unless max by (job, queue) (synod_queue_paused) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Jobs of the queue {{ $labels.queue }} wait for more than 15 minutes.'
+          description: 'Begin with: synod queue show {{ $labels.queue }}'
+      - alert: SynodJobsFail
+        expr: sum by (job, queue) (rate(synod_jobs_finished_total{outcome=~"failed|expired"}[15m])) / sum by (job, queue) (rate(synod_jobs_finished_total[15m])) > 0.1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'More than a tenth of the jobs of the queue {{ $labels.queue }} fail.'
+          description: 'Begin with: synod queue dead-letters {{ $labels.queue }}'
+      - alert: SynodScheduleFailed
+        expr: max by (job, schedule) (synod_schedule_failed) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last job of the schedule {{ $labels.schedule }} failed.'
+          description: 'Begin with: synod schedule logs {{ $labels.schedule }}'
+      - alert: SynodScheduleLate
+        expr: max by (job, schedule) (synod_schedule_late) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The schedule {{ $labels.schedule }} is late.'
+          description: 'Begin with: synod schedule show {{ $labels.schedule }}'
+      - alert: SynodScheduleMissed
+        expr: max by (job, schedule) (delta(synod_schedule_missed_times[1h])) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The schedule {{ $labels.schedule }} has missed times.'
+          description: 'Begin with: synod schedule ledger {{ $labels.schedule }}'
+      - alert: SynodNotificationsUnsent
+        expr: max by (job, notification) (synod_notification_unsent_messages) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Messages of the notification {{ $labels.notification }} do not arrive.'
+          description: 'Begin with: synod notify list'
+      - alert: SynodBackupFailed
+        expr: max by (job) (synod_backup_failed) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last backup failed, or is overdue.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodCertificateEnds
+        expr: synod_certificate_expires_timestamp_seconds - time() < 7 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The certificate of {{ $labels.instance }} ends within a week.'
+          description: 'Begin with: synod cluster status'
