@@ -34,8 +34,7 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
       '--zookeeper',
       `${zooKeeper}/test`,
       '--history-jobs',
-      // More than end during the longest outage: what history has dropped never reaches Redis.
-      '100000',
+      '100',
     ];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs });
     finished = `synod:{${(await cluster.client.clusterStatus()).clusterId}}:finished`;

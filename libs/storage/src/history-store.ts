@@ -58,6 +58,8 @@ export interface HistoryBounds {
   readonly maxJobs: number;
   /** Unix time: what ended before it goes. */
   readonly finishedBeforeMs: number;
+  /** Blocks of this slot and later ones stay, whatever the other bounds say; so may those of the write before. */
+  readonly keptFromSlot?: number;
 }
 
 /**

@@ -209,20 +209,30 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /** The oldest writes beyond the bounds, as many as one transaction removes, and the key of the first that stays. */
-  #surplus({ maxJobs, finishedBeforeMs }: HistoryBounds): Surplus {
+  #surplus({ maxJobs, finishedBeforeMs, keptFromSlot }: HistoryBounds): Surplus {
+    const held = keptFromSlot === undefined ? undefined : this.#writeAt(keptFromSlot);
     const writes: Surplus['writes'][number][] = [];
     let jobs = 0;
     let rows = 0;
     for (const { key, value } of this.environment.trees.writes.getRange({})) {
       const written = fromJson<Written>(value) ?? { blocks: 1, jobs: 0, finishedAtMs: 0, rows: [] };
       const isKept = this.head.jobCount - jobs - written.jobs < maxJobs && written.finishedAtMs >= finishedBeforeMs;
-      if (isKept || rows >= PRUNED_AT_ONCE) return { writes, jobs, end: Buffer.from(key) };
+      const isHeld = held !== undefined && Buffer.compare(key, held) >= 0;
+      if (isKept || isHeld || rows >= PRUNED_AT_ONCE) return { writes, jobs, end: Buffer.from(key) };
       const { terms = [] } = written;
       writes.push({ key: Buffer.from(key), rows: written.rows, terms });
       jobs += written.jobs;
       rows += written.blocks + written.rows.length + terms.reduce((sum, [, names]) => sum + names.length, 0);
     }
     return { writes, jobs, end: undefined };
+  }
+
+  /** No write before this key has blocks of the slot, or of a later one. */
+  #writeAt(slot: number): Buffer {
+    const start = blockKey({ slot, part: 0 });
+    for (const key of this.environment.trees.writes.getKeys({ start, reverse: true, limit: 1 }))
+      return Buffer.from(key);
+    return start;
   }
 
   #remove(sink: WriteSink, { writes, end }: Surplus): void {

@@ -73,13 +73,15 @@ export class MemoryHistoryStore implements HistoryStore {
       .filter(({ records }, index) => (bytes += records.length) <= maxBytes || index === 0);
   }
 
-  prune({ maxJobs, finishedBeforeMs }: HistoryBounds): Promise<number> {
+  prune({ maxJobs, finishedBeforeMs, keptFromSlot = Infinity }: HistoryBounds): Promise<number> {
     const before = this.jobCount;
     for (;;) {
       const [oldest = []] = this.writes;
       const jobs = oldest.reduce((sum, block) => sum + block.jobs.length / 2, 0);
       const isOld = oldest.every(({ finishedAtMs }) => finishedAtMs < finishedBeforeMs);
-      if (jobs === 0 || (this.jobCount - jobs < maxJobs && !isOld)) return Promise.resolve(before - this.jobCount);
+      const isHeld = oldest.some(({ slot }) => slot >= keptFromSlot);
+      if (jobs === 0 || isHeld || (this.jobCount - jobs < maxJobs && !isOld))
+        return Promise.resolve(before - this.jobCount);
       this.newestFirst = undefined;
       this.writes.shift();
       for (const block of oldest) this.forget(block);

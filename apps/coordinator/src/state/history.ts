@@ -23,6 +23,16 @@ export interface HistoryModules {
   readonly limits: HistoryLimits;
 }
 
+/** A store outside that gets the finished jobs from here. */
+export interface HistoryReader {
+  /** It lacks nothing before this slot. Never rejects. */
+  neededFromSlot(): Promise<number>;
+  /** Jobs were dropped that it may lack. */
+  missed(jobs: number): void;
+}
+
+/** Beyond the limit, for a reader that is away: the disk must not fill up with them. */
+const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /** Blocks that come within this time, or up to this size, share a transaction and its flush: the log's wait behind fewer of them. */
@@ -36,6 +46,8 @@ const MAX_WAITING_BYTES = 64 * 2 ** 20;
  * after a crash comes again when the log is replayed, and a failing store stops nothing.
  */
 export class History {
+  /** What it lacks is kept for it. */
+  reader: HistoryReader | undefined;
   private cancelPrune: CancelTimer | undefined;
   private cancelGathering: CancelTimer | undefined;
   /** Blocks that are not on the disk yet, oldest first. */
@@ -176,7 +188,9 @@ export class History {
       );
     });
     this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => {
-      this.prune();
+      this.prune().catch((error: unknown) => {
+        this.modules.logger.warn({ error }, 'old job records could not be pruned');
+      });
     });
   }
 
@@ -241,12 +255,16 @@ export class History {
     }
   }
 
-  private prune(): void {
-    const { limits, clock, logger } = this.modules;
+  private async prune(): Promise<void> {
+    const { store, reader } = this;
+    const { limits, clock } = this.modules;
     const finishedBeforeMs = clock.wallMs() - limits.keptForMs;
-    this.store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs }).catch((error: unknown) => {
-      logger.warn({ error }, 'old job records could not be pruned');
-    });
+    // The reader would drop what is too old, too.
+    await store.prune({ maxJobs: reader ? Infinity : limits.maxRecords, finishedBeforeMs });
+    if (reader === undefined) return;
+    await store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs, keptFromSlot: await reader.neededFromSlot() });
+    const dropped = await store.prune({ maxJobs: limits.maxRecords + MAX_HELD_JOBS, finishedBeforeMs });
+    if (dropped > 0) reader.missed(dropped);
   }
 }
 

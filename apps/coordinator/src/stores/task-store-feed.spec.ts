@@ -34,12 +34,12 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
   }
 }
 
-function setUp() {
+function setUp(maxRecords = 1e9) {
   const clock = new VirtualClock();
   const time = { clock, timers: clock, logger: quiet };
   const store = new FakeStore();
   const history = new History(new MemoryHistoryStore(), {
-    ...{ ...time, groupId: 0, limits: { maxRecords: 1e9, keptForMs: 1e15 } },
+    ...{ ...time, groupId: 0, limits: { maxRecords, keptForMs: 1e15 } },
   });
   let slot = 0;
   const feedOf = () =>
@@ -57,6 +57,25 @@ function setUp() {
 }
 
 describe('the feed of a task store', () => {
+  it('has a short history keep what the store lacks, on a follower too, and let go of it afterwards', async () => {
+    const { clock, store, history, feed, end } = setUp(1);
+    history.reader = feed;
+    history.start();
+    store.away = true;
+    const ids: string[] = [];
+    for (let minute = 0; minute < 4; minute += 1) {
+      ids.push(...end(2));
+      await history.written();
+      await advance(clock, 60_000);
+    }
+    store.away = false;
+    feed.lead();
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    for (let minute = 0; minute < 3; minute += 1) await advance(clock, 60_000);
+    expect(ids.filter((id) => history.find(id))).toEqual(ids.slice(-2));
+  });
+
   it('brings each finished job, whole, soon after it ended, and only while this coordinator leads', async () => {
     const { clock, store, feed, end } = setUp();
     const ids = end(3);

@@ -4,7 +4,7 @@ import type { BlockKey, BlockRecords } from '@synod/storage';
 import { TaskStoreError } from '@synod/task-store';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { LeaderLoop } from '../leader/leader-loop.js';
-import type { History } from '../state/history.js';
+import type { History, HistoryReader } from '../state/history.js';
 import type { StoreStatus } from './store-status.js';
 
 export interface TaskStoreFeedModules {
@@ -36,7 +36,7 @@ const BEHIND_MS = 10_000;
  * place in the log that it has reached, and takes only what follows it. So a new leader goes on where the one before ended; a store that went
  * back to an earlier state, or lost everything, is filled again from there; and nothing waits for any of that.
  */
-export class TaskStoreFeed {
+export class TaskStoreFeed implements HistoryReader {
   private readonly loop: LeaderLoop;
   /** Undefined: the store has to be asked. */
   private position: string | undefined;
@@ -47,6 +47,9 @@ export class TaskStoreFeed {
   private failingSinceMs: number | undefined;
   private lag = '';
   private evicted = '';
+  private missedJobs = 0;
+  /** Where the store stood when history last asked. */
+  private reachedSlot = 0;
 
   constructor(private readonly modules: TaskStoreFeedModules) {
     this.loop = new LeaderLoop(() => this.look(), modules);
@@ -55,7 +58,8 @@ export class TaskStoreFeed {
   /** Undefined where another coordinator feeds it. */
   get status(): StoreStatus | undefined {
     if (!this.loop.leading) return undefined;
-    const problem = this.failure || this.lag || this.evicted;
+    const missed = `may lack ${String(this.missedJobs)} finished jobs, which history could not keep for it any longer`;
+    const problem = this.failure || this.lag || this.evicted || (this.missedJobs === 0 ? '' : missed);
     return { use: 'taskStore', place: this.modules.place, problem, sinceMs: this.failingSinceMs };
   }
 
@@ -71,6 +75,22 @@ export class TaskStoreFeed {
   /** Jobs have ended. */
   wake(): void {
     this.loop.wake(GATHER_MS);
+  }
+
+  /** Asked on followers too: any may lead next. The answer is a round old, as a store that fails over loses its last writes. */
+  async neededFromSlot(): Promise<number> {
+    const before = this.reachedSlot;
+    const position = await this.modules.store.position().catch(() => undefined);
+    if (position !== undefined) this.reachedSlot = placeBehind(position).slot;
+    return Math.min(before, this.reachedSlot);
+  }
+
+  missed(jobs: number): void {
+    this.missedJobs += jobs;
+    this.modules.logger.error(
+      { jobs, place: this.modules.place },
+      'history has dropped finished jobs that the task store may lack',
+    );
   }
 
   private look(): number | Promise<number> {

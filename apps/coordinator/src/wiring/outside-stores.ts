@@ -80,6 +80,7 @@ function buildTaskStore(
     history: durable.history,
     appliedSlot: () => state.appliedSlot,
   });
+  durable.history.reader = feed;
   board.onChange(({ serving }) => {
     if (serving) feed.lead();
     else feed.yield();
