@@ -45,10 +45,12 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     expect([jobIds.length, done.jobIds.length, done.skipped]).toEqual([
       2_500,
       2_499,
-      [{ jobId: moved, reason: 'the filter no longer finds it' }],
+      [{ jobId: moved, reason: 'the filter does not find it' }],
     ]);
     expect(await post('/v1/jobs:cancel', { filter, jobIds: [] })).toMatchObject({ jobIds: [] });
-    expect(await bulk.cancel({ filter, jobIds: [] })).toMatchObject({ jobIds: [] });
+    expect(
+      (await cluster.cli(['bulk', 'cancel', '--queue', 'bulk', '--ids-from', '-'], { stdin: '\n' })).stderr,
+    ).toContain('0 jobs cancelled');
     expect(await post('/v1/jobs:cancel', {})).toMatchObject({ status: 400 });
     expect(await get('/v1/jobs:count?groupBy=state&text=render-BULK&since=1h')).toEqual({
       ...{ total: '2503', partial: false },
@@ -57,8 +59,10 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
         { key: 'ready', count: '4' },
       ],
     });
-    expect((await bulk.retry({ filter })).jobIds).toEqual([]);
-    expect((await bulk.retry({ jobIds: done.jobIds.slice(0, 2) })).jobIds).toHaveLength(2);
+    expect((await bulk.retry({ jobIds: done.jobIds.slice(0, 2) })).jobIds).toEqual([]);
+    expect(
+      (await bulk.retry({ jobIds: done.jobIds.slice(0, 2), filter: { states: ['cancelled'] } })).jobIds,
+    ).toHaveLength(2);
     expect((await bulk.change({ filter, priority: 5 })).jobIds).toHaveLength(5);
     expect((await bulk.change({ filter, priority: 5 })).jobIds).toEqual([]);
     expect((await cluster.client.queues.get('bulk')).oldestReadyMs).toBeGreaterThan(0);

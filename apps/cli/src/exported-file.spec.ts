@@ -71,7 +71,13 @@ const SETTINGS = {
   ...{ placement: 'powerOfChoices' as const, placementOptions: PLACEMENT },
 };
 const RULES = {
-  ...{ overlap: 'allowAll' as const, catchUp: 'window' as const, catchUpWindowMs: 3_600_000, jitterMs: 5_000 },
+  ...{
+    overlap: 'allowAll' as const,
+    catchUp: 'window' as const,
+    catchUpWindowMs: 3_600_000,
+    lateMs: 7_200_000,
+    jitterMs: 5_000,
+  },
   ...{ startAtMs: 1_800_000_000_000, endAtMs: 1_900_000_000_000 },
 };
 

@@ -32,7 +32,6 @@ export type CliErrorCode =
   | 'childFailed'
   | 'notReady'
   | 'joinRefused'
-  | 'mailRefused'
   | 'jobUnknown'
   | 'contextUnknown'
   | 'recordUnknown'

@@ -18,11 +18,14 @@ export const JOB_SET_ANSWERS = {
 };
 
 /** Keeps what is set, in `kept`. */
-export function fakeNotifications(kept: WireNotificationInput[]): Handlers<typeof services.NotificationService> {
+export function fakeNotifications(
+  kept: WireNotificationInput[],
+  warnings: readonly string[] = [],
+): Handlers<typeof services.NotificationService> {
   return {
     setNotification: unary(async ({ name, spec }) => {
-      kept.push({ name, spec });
-      return { change: 'created', warnings: ['no mail server is set'] };
+      if (!kept.some((known) => known.name === name)) kept.push({ name, spec });
+      return { change: 'created', warnings };
     }),
     listNotifications: unary(async () => ({ notifications: kept })),
     deleteNotification: unary(async () => ({})),

@@ -15,6 +15,7 @@ export class FakeSchedules {
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
   readonly notifications: WireNotificationInput[] = [];
+  readonly warnings = ['no mail server is set'];
   ledger: WireFiringDecisionInput[] = [];
   /** What somebody else does in the moment before a schedule is set. */
   beforeSet: (() => void) | undefined;
@@ -23,7 +24,7 @@ export class FakeSchedules {
 
   async start(): Promise<this> {
     const server = createRpcServer({ security: { insecure: false }, reflection: false });
-    server.addService(services.NotificationService, fakeNotifications(this.notifications));
+    server.addService(services.NotificationService, fakeNotifications(this.notifications, this.warnings));
     server.addService(services.ScheduleService, {
       setSchedule: unary(async (request) => {
         const { scheduleId, ifRevision } = request;

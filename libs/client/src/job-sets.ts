@@ -70,7 +70,7 @@ export interface BulkResult {
   /** Those that were changed, or would be; at most 10,000. */
   readonly jobIds: readonly string[];
   readonly skipped: readonly { readonly jobId: string; readonly reason: string }[];
-  /** The filter finds further ones: call again. */
+  /** The filter finds further ones. A job that was retried and has ended again would be found again. */
   readonly more: boolean;
 }
 
@@ -107,7 +107,7 @@ export class JobSets {
     return this.act('cancelJobs', checked('CancelJobsRequest', selection), options);
   }
 
-  /** A filter without states finds failed and expired jobs. */
+  /** Unless the filter names states, only failed and expired jobs are retried. */
   async retry(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
     return this.act('retryJobs', checked('RetryJobsRequest', selection), options);
   }

@@ -5,11 +5,13 @@ import { checked, withExamples } from '../flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
 import { counted } from '../output/counted.js';
 import type { CliSession } from '../session.js';
+import { readText } from '../text-file.js';
 
 const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 const MOST_NAMED = 10;
 
 interface BulkFlags extends FilterFlags {
+  readonly idsFrom?: string;
   readonly dryRun?: boolean;
   readonly reason?: string;
   readonly priority?: number;
@@ -29,9 +31,13 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
       .description(
         `Prints the ids of the jobs that it has ${done}, at most 10,000 at a time. With ids and a filter: those of them that the filter finds.`,
       )
-      .argument('[id...]', 'only these jobs')
+      .option(
+        '--ids-from <file>',
+        'only the jobs whose ids stand in this file, as --dry-run prints them; - is the standard input',
+      )
       .option('--dry-run', 'only print the ids')
-      .action(async (ids: string[], flags: BulkFlags) => {
+      .action(async (flags: BulkFlags) => {
+        const ids = flags.idsFrom ? ((await readText(session.io, flags.idsFrom)).match(/\S+/g) ?? []) : undefined;
         await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
       });
 
@@ -40,7 +46,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
   );
   withExamples(cancel.option('--reason <text>', 'why, for those who look at them later'), [
     ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'look first'],
-    ['synod bulk cancel $(cat ids)', 'then those, and none that came since'],
+    ['synod bulk cancel --state ready --ids-from ids', 'then those, and none that came or started since'],
   ]);
 
   const retry = add('retry', 'run jobs again; without --state those that failed or expired', 'retried', (selection) =>
@@ -59,7 +65,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
   withExamples(change, [['synod bulk change --label customer=42 --priority 100', 'before the others']]);
 }
 
-function selectionOf(ids: readonly string[], flags: BulkFlags): JobSelection {
+function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): JobSelection {
   // An empty variable of a script must not widen the filter.
   const [empty] = Object.entries(flags).find(([name, value]) => name !== 'reason' && String(value) === '') ?? [];
   if (empty !== undefined)
@@ -67,7 +73,7 @@ function selectionOf(ids: readonly string[], flags: BulkFlags): JobSelection {
       { code: 'invalidValue', option: `--${empty}` },
       `--${empty} is empty: give a value, or leave it out`,
     );
-  return { jobIds: ids.length === 0 ? undefined : ids, filter: filterOf(flags), dryRun: flags.dryRun };
+  return { jobIds, filter: filterOf(flags), dryRun: flags.dryRun };
 }
 
 async function show(session: CliSession, result: BulkResult, done: string): Promise<void> {
@@ -77,6 +83,6 @@ async function show(session: CliSession, result: BulkResult, done: string): Prom
   for (const { jobId, reason } of skipped.slice(0, MOST_NAMED)) session.note(`job ${jobId} is skipped: ${reason}`);
   const others = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
   session.note(
-    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: run this again' : ''}`,
+    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: go on, with --until to leave out these' : ''}`,
   );
 }

@@ -212,7 +212,7 @@ describe('import crontab', () => {
     expect(io.stderr.text).toContain('MAILTO: no mail server is set');
   });
 
-  it('replaces the mail of an earlier import with one notification, which a line leaves with its MAILTO', async () => {
+  it('replaces the mail of an earlier import with one notification that can mail, which a line leaves with its MAILTO', async () => {
     await imported('web', '@daily a');
     const set = cluster.known.get('web.a');
     const onFailure = { exec: { command: '/bin/sh', env: { MAILTO: 'a@example.org' } } };
@@ -220,6 +220,9 @@ describe('import crontab', () => {
       ...set,
       spec: { ...set?.spec, job: { ...set?.spec?.job, onFailure } },
     } as unknown as WireSetScheduleRequest);
+    await imported('web', 'MAILTO=a@example.org\n@daily a');
+    expect(cluster.known.get('web.a')?.spec?.job).toMatchObject({ onFailure });
+    cluster.warnings.pop();
     await imported('web', 'MAILTO=a@example.org\n@daily a\n@daily b');
     await imported('other', 'MAILTO=a@example.org\n@daily c');
     expect(cluster.notifications).toMatchObject([{ spec: { to: ['mailto:a@example.org'] } }]);

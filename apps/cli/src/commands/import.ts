@@ -9,7 +9,7 @@ import { crontabSchedules, type CrontabImport, type ImportedSchedule } from '../
 import { hostNames, signOfUsers } from '../crontab/host-names.js';
 import type { CrontabSource } from '../crontab/known-schedules.js';
 import { parseCrontab, type Crontab } from '../crontab/parse-crontab.js';
-import { CliError, describeFailure } from '../failure.js';
+import { setMails } from '../crontab/set-mails.js';
 import { checked, withExamples } from '../flags.js';
 import { counted } from '../output/counted.js';
 import { timingText } from '../output/schedule-text.js';
@@ -116,8 +116,8 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
   const lines: ImportedLine[] = problems.map(({ line, message }) => ({
     ...{ line, scheduleId: null, change: 'refused', detail: message },
   }));
-  const mailNotes = dryRun ? [] : await setMails(session, schedules);
-  for (const schedule of schedules) lines.push(await take(session, schedule, sourceText(file), dryRun));
+  const mailed = dryRun ? { schedules, notes: [] } : await setMails(session.client, schedules);
+  for (const schedule of mailed.schedules) lines.push(await take(session, schedule, sourceText(file), dryRun));
   lines.sort((left, right) => (left.line ?? 0) - (right.line ?? 0));
   for (const scheduleId of result.left) lines.push(await leave(session, scheduleId, flags));
   if (problems.length > 0) session.exitStatus = 1;
@@ -128,7 +128,7 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
     { title: 'what', value: (it: ImportedLine) => it.detail, shrinks: true },
   ];
   await session.showList(lines, columns, 'the file has no jobs');
-  for (const note of [...mailNotes, ...notesOf(crontab, result, host, flags)]) session.note(note);
+  for (const note of [...mailed.notes, ...notesOf(crontab, result, host, flags)]) session.note(note);
 }
 
 /** The lines of the file; whether they have a user column is asked for where it can't be told. */
@@ -151,32 +151,6 @@ async function knownSchedules(session: CliSession, dryRun: boolean): Promise<Sch
     session.note('no coordinator answers: this is what would be made in an empty cluster');
   }
   return known;
-}
-
-/** Before any schedule loses the mail that an earlier import gave it. A notification that is there stays as it is. Gives what has to be known. */
-async function setMails({ client }: CliSession, schedules: readonly ImportedSchedule[]): Promise<readonly string[]> {
-  const wanted = new Map(
-    schedules.flatMap(({ mailTo, line }) => (mailTo ? [[mailTo.name, { ...mailTo, line }] as const] : [])),
-  );
-  const notes: string[] = [];
-  for (const { name, spec, line } of wanted.values()) {
-    try {
-      if ((await client.notifications.list()).some((known) => known.name === name)) continue;
-      const { warnings } = await client.notifications.set(name, spec);
-      notes.push(
-        `MAILTO is now the notification ${name}; try it: synod notify test ${name}`,
-        ...warnings.map((warning) => `MAILTO: ${warning}`),
-      );
-    } catch (error) {
-      const { line: why, status } = describeFailure(error);
-      throw new CliError(
-        'mailRefused',
-        `nothing was imported, as the MAILTO of line ${line} can't become a notification: ${why}`,
-        status,
-      );
-    }
-  }
-  return notes;
 }
 
 async function take(

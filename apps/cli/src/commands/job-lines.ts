@@ -36,7 +36,9 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   withExamples(command, [['synod job lines ID --search error --tail 5', 'its last five complaints']]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
-    await session.show(found, ({ lines }) => lines.map(({ text }) => `${text}\n`).join(''));
+    await session.show(found, ({ lines }) =>
+      lines.map(({ text, partial }) => (partial && flags.search === undefined ? text : `${text}\n`)).join(''),
+    );
     const { more, stdout, stderr } = found;
     if (stdout.truncated || stderr.truncated) session.note('older output is no longer kept');
     if (more && flags.tail === undefined && !session.structured)

@@ -1,7 +1,7 @@
 import type { JobSpec, OverlapPolicy, Schedule, ScheduleSpec } from '@synod/client';
 import { CronError, nominalTimes } from '@synod/cron';
 import { freeId, nameOf } from './crontab-ids.js';
-import { withChanges } from './kept-changes.js';
+import { isMail, withChanges } from './kept-changes.js';
 import { commandOf, isImported, isOfFile, schedulesOfLines, type CrontabSource } from './known-schedules.js';
 import { mailToOf, type MailTo } from './mail-to.js';
 import type { Crontab, CrontabEntry, CrontabProblem } from './parse-crontab.js';
@@ -17,6 +17,8 @@ export interface ImportedSchedule {
   readonly nextMs: number | undefined;
   /** Who is told when it fails. */
   readonly mailTo?: MailTo | undefined;
+  /** The job that mailed for an earlier import. */
+  readonly oldMail?: JobSpec | undefined;
   /** What was changed since the last import, and stays. */
   readonly kept: readonly string[];
   /** It runs this command, and somebody made it anew since: it is left as it is. */
@@ -103,7 +105,9 @@ function scheduleOf(
   const { overlap = 'allowAll' } = options;
   const fresh: ScheduleSpec = { timing, job: jobOf(entry, options), overlap, catchUp: 'none' };
   const { spec, kept } = before === undefined ? { spec: fresh, kept: [] } : withChanges(fresh, before, options);
-  return { ...about, scheduleId, spec, kept, mailTo: mailToOf(entry.settings['MAILTO']), isForeign: false };
+  const onFailure = before?.spec.job.onFailure;
+  const oldMail = onFailure && isMail(onFailure) ? onFailure : undefined;
+  return { ...about, scheduleId, spec, kept, oldMail, mailTo: mailToOf(entry.settings['MAILTO']), isForeign: false };
 }
 
 /** The id that a line would have, where somebody else gave it to something else: both would run, or one be lost. */

@@ -58,7 +58,7 @@ function changed(fields: object, isKept: (key: string) => boolean): Readonly<Rec
 }
 
 /** What earlier imports made of MAILTO: a notification takes its place. */
-function isMail(job: JobSpec): boolean {
+export function isMail(job: JobSpec): boolean {
   return 'exec' in job && job.exec?.env?.['MAILTO'] !== undefined;
 }
 

@@ -11,6 +11,7 @@ export function addLetters(command: Command): void {
   for (const option of command.options) {
     const letter = LETTERS[option.long ?? ''];
     if (letter === undefined || option.short !== undefined) continue;
+    if (command.options.some(({ short }) => short === letter)) continue;
     option.short = letter;
     option.flags = `${letter}, ${option.flags}`;
   }

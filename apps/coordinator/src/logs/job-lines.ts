@@ -32,6 +32,7 @@ export async function readJobLines(
   };
   const wanted = (['stdout', 'stderr'] as const).filter((stream) => stream === (query.stream ?? stream));
   const lines = await mergedLines(readers, wanted, query);
+  if (query.backwards) lines.reverse();
 
   const spanOf = async (stream: StreamName): Promise<WireLogSpanInput> => {
     const { start, reached, truncated } = readers[stream];
@@ -67,7 +68,10 @@ export async function* wantedLines(
       stderr,
       more,
     } = await readJobLines(logs, job, { ...query, place, count: Math.min(count, LINES_MAX) }, signal);
-    const text = Buffer.from(lines.map((line) => `${line.text}\n`).join(''));
+    // The parts of a long line are joined again, unless a search has picked some of them.
+    const text = Buffer.from(
+      lines.map((line) => (line.partial && query.search === '' ? line.text : `${line.text}\n`)).join(''),
+    );
     if (!query.backwards) yield text;
     else if (text.length > 0) later.unshift(text);
     if (!more) break;
@@ -86,7 +90,7 @@ export async function* wantedLines(
 
 const LAST_LINE = { backwards: true, search: '', count: 1 };
 
-/** Oldest first. Within a millisecond, stdout comes before stderr. */
+/** In the order of reading. Within a millisecond, stdout comes before stderr. */
 async function mergedLines(
   readers: Record<StreamName, StreamLines>,
   wanted: readonly StreamName[],
@@ -98,6 +102,8 @@ async function mergedLines(
     for (const stream of wanted) {
       const line = await readers[stream].peek();
       if (line !== undefined) heads.push({ ...line, stream });
+      // Its next line may belong before those of the other.
+      else if (readers[stream].hasMore) return lines;
     }
     const next = heads.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0)).at(backwards ? -1 : 0);
     if (next === undefined) break;
@@ -105,5 +111,5 @@ async function mergedLines(
     lines.push(next);
     bytes += next.end - next.position;
   }
-  return backwards ? lines.reverse() : lines;
+  return lines;
 }

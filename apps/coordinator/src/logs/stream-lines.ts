@@ -98,7 +98,7 @@ function linesIn(piece: Piece, from: number, to: number, search: string): Line[]
   if (search !== '' && !data.toString().toLowerCase().includes(search)) return [];
   const lines: Line[] = [];
   let time = 0;
-  for (let at = 0, end = 0; at < data.length && base + at < to; at = end) {
+  for (let at = 0, end: number; at < data.length && base + at < to; at = end) {
     end = endOfLine(piece, at);
     if (base + at < from) continue;
     const text = data.toString('utf8', at, end).replace(/\r?\n$/, '');

@@ -1,4 +1,4 @@
-import { cancelJobsFromWire, changeJobsFromWire, retryJobsFromWire } from '@synod/contracts';
+import { cancelJobsFromWire, changeJobsFromWire, RequestRefusedError, retryJobsFromWire } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
 import { lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
@@ -84,14 +84,15 @@ async function act(
 ): Promise<{ result: WireBulkResultInput }> {
   await modules.reads.pass(patienceMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
-  const wanted = byFilter ? withStates(selection, action) : selection;
+  const wanted = withStates(selection, action);
   const found = byFilter ? await find(modules, wanted, action, call) : selection.jobIds;
   const chosen = found.slice(0, BULK_MAX_JOBS);
   const more = found.length > chosen.length;
   if (byFilter && selection.dryRun) return { result: { jobIds: chosen, more } };
   const jobIds: string[] = [];
   const skipped: WireSkippedJobInput[] = [];
-  for (let at = 0; at < chosen.length && !call.signal.aborted; at += AT_ONCE) {
+  for (let at = 0; at < chosen.length; at += AT_ONCE) {
+    checkGoesOn(call);
     const changing = changingFor(modules, call);
     const some = chosen.slice(at, at + AT_ONCE);
     const jobs = await Promise.all(some.map(changing.findJob));
@@ -106,6 +107,11 @@ async function act(
     await new Promise((resolve) => setImmediate(resolve));
   }
   return { result: { jobIds, skipped, more } };
+}
+
+/** What is cut short must not look like the whole. */
+function checkGoesOn({ signal }: CallContext): void {
+  if (signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
 }
 
 function withStates(selection: Selection, { states, usualStates = states }: Action): Selection {
@@ -124,7 +130,8 @@ async function find(
   const jobIds: string[] = [];
   for await (const jobs of matchingJobs(modules, filter, call)) {
     for (const job of jobs) if (objectionTo(job, action) === undefined) jobIds.push(job.jobId);
-    if (jobIds.length > BULK_MAX_JOBS || call.signal.aborted) break;
+    if (jobIds.length > BULK_MAX_JOBS) break;
+    checkGoesOn(call);
   }
   return jobIds;
 }
@@ -137,8 +144,9 @@ async function actOn(
   changing: EndedJobModules,
 ): Promise<string | undefined> {
   if (job === undefined) return 'there is no such job';
+  if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
   const objection =
-    objectionTo(job, action) ?? (matchesFilter(job, filter) ? undefined : 'the filter no longer finds it');
+    objectionTo(job, action) ?? (matchesFilter(job, filter) ? undefined : 'the filter does not find it');
   return objection !== undefined || dryRun ? objection : action.apply(changing, job);
 }
 

@@ -23,6 +23,7 @@ export function openAgentSession(
     return { type: 'refused', refusal: { code: 'incarnationOutdated', newest: known.incarnation } };
   }
   const isNew = known === undefined || described.incarnation > known.incarnation;
+  if (known?.state === 'lost') noteWorkerBack(state, known.workerId);
   const worker = known ?? state.workers.add(described);
   if (isNew) takeOver(state, entry, worker, described.incarnation, command.held);
   const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
@@ -40,7 +41,6 @@ export function openAgentSession(
       reason: '',
     });
   }
-  noteWorkerBack(state, workerId);
   entry.events.push({ type: 'workerChanged', workerId, incarnation, state: 'online' });
   return { type: 'agentSessionOpened' };
 }

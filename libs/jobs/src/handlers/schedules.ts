@@ -44,7 +44,7 @@ export function setSchedule(
     return { type: 'scheduleChanged', revision: known.revision, change: 'unchanged' };
   }
   if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
-  if (known.rules.lateMs !== rules.lateMs || (rules.lateMs !== undefined && known.rules.timing !== rules.timing)) {
+  if (isLateOtherwise(known.rules, rules)) {
     known.results = { ...known.results, measuredFromMs: entry.timeMs };
     forgetTrouble(state, 'late', scheduleId);
   }
@@ -155,6 +155,11 @@ export function passOver(state: JobsState, entry: EntryContext, schedule: Schedu
   const writer = new DecisionWriter(state, entry, schedule);
   writer.add({ origin: 'timer', outcome: 'notTaken', reason, ...span, decidedAtMs: entry.timeMs });
   writer.flush();
+}
+
+function isLateOtherwise(before: ScheduleRules, after: ScheduleRules): boolean {
+  if (before.lateMs === undefined && after.lateMs === undefined) return false;
+  return (['lateMs', 'timing', 'startAtMs', 'endAtMs'] as const).some((field) => before[field] !== after[field]);
 }
 
 function rulesOf({ job: _, ...rules }: ScheduleSpec): ScheduleRules {

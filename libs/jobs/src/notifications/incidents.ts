@@ -8,9 +8,9 @@ import type { Ending, Facts, IncidentRecord, Subject } from './records.js';
 const SUMMARY_EVERY_MS = 3_600_000;
 /** A trouble that is back within this time comes and goes. */
 const REMEMBERED_MS = 3_600_000;
-const CALM_MS = 10 * 60_000;
+const QUEUE_CALM_MS = 10 * 60_000;
 /** A queue may never get another job, and a worker may never come back. */
-const QUIET_MS = 24 * 3_600_000;
+export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
 
 /** The one that is not over. */
@@ -31,14 +31,14 @@ export function happened(state: JobsState, notification: string, subject: Subjec
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });
   if (known !== undefined) incidents.delete(known);
   // In a queue, one job's success says little about the others.
-  const needsCalm = known !== undefined || subject.kind === 'queue';
+  const calmMs = known !== undefined ? REMEMBERED_MS : subject.kind === 'queue' ? QUEUE_CALM_MS : 0;
   const begun = {
     order: state.nextOrder(),
     notification,
     subject,
     sinceMs: timeMs,
     count: 1,
-    needsCalm,
+    calmMs,
     isOver: false,
   };
   tell(state, { ...begun, ...latest }, 'began');
@@ -47,7 +47,7 @@ export function happened(state: JobsState, notification: string, subject: Subjec
 /** Its subject is well again. */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
   if (incident === undefined || isCalming(incident)) return;
-  const atMs = incident.lastAtMs + (incident.needsCalm ? CALM_MS : 0);
+  const atMs = incident.lastAtMs + incident.calmMs;
   if (atMs <= state.timeMs) end(state, incident, 'recovered');
   else state.incidents.set({ ...incident, ends: { atMs, ending: 'recovered' } });
 }

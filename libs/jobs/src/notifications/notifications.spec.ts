@@ -79,14 +79,14 @@ describe('an incident', () => {
     expect(driver.machine.notifications.incidents()).toEqual([]);
   });
 
-  it('that comes and goes stays open until it has been well for ten minutes', () => {
+  it('that comes and goes stays open until it has been well for an hour', () => {
     for (let round = 0; round < 5; round += 1) {
       fire('failed');
       fire('succeeded');
-      review(9);
+      review(11);
     }
     expect(told()).toEqual(['failed began 1', 'failed over 1', 'failed began 1']);
-    review(1);
+    review(49);
     expect(told().at(-1)).toBe('failed over 4');
   });
 
@@ -141,18 +141,15 @@ describe('an incident', () => {
   });
 
   it('is one for all lost workers, until the last is back; one that says goodbye is none', () => {
-    for (const [workerId, cause] of [
-      ['w2', 'left'],
-      ['w3', 'lost'],
-      ['w4', 'lost'],
-    ] as const) {
+    const ids = Array.from({ length: 60 }, (_, at) => `rack-${at}`);
+    for (const workerId of ['polite', ...ids]) {
       driver.open(aWorker(workerId));
-      driver.command({ type: 'closeWorker', workerId, incarnation: 1, cause });
+      driver.command({ type: 'closeWorker', workerId, incarnation: 1, cause: workerId === 'polite' ? 'left' : 'lost' });
     }
-    driver.open(aWorker('w3'));
+    for (const workerId of ['polite', ...ids.slice(0, -1)]) driver.open(aWorker(workerId));
     expect(told()).toEqual(['workerLost began 1']);
-    driver.open(aWorker('w4'));
-    expect(told()).toEqual(['workerLost began 1', 'workerLost over 2']);
+    driver.open(aWorker('rack-59'));
+    expect(told()).toEqual(['workerLost began 1', 'workerLost over 60']);
   });
 });
 
@@ -170,6 +167,14 @@ describe('a message', () => {
     expect(driver.command({ type: 'redriveNotification', name: 'ops' })).toMatchObject({ redriven: 1 });
     expect(outbox()).toMatchObject([{ nextTryMs: driver.nowMs }]);
     report('');
+    expect(outbox()).toEqual([]);
+  });
+
+  it('that is dead goes when the end of its incident has arrived', () => {
+    fire('failed');
+    report('too large', true);
+    fire('succeeded');
+    driver.command({ type: 'reportMessage', order: outbox()[1]?.order ?? 0, error: '', isRefused: false });
     expect(outbox()).toEqual([]);
   });
 

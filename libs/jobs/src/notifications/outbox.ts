@@ -28,7 +28,14 @@ export function post(state: JobsState, incident: IncidentRecord, phase: OutboxMe
 export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isRefused }: ReportMessage): void {
   const message = outbox.get(order);
   if (message === undefined) return;
-  if (error === '') return outbox.delete(message);
+  if (error === '') {
+    outbox.delete(message);
+    if (message.phase !== 'over') return;
+    // Sent again after the end, a dead letter would open the incident at its receiver for good.
+    for (const older of outbox.all())
+      if (older.incident.order === message.incident.order && older.to === message.to) outbox.delete(older);
+    return;
+  }
   const failedTries = message.failedTries + 1;
   const waitMs = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** message.failedTries);
   const isDead = isRefused || failedTries >= MAX_TRIES;

@@ -61,7 +61,9 @@ const facts = record({
   /** The nominal time since which a late schedule has had no success. */
   nominalMs: optional(integer),
   /** Those that are not back. */
-  workers: optional(list(record({ workerId: text, host: text }))),
+  workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
+  /** Lost workers that found no room among those. */
+  unnamedWorkers: optional(count),
 });
 export type Facts = ValueOf<typeof facts>;
 
@@ -81,8 +83,8 @@ export const incidentRecord = record({
   /** When the last message was made, and the count that it had. */
   toldAtMs: count,
   toldCount: count,
-  /** It is over only when it has been well for a while. */
-  needsCalm: flag,
+  /** It is over only when it has been well for this long. */
+  calmMs: count,
   /** Unless it happens again before. */
   ends: orUndefined(record({ atMs: count, ending })),
   /** It is kept for a while, to know a trouble that comes and goes. */

@@ -4,7 +4,7 @@ import { successOwedAfterMs } from '../schedule.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { ReviewIncidents } from './commands.js';
-import { end, happened, isCalming, openIncident, recovered, settleDueIncidents } from './incidents.js';
+import { end, happened, isCalming, openIncident, QUIET_MS, recovered, settleDueIncidents } from './incidents.js';
 import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Trouble } from './records.js';
 
 // What counts as trouble, and as its end. It is noted by the same log entry that causes it, so no change of leader can come between.
@@ -46,17 +46,23 @@ export function forgetTrouble(state: JobsState, trouble: Trouble, scheduleId: st
 /** All lost workers are one incident: a rack that fails is one message. */
 export function noteWorkerLost(state: JobsState, workerId: string, host: string): void {
   for (const name of listeners(state, 'workerLost')) {
-    const others = openIncident(state, name, WORKERS)?.facts.workers ?? [];
-    happened(state, name, WORKERS, { workers: [...others, { workerId, host }].slice(-MAX_NAMED_WORKERS) });
+    const { workers = [], unnamedWorkers = 0 } = openIncident(state, name, WORKERS)?.facts ?? {};
+    const awaited = workers.filter(({ lostAtMs }) => lostAtMs > state.timeMs - QUIET_MS);
+    const isFull = awaited.length === MAX_NAMED_WORKERS;
+    if (!isFull) awaited.push({ workerId, host, lostAtMs: state.timeMs });
+    happened(state, name, WORKERS, { workers: awaited, unnamedWorkers: unnamedWorkers + Number(isFull) });
   }
 }
 
+/** A worker that was lost is online again. */
 export function noteWorkerBack(state: JobsState, workerId: string): void {
   for (const incident of openOn(state, WORKERS)) {
-    const workers = (incident.facts.workers ?? []).filter((lost) => lost.workerId !== workerId);
-    const changed = { ...incident, facts: { workers } };
+    const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
+    const workers = named.filter((lost) => lost.workerId !== workerId);
+    const unnamedWorkers = workers.length < named.length ? unnamed : Math.max(0, unnamed - 1);
+    const changed = { ...incident, facts: { workers, unnamedWorkers } };
     state.incidents.set(changed);
-    if (workers.length === 0) recovered(state, changed);
+    if (workers.length + unnamedWorkers === 0) recovered(state, changed);
   }
 }
 
