@@ -77,4 +77,10 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
     },
     120_000 + OUTAGE_MS,
   );
+
+  it('a dead letter is in Redis as soon as it has ended', async () => {
+    const before = await inRedis();
+    await cluster.client.submit({ handler: { handler: 'nobody' }, scheduleToStartTimeoutMs: 1 });
+    await until('its record', async () => (await inRedis()) > before || undefined);
+  });
 });

@@ -64,6 +64,18 @@ export function historyStoreConformance(name: string, open: () => Promise<Histor
       expect([store.extent, store.jobCount]).toEqual([{ throughSlot: 7, missing: undefined }, 2]);
     });
 
+    test('prunes no block from a slot on that is to be kept, though its write begins before', async () => {
+      for (const slots of [[1], [2, 3], [4]])
+        await store.write(
+          slots.map((slot) => block(slot, [`${String(slot)}/0`])),
+          through(4),
+        );
+      expect([await store.prune({ ...ALL, keptFromSlot: 0 }), await store.prune({ ...ALL, keptFromSlot: 3 })]).toEqual([
+        0, 1,
+      ]);
+      expect(keysOf(store.blocksFrom({ slot: 0, part: 0 }, 4, 1_000))).toEqual(['2.0', '3.0', '4.0']);
+    });
+
     test('writes that are under way together are all there, and see each other’s extent', async () => {
       const slots = [1, 2, 3, 4, 5];
       const add = (slot: number) =>

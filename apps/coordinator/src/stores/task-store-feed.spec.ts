@@ -1,10 +1,12 @@
 import { decodeJobJson } from '@synod/contracts';
 import { mintJobId } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
 import { MemoryHistoryStore } from '@synod/storage';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { VirtualClock } from '@synod/testkit';
 import { History } from '../state/history.js';
 import { advance, aFinishedJob, quiet } from '../testing/basics.spec-support.js';
+import { StayingJobs } from './staying-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
 /** A task store that keeps what it is fed, and may be away. */
@@ -19,6 +21,8 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
   position = () => this.answer(() => this.at);
   prune = () => this.answer(() => 0);
   evictions = () => this.answer(() => ({ policy: 'allkeys-lru', evictedKeys: this.evictedKeys }));
+  putRecords = (records: readonly TaskRecord[]) =>
+    this.answer(() => records.forEach(({ jobId, bytes }) => this.jobs.set(jobId, bytes)));
   feed = (records: readonly TaskRecord[], from: string, to: string) =>
     this.answer(() => {
       this.beforeFeed();
@@ -42,8 +46,13 @@ function setUp(maxRecords = 1e9) {
     ...{ ...time, groupId: 0, limits: { maxRecords, keptForMs: 1e15 } },
   });
   let slot = 0;
+  const deadLetters: JobRecord[] = [];
+  const staying = new StayingJobs({
+    job: (id) => deadLetters.find(({ jobId }) => jobId === id),
+    listJobs: () => deadLetters,
+  });
   const feedOf = () =>
-    new TaskStoreFeed({ ...time, store, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
+    new TaskStoreFeed({ ...time, store, staying, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
   const feed = feedOf();
   /** Jobs that end with one entry each. */
   const end = (count: number, changes: { principal?: string } = {}): string[] =>
@@ -53,10 +62,23 @@ function setUp(maxRecords = 1e9) {
       feed.wake();
       return mintJobId(0, slot, 0);
     });
-  return { clock, store, history, feed, feedOf, end };
+  return { clock, store, history, feed, feedOf, end, deadLetters };
 }
 
 describe('the feed of a task store', () => {
+  it('brings dead letters too, which are in no history, and again to a store that has lost all', async () => {
+    const { clock, store, feed, end, deadLetters } = setUp();
+    deadLetters.push(aFinishedJob(99, { state: 'failed' }));
+    const ids = [...end(1), mintJobId(0, 99, 0)];
+    feed.lead();
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    store.jobs.clear();
+    store.at = '';
+    await advance(clock, 6_000);
+    expect([...store.jobs.keys()]).toEqual(ids);
+  });
+
   it('has a short history keep what the store lacks, on a follower too, and let go of it afterwards', async () => {
     const { clock, store, history, feed, end } = setUp(1);
     history.reader = feed;

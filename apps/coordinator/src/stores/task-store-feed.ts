@@ -1,17 +1,20 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import { decodeJobRecords, encodeJobJson } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
 import type { BlockKey, BlockRecords } from '@synod/storage';
 import { TaskStoreError } from '@synod/task-store';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { LeaderLoop } from '../leader/leader-loop.js';
 import type { History, HistoryReader } from '../state/history.js';
+import type { StayingJobs } from './staying-jobs.js';
 import type { StoreStatus } from './store-status.js';
 
 export interface TaskStoreFeedModules {
-  readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'evictions'>;
+  readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
   /** For people. */
   readonly place: string;
   readonly history: Pick<History, 'blocksFrom' | 'missing'>;
+  readonly staying: Pick<StayingJobs, 'isEmpty' | 'take' | 'forget'>;
   readonly appliedSlot: () => number;
   readonly keptForMs: number;
   readonly clock: Clock;
@@ -40,6 +43,8 @@ export class TaskStoreFeed implements HistoryReader {
   private readonly loop: LeaderLoop;
   /** Undefined: the store has to be asked. */
   private position: string | undefined;
+  /** Where this leader has left it. */
+  private fedThrough = '';
   private askedAtMs = -Infinity;
   private tidiedAtMs = -Infinity;
   /** Why the last try failed; empty when it did not. */
@@ -69,6 +74,7 @@ export class TaskStoreFeed implements HistoryReader {
   }
 
   yield(): void {
+    this.modules.staying.forget();
     this.loop.yield();
   }
 
@@ -96,7 +102,8 @@ export class TaskStoreFeed implements HistoryReader {
   private look(): number | Promise<number> {
     const askedAgoMs = this.modules.clock.monotonicMs() - this.askedAtMs;
     if (askedAgoMs >= ASK_INTERVAL_MS) this.position = undefined;
-    const hasAll = this.position !== undefined && this.blocksBehind(this.position).length === 0;
+    const hasAll =
+      this.position !== undefined && this.modules.staying.isEmpty && this.blocksBehind(this.position, 0).length === 0;
     if (!hasAll) return this.bring();
     this.lag = '';
     return ASK_INTERVAL_MS - askedAgoMs;
@@ -110,6 +117,7 @@ export class TaskStoreFeed implements HistoryReader {
       return isFull ? 0 : GATHER_MS;
     } catch (error) {
       this.position = undefined;
+      this.modules.staying.forget();
       this.failed(error as Error);
       return RETRY_MS;
     }
@@ -117,26 +125,36 @@ export class TaskStoreFeed implements HistoryReader {
 
   /** True when there may be more that waits. */
   private async bringNext(): Promise<boolean> {
-    const { store, logger, clock } = this.modules;
+    const { store, staying, logger, clock } = this.modules;
     const from = this.position ?? (await store.position());
     this.askedAtMs = clock.monotonicMs();
-    this.position = from;
+    if (from !== this.fedThrough) staying.forget();
+    this.position = this.fedThrough = from;
     await this.tidy();
     const blocks = this.blocksBehind(from);
     const last = blocks.at(-1);
-    if (last === undefined) return false;
+    if (last === undefined) return this.bringStaying();
     const records = await recordsIn(blocks, logger);
-    this.position = await store.feed(records, from, `${String(last.slot)}.${String(last.part)}`);
+    this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
+    this.position = await store.feed(records, from, this.fedThrough);
     const latestMs = records.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0);
     const isBehind = latestMs > 0 && clock.wallMs() - latestMs > BEHIND_MS;
     this.lag = isBehind ? `catches up: has what ended before ${new Date(latestMs).toISOString()}` : '';
-    return blocks.reduce((bytes, block) => bytes + block.records.length, 0) > BATCH_BYTES / 2;
+    return blocks.reduce((bytes, block) => bytes + block.records.length, 0) > BATCH_BYTES / 2 || this.bringStaying();
+  }
+
+  /** After history, which may have an earlier end of the same job. True when there are more. */
+  private async bringStaying(): Promise<boolean> {
+    const { store, staying } = this.modules;
+    const records = staying.take().map(recordOf);
+    if (records.length > 0) await store.putRecords(records);
+    return !staying.isEmpty;
   }
 
   /** The next ones in the log; none while this coordinator itself lacks some. */
-  private blocksBehind(position: string): readonly BlockRecords[] {
+  private blocksBehind(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
     const { history, appliedSlot } = this.modules;
-    return history.missing === undefined ? history.blocksFrom(placeBehind(position), appliedSlot(), BATCH_BYTES) : [];
+    return history.missing === undefined ? history.blocksFrom(placeBehind(position), appliedSlot(), maxBytes) : [];
   }
 
   /** Now and then: drops what is too old, and looks whether the store drops things by itself. */
@@ -178,14 +196,16 @@ function placeBehind(position: string): BlockKey {
   return { slot, part: part + 1 };
 }
 
+function recordOf(job: JobRecord): TaskRecord {
+  return { jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) };
+}
+
 async function recordsIn(blocks: readonly BlockRecords[], logger: Logger): Promise<readonly TaskRecord[]> {
   const records: TaskRecord[] = [];
   let othersTurnAt = RECORDS_IN_A_TURN;
   for (const { slot, records: bytes } of blocks) {
     try {
-      for (const job of decodeJobRecords(bytes)) {
-        records.push({ jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) });
-      }
+      for (const job of decodeJobRecords(bytes)) records.push(recordOf(job));
     } catch (error) {
       logger.warn({ error, slot }, 'records of finished jobs are damaged, and do not reach the task store');
     }

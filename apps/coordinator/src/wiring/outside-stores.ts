@@ -6,6 +6,7 @@ import { cacheRecords, describeRedis, openRedisTaskStore, parseRedisUrl } from '
 import type { CachedTaskStore } from '@synod/task-store';
 import type { History } from '../state/history.js';
 import { SharedHistory } from '../stores/shared-history.js';
+import { StayingJobs } from '../stores/staying-jobs.js';
 import type { StoreStatus } from '../stores/store-status.js';
 import { TaskStoreFeed } from '../stores/task-store-feed.js';
 import type { Durable } from './durable.js';
@@ -74,8 +75,9 @@ function buildTaskStore(
   const redis = openRedisTaskStore({ url, name, keptForMs, maxRecordBytes: MAX_RECORD_BYTES });
   const cached = recordCache === undefined ? undefined : cacheRecords(redis, { url: recordCache, name });
   const store = cached ?? redis;
+  const staying = new StayingJobs(state.view);
   const feed = new TaskStoreFeed({
-    ...{ store, keptForMs, clock, timers, logger },
+    ...{ store, staying, keptForMs, clock, timers, logger },
     place: describeRedis(parseRedisUrl(url)),
     history: durable.history,
     appliedSlot: () => state.appliedSlot,
@@ -85,8 +87,9 @@ function buildTaskStore(
     if (serving) feed.lead();
     else feed.yield();
   });
-  state.onApplied(({ retired }) => {
-    if (retired.length > 0) feed.wake();
+  state.onApplied((applied) => {
+    staying.applied(applied);
+    if (applied.retired.length > 0 || !staying.isEmpty) feed.wake();
   });
   const shared = new SharedHistory({ own: durable.history, store, logger });
   return {

@@ -1,0 +1,45 @@
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { AppliedEntry, JobId, JobRecord, JobsView } from '@synod/jobs';
+
+const AT_ONCE = 200;
+/** While the store is away. Beyond, all are looked for anew. */
+const MAX_NOTED = 20_000;
+
+/** Jobs that have ended and stay in the state, as dead letters do, and that a task store still lacks. History has them only much later. */
+export class StayingJobs {
+  /** Undefined: all. */
+  private unsent: Set<JobId> | undefined;
+
+  constructor(private readonly view: Pick<JobsView, 'job' | 'listJobs'>) {}
+
+  get isEmpty(): boolean {
+    return this.unsent?.size === 0;
+  }
+
+  applied({ events }: AppliedEntry): void {
+    if (this.unsent === undefined) return;
+    for (const event of events)
+      if (event.type === 'jobFinished' && this.view.job(event.jobId)) this.unsent.add(event.jobId);
+    if (this.unsent.size > MAX_NOTED) this.forget();
+  }
+
+  /** It isn't known any more what the store has. */
+  forget(): void {
+    this.unsent = undefined;
+  }
+
+  /** Some of them, as they are now. */
+  take(): readonly JobRecord[] {
+    const { view } = this;
+    const unsent = (this.unsent ??= new Set(
+      view.listJobs({ states: [...FINAL_JOB_STATES], queue: '' }, undefined, Infinity).map(({ jobId }) => jobId),
+    ));
+    const jobs: JobRecord[] = [];
+    for (const jobId of unsent) {
+      unsent.delete(jobId);
+      const job = view.job(jobId);
+      if (job !== undefined && FINAL_JOB_STATES.has(job.state) && jobs.push(job) === AT_ONCE) break;
+    }
+    return jobs;
+  }
+}
