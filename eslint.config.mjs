@@ -9,9 +9,10 @@ import {
   CORE_SYNTAX,
   NO_DEFAULT_EXPORT,
   NO_EXPORT_STAR,
+  NO_MARKUP_FROM_TEXT,
 } from './tools/eslint/syntax.mjs';
 
-const TS = ['**/*.ts'];
+const TS = ['**/*.ts', '**/*.tsx'];
 const TESTS = ['**/*.spec.ts', '**/*.spec-support.ts'];
 const CORE = CORE_PROJECTS.map((name) => `libs/${name}/src/**/*.ts`);
 
@@ -73,6 +74,14 @@ export default tseslint.config(
       'no-restricted-imports': ['error', CORE_IMPORTS],
       'no-restricted-properties': ['error', ...CORE_PROPERTIES],
       'no-restricted-syntax': ['error', NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...CORE_SYNTAX],
+    },
+  },
+  {
+    files: ['apps/console/src/**/*.{ts,tsx}'],
+    ignores: TESTS,
+    rules: {
+      'no-restricted-globals': ['error', 'process', 'Buffer', 'require'],
+      'no-restricted-syntax': ['error', NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, NO_MARKUP_FROM_TEXT],
     },
   },
   {

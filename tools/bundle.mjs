@@ -1,10 +1,11 @@
 // node tools/bundle.mjs APP: bundles an app (or bench) and its closure to dist/apps/APP/<entry>.cjs, which needs Node alone.
 // Entries are those of `synod.entries` in the app's package.json. Native packages, where imported, are copied beside the bundle, and so
-// are the app's unit files for systemd and the files that `synod.assets` names.
+// are the app's unit files for systemd and the files that `synod.assets` names. `synod.console` names the folder for the console.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES, copyAssets, copyPackage, importedNativePackages, protoAssets } from './lib/bundle-assets.mjs';
+import { bundleConsole } from './lib/bundle-console.mjs';
 import { LICENCES_FILE, licencesOf } from './lib/licences.mjs';
 import { ROOT, projects } from './lib/workspace.mjs';
 
@@ -36,7 +37,8 @@ const { metafile } = await build({
   sourcesContent: false,
   metafile: true,
   logLevel: 'warning',
-  external: NATIVE_PACKAGES,
+  // The bench finds Playwright in the checkout: it reads files of its own package.
+  external: [...NATIVE_PACKAGES, 'playwright-core'],
   plugins: [protoAssets(outdir)],
 });
 
@@ -44,7 +46,9 @@ const copied = new Set();
 for (const name of importedNativePackages(metafile))
   copyPackage(name, importerOf(name), join(outdir, 'node_modules'), copied);
 copyAssets(manifest.synod?.assets ?? {}, folder, outdir, copied);
-writeFileSync(join(outdir, LICENCES_FILE), licencesOf(metafile, copied));
+const ofConsole =
+  manifest.synod?.console === undefined ? {} : await bundleConsole(join(outdir, manifest.synod.console));
+writeFileSync(join(outdir, LICENCES_FILE), licencesOf({ inputs: { ...metafile.inputs, ...ofConsole } }, copied));
 for (const unit of readdirSync(folder).filter((name) => name.endsWith('.service')))
   copyFileSync(join(folder, unit), join(outdir, unit));
 

@@ -23,7 +23,7 @@ let manifestsChanged = false;
 /** The packages imported by the files of a project: `{ sources, tests }`, each a sorted list of package names. */
 function importsOf(project) {
   const found = { sources: new Set(), tests: new Set() };
-  for (const file of filesUnder(join(ROOT, project.root, 'src'), (path) => path.endsWith('.ts'))) {
+  for (const file of filesUnder(join(ROOT, project.root, 'src'), (path) => /\.tsx?$/.test(path))) {
     const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'), true, true);
     for (const { fileName: specifier } of importedFiles) {
       if (specifier.startsWith('.') || specifier.startsWith('node:') || builtinModules.includes(specifier)) continue;

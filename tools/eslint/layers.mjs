@@ -29,6 +29,8 @@ const SCOPES = {
   client: ['base', 'wire', 'rpc'],
   certificates: ['base'],
   testkit: ['base'],
+  // It runs in browsers, and knows the cluster by its public API alone.
+  console: ['wire'],
 };
 
 /** What a spec file may import on top of that. */

@@ -14,6 +14,13 @@ export const NO_DEFAULT_EXPORT = [
   },
 ];
 
+/** For the console. */
+export const NO_MARKUP_FROM_TEXT = {
+  selector:
+    ':matches(Identifier, JSXIdentifier)[name=/[a-z]HTML(Unsafe)?$|^(srcdoc|DOMParser|createContextualFragment)$/]',
+  message: 'Names, output and errors come from users: no text becomes markup.',
+};
+
 const pure = (what) => `Core is a pure, synchronous function of state and input: no ${what}.`;
 
 /** Core: nothing asynchronous, nothing that depends on a locale or on a machine's floating point. */

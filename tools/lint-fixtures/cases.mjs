@@ -15,6 +15,8 @@ const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
 
 export const CASES = [
+{
+name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rule: 'no-restricted-syntax', code: `export const x = <p dangerouslySetInnerHTML={{ __html: location.hash }} />;\n` },
   {
     name: 'core imports an adapter',
     as: CORE,

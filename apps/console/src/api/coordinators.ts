@@ -1,0 +1,71 @@
+import { signal } from '@preact/signals';
+import type { Member } from './types.js';
+
+const PROBE_TIMEOUT_MS = 4_000;
+const LOOPBACK = /^(127(\.\d+){3}|\[::1\]|(.+\.)?localhost)$/;
+
+/** Origin of the coordinator that the page talks to. */
+export const current = signal(location.origin);
+/** Origins by member. One that can't be reached tells no address, and keeps the last that it told. */
+export const origins = signal<ReadonlyMap<string, string>>(new Map());
+/** No coordinator answered the last search. */
+export const isCutOff = signal(false);
+
+let search: Promise<void> | undefined;
+
+export function learnMembers(members: readonly Member[]): void {
+  const known = members.flatMap(({ id, httpAddress }) => {
+    const origin = httpAddress === '' ? origins.peek().get(id) : originOf(httpAddress);
+    return origin === undefined ? [] : [[id, origin] as const];
+  });
+  origins.value = new Map(known);
+}
+
+function originOf(httpAddress: string): string | undefined {
+  const text = `${location.protocol}//${httpAddress}`;
+  if (!URL.canParse(text)) return undefined;
+  const url = new URL(text);
+  // To a browser on another host, loopback is that host: no token may go there.
+  if (LOOPBACK.test(url.hostname) && !LOOPBACK.test(location.hostname)) return undefined;
+  // Cookies go by name.
+  if (url.hostname === '127.0.0.1' && location.hostname === 'localhost') url.hostname = 'localhost';
+  return url.origin;
+}
+
+export function otherOrigins(): string[] {
+  return [...new Set([location.origin, ...origins.peek().values()])].filter((origin) => origin !== current.peek());
+}
+
+/** Stays with the current coordinator if it is ready, and else goes on with a better one. All callers share one search. */
+export function findCoordinator(): Promise<void> {
+  return (search ??= choose().finally(() => (search = undefined)));
+}
+
+async function choose(): Promise<void> {
+  const own = await probe(current.peek());
+  const others = own.answer === 'ready' ? [] : await Promise.all(otherOrigins().map(probe));
+  // One without a leader still tells what is wrong with the cluster.
+  const [best] = ['ready', 'unready', 'foreign'].flatMap((wanted) =>
+    [own, ...others].filter(({ answer }) => answer === wanted),
+  );
+  isCutOff.value = best === undefined;
+  if (best?.answer === 'foreign') location.assign(best.origin + location.pathname + location.search);
+  else if (best !== undefined) current.value = best.origin;
+}
+
+/** `foreign`: it lives, but this page's origin or cookie doesn't count there, so only its own page can talk to it. */
+async function probe(origin: string): Promise<{ origin: string; answer: 'ready' | 'unready' | 'foreign' | 'none' }> {
+  const deadline = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+  const statusOf = (path: string, mode: RequestMode = 'cors') =>
+    fetch(origin + path, { mode, credentials: 'include', cache: 'no-store', signal: deadline })
+      .then((response) => response.text().then(() => response.status))
+      .catch(() => undefined);
+  const isOwn = origin === location.origin;
+  const status = await statusOf('/readyz');
+  if (status === undefined) {
+    const lives = !isOwn && (await statusOf('/readyz', 'no-cors')) !== undefined;
+    return { origin, answer: lives ? 'foreign' : 'none' };
+  }
+  if (!isOwn && origin !== current.peek() && (await statusOf('/v1/me')) === 401) return { origin, answer: 'foreign' };
+  return { origin, answer: status === 200 ? 'ready' : 'unready' };
+}

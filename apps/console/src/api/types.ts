@@ -1,0 +1,48 @@
+import type * as Wire from '@synod/wire';
+
+type Words = typeof Wire.WORDS;
+type WordOf<Name> = {
+  [Enum in keyof Words]: {
+    [Word in keyof Words[Enum]]: Words[Enum][Word] extends Name ? Word : never;
+  }[keyof Words[Enum]];
+}[keyof Words];
+
+/** A message as HTTP answers it: enums are words, bytes base64, 64-bit numbers text, and what is unset is absent. */
+export type Json<Value> = Value extends null | `${string}_UNSPECIFIED`
+  ? undefined
+  : Value extends `${string}_${string}`
+    ? WordOf<Value>
+    : Value extends Uint8Array
+      ? string
+      : Value extends object
+        ? { readonly [Key in keyof Value]: Json<Value[Key]> }
+        : Value;
+
+export type Attempt = Json<Wire.WireAttempt>;
+export type BulkResult = Json<Wire.WireBulkResult>;
+export type Calendar = Json<Wire.WireGetCalendarResponse>;
+export type CalendarRow = Json<Wire.WireCalendarRow>;
+export type Caller = Json<Wire.WireGetCallerResponse>;
+export type Cluster = Json<Wire.WireGetClusterStatusResponse>;
+export type Decision = Json<Wire.WireFiringDecision>;
+export type Explanation = Json<Wire.WireExplainJobResponse>;
+export type Job = Json<Wire.WireJob>;
+export type JobCounts = Json<Wire.WireCountJobsResponse>;
+export type JobList = Json<Wire.WireListJobsResponse>;
+export type JobSpec = Json<Wire.WireJobSpec>;
+export type Line = Json<Wire.WireLogLine>;
+export type Lines = Json<Wire.WireGetJobLinesResponse>;
+export type Member = Json<Wire.WireMember>;
+export type NotificationList = Json<Wire.WireListNotificationsResponse>;
+export type Placement = Json<Wire.WireShowPlacementResponse>;
+export type Queue = Json<Wire.WireQueue>;
+export type QueueList = Json<Wire.WireListQueuesResponse>;
+export type Schedule = Json<Wire.WireSchedule>;
+export type ScheduleList = Json<Wire.WireListSchedulesResponse>;
+export type ScheduleSpec = Json<Wire.WireScheduleSpec>;
+export type Simulation = Json<Wire.WireSimulatePlacementResponse>;
+export type Stats = Json<Wire.WireGetStatsResponse>;
+export type StatsPoint = Json<Wire.WireStatsPoint>;
+export type Triggered = Json<Wire.WireTriggerScheduleResponse>;
+export type Worker = Json<Wire.WireWorker>;
+export type WorkerList = Json<Wire.WireListWorkersResponse>;

@@ -1,0 +1,106 @@
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Cluster, Member } from '../api/types.js';
+import type { Live } from '../live/use-live.js';
+import { Dialog, Opens } from '../parts/dialog.js';
+import { Card, Facts, Page } from '../parts/layout.js';
+import { Ago, Badge } from '../parts/marks.js';
+import { number, size, spaced } from '../text/words.js';
+import { Notifications } from './notifications.js';
+import { Verdict } from './verdict.js';
+
+export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
+  const { data, error } = cluster;
+  return (
+    <Page title="Cluster">
+      <Verdict cluster={cluster} />
+      {data && (
+        <>
+          {error && <p class="muted">As last heard:</p>}
+          <div class="cards">
+            {data.members.map((member) => (
+              <MemberCard key={member.id} member={member} base={Number(data.base)} />
+            ))}
+          </div>
+          <Backups backup={data.backup} />
+        </>
+      )}
+      {may('listNotifications') && <Notifications />}
+    </Page>
+  );
+}
+
+function MemberCard({ member, base }: { member: Member; base: number }) {
+  const slot = (value: string) => `slot ${number(Math.max(0, Number(value) - base))}`;
+  const { id, role, ballot, snapshot, learner, problem } = member;
+  if (role === undefined)
+    return (
+      <Card title={id} actions={<Badge word="unreachable" />}>
+        <p>
+          No answer at {member.address}. Start it again; if its disk is lost, let another one join with{' '}
+          <code>--replaces {id}</code>.
+        </p>
+      </Card>
+    );
+  const lead = () => change('POST', '/v1/cluster:transferLeadership', { targetId: id });
+  const dialog = (
+    <Dialog title={`Let ${id} lead`} confirm="Hand over" run={lead}>
+      <p>Submissions wait for a moment. Nothing is lost.</p>
+    </Dialog>
+  );
+  const actions = (
+    <>
+      {role === 'follower' && !learner && may('transferLeadership') && (
+        <Opens class="small" dialog={dialog}>
+          Make leader
+        </Opens>
+      )}
+      <Badge word={learner ? 'learner' : role} />
+    </>
+  );
+  return (
+    <Card title={id} actions={actions}>
+      {problem && <p class="note warn">Trouble: {spaced(problem)}</p>}
+      <Facts
+        of={{
+          Ballot: ballot && `round ${ballot.round} of ${ballot.nodeId}`,
+          'Chosen through': slot(member.chosenThroughSlot),
+          Applied: slot(member.appliedSlot),
+          'State hash': <code>{member.stateHash}</code>,
+          Snapshot: snapshot && `${number(snapshot.receivedRecords)} records from ${snapshot.fromId} so far`,
+          Log: `${size(member.logBytes)}, after ${slot(member.trimmedThroughSlot)}`,
+          Disk: `${member.diskState ?? 'unknown'}, ${size(member.diskFreeBytes)} free`,
+          'Clock offset': member.clockOffsetMs && `${member.clockOffsetMs} ms`,
+          'Certificate ends': member.certificateExpiresAtMs && <Ago timeMs={member.certificateExpiresAtMs} />,
+          Address: member.address,
+          Version: `${member.version}, feature level ${member.featureLevel}`,
+          Stores: member.stores.map((store) => `${store.place}: ${store.problem || 'well'}`).join('; '),
+        }}
+      />
+    </Card>
+  );
+}
+
+function Backups({ backup }: Pick<Cluster, 'backup'>) {
+  if (backup === undefined)
+    return (
+      <Card title="Backups">
+        <p class="muted">
+          The coordinators make none by themselves. <code>synod cluster backup FILE</code> makes one.
+        </p>
+      </Card>
+    );
+  const { madeAtMs, nextAtMs, name, sizeBytes, problem } = backup;
+  return (
+    <Card title="Backups">
+      {problem && <p class="note bad">{problem}</p>}
+      <Facts
+        of={{
+          Last: madeAtMs ? <Ago timeMs={madeAtMs} /> : 'none yet',
+          File: name && `${name}, ${size(sizeBytes)}`,
+          Next: nextAtMs && <Ago timeMs={nextAtMs} />,
+        }}
+      />
+    </Card>
+  );
+}

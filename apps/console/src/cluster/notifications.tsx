@@ -1,0 +1,45 @@
+import type { NotificationList } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Card, Loaded } from '../parts/layout.js';
+import { Ago } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { counted, spaced } from '../text/words.js';
+
+const COLUMNS: readonly Column<NotificationList['notifications'][number]>[] = [
+  { title: 'Name', look: 'lead', cell: ({ name }) => <strong>{name}</strong> },
+  { title: 'To', cell: ({ spec }) => spec?.to.join(', ') },
+  {
+    title: 'Open incidents',
+    cell: ({ incidents }) =>
+      incidents.length === 0
+        ? 'none'
+        : incidents.map((it) => (
+            <p key={it.incidentKey}>
+              {it.subject}: {spaced(it.trouble)}, <Ago timeMs={it.sinceMs} />
+            </p>
+          )),
+  },
+  {
+    title: 'Not sent',
+    cell: ({ unsent }) => unsent.length > 0 && `${counted(unsent.length, 'message')}. ${unsent[0]?.error}`,
+  },
+];
+
+export function Notifications() {
+  const live = useLive<NotificationList>('/v1/notifications', [], { idleMs: 10_000 });
+  return (
+    <Card title="Notifications">
+      <Loaded from={live}>
+        {({ notifications }) => (
+          <Table
+            label="Notifications"
+            rows={notifications}
+            columns={COLUMNS}
+            keyOf={({ name }) => name}
+            empty="Nobody is told when something fails. Notifications are set in job files."
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}

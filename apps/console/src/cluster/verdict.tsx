@@ -1,0 +1,29 @@
+import { isCutOff } from '../api/coordinators.js';
+import type { Cluster } from '../api/types.js';
+import type { Live } from '../live/use-live.js';
+
+const WELL = 'all well: ';
+const TITLES = { good: 'The cluster is well', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
+
+/** An error goes before the last answer: where tokens are needed, a cluster without a leader refuses even its status. */
+export function toneOfCluster({ data, error }: Live<Cluster>): keyof typeof TITLES | undefined {
+  if (error !== undefined || data?.leaderId === '') return 'bad';
+  return data && (data.verdict.startsWith(WELL) ? 'good' : 'warn');
+}
+
+export function Verdict({ cluster }: { cluster: Live<Cluster> }) {
+  const tone = toneOfCluster(cluster);
+  if (isCutOff.value) return null;
+  if (tone === undefined)
+    return (
+      <p class="empty" aria-busy="true">
+        Loading…
+      </p>
+    );
+  return (
+    <div class={`note verdict ${tone}`}>
+      <strong role="status">{TITLES[tone]}</strong>
+      <p>{cluster.error ?? cluster.data?.verdict.replace(WELL, '')}</p>
+    </div>
+  );
+}

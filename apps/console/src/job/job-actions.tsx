@@ -1,0 +1,56 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Job } from '../api/types.js';
+import { Action } from '../parts/action.js';
+import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
+import { JobFileButton } from '../parts/job-file-button.js';
+import { navigate } from '../shell/router.js';
+import { jobFile } from '../text/job-file.js';
+import { hasEnded } from '../text/jobs.js';
+
+export function JobActions({ job }: { job: Job }) {
+  const { jobId, spec, state, revision } = job;
+  const at = path`/v1/jobs/${jobId}`;
+  const retry = async () => {
+    await change('POST', `${at}:retry`, { ifRevision: revision });
+    navigate(path`/jobs/${jobId}`);
+  };
+  const resubmit = async () => {
+    const made = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});
+    navigate(path`/jobs/${made.jobId}`);
+    return 'This is the new job.';
+  };
+  const resubmitDialog = (
+    <Dialog title="Resubmit this job" confirm="Submit a copy" run={resubmit}>
+      <p>A new job like this one starts at once. This one stays as it is.</p>
+    </Dialog>
+  );
+  const cancelDialog = (
+    <ReasonDialog
+      title="Cancel this job"
+      confirm="Cancel the job"
+      isDangerous
+      run={(reason) => change('POST', `${at}:cancel`, { reason })}
+    >
+      If it runs, it is asked to end, and killed when its grace is over.
+    </ReasonDialog>
+  );
+  const canRetry = state === 'waiting' || (hasEnded(job) && state !== 'succeeded');
+  return (
+    <>
+      {canRetry && may('retryJob', spec?.queue) && (
+        <Action class="primary" run={retry}>
+          {state === 'waiting' ? 'Run now' : 'Retry'}
+        </Action>
+      )}
+      {may('resubmitJob', spec?.queue) && <Opens dialog={resubmitDialog}>Resubmit</Opens>}
+      {spec && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
+      {!hasEnded(job) && may('cancelJob', spec?.queue) && (
+        <Opens class="bad" dialog={cancelDialog}>
+          Cancel
+        </Opens>
+      )}
+    </>
+  );
+}

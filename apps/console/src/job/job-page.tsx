@@ -1,0 +1,121 @@
+import { path } from '../api/paths.js';
+import type { Explanation, Job } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Output } from '../output/output.js';
+import { Card, Facts, Loaded, Page } from '../parts/layout.js';
+import { Ago, Badge, LinkTo } from '../parts/marks.js';
+import { toneOf } from '../parts/tones.js';
+import { parameter } from '../shell/router.js';
+import { hasEnded, outcomeOf, taskOf } from '../text/jobs.js';
+import { timeOf } from '../text/times.js';
+import { decoded, pairs, size } from '../text/words.js';
+import { Attempts } from './attempts.js';
+import { JobActions } from './job-actions.js';
+
+export function JobPage({ jobId }: { jobId: string }) {
+  const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs'], { busyMs: 2_000 });
+  const job = live.data;
+  const badge = job && <Badge word={job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state} />;
+  return (
+    <Page title={jobId} badge={badge} actions={job && <JobActions job={job} />}>
+      <Loaded from={live}>{(it) => <Details job={it} />}</Loaded>
+    </Page>
+  );
+}
+
+function Details({ job }: { job: Job }) {
+  const { jobId, state, attempts } = job;
+  const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
+  const result = decoded(shown?.result ?? '');
+  return (
+    <>
+      <pre class="code task" tabIndex={0}>
+        {taskOf(job.spec)}
+      </pre>
+      {job.finishedAtMs && state !== 'succeeded' && (
+        <p class={`note ${toneOf(state)}`}>
+          It {state === 'cancelled' ? 'was cancelled' : state} <Ago timeMs={job.finishedAtMs} />
+          {outcomeOf(job) && ': '}
+          <strong>{outcomeOf(job)}</strong>
+        </p>
+      )}
+      <div class="columns">
+        <div class="stack">
+          {(state === 'waiting' || state === 'ready') && <WhyItWaits jobId={jobId} />}
+          {shown && (
+            <Output
+              key={shown.attempt}
+              jobId={jobId}
+              attempt={shown.attempt}
+              title={attempts.length > 1 ? `Output of attempt ${shown.attempt}` : 'Output'}
+            />
+          )}
+          {result.length > 0 && (
+            <Card title="Result">
+              <pre class="code" tabIndex={0}>
+                {typeof result === 'string' ? result : `${size(result.length)} that are no text`}
+              </pre>
+            </Card>
+          )}
+        </div>
+        <div class="stack">
+          {shown && <Attempts job={job} shown={shown.attempt} />}
+          <Origin job={job} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+function WhyItWaits({ jobId }: { jobId: string }) {
+  const live = useLive<Explanation>(path`/v1/jobs/${jobId}/explain`, ['jobs', 'queues', 'workers'], { idleMs: 10_000 });
+  return (
+    <Card title="Why it waits">
+      <Loaded from={live}>
+        {({ summary, hindrances }) => (
+          <>
+            {summary !== hindrances[0]?.message && <p>{summary}</p>}
+            {hindrances.map(({ message, remedy, untilMs }) => (
+              <div key={message} class="note warn">
+                <strong>{message}</strong>
+                {untilMs && (
+                  <p>
+                    This ends by itself <Ago timeMs={untilMs} />.
+                  </p>
+                )}
+                {remedy && <p>What helps: {remedy}</p>}
+              </div>
+            ))}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Origin({ job }: { job: Job }) {
+  const { spec } = job;
+  const failed = spec?.labels['synod.failed-job'];
+  return (
+    <Card title="Where it came from">
+      <Facts
+        of={{
+          Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
+          'For the time': job.nominalMs && timeOf(job.nominalMs),
+          'Failure of': failed && <LinkTo section="jobs" id={failed} />,
+          Submitted: timeOf(job.submittedAtMs),
+          By: job.submitter,
+          Caller: job.principal,
+          File: job.file,
+          'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
+          Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,
+          Priority: spec?.priority,
+          Labels: pairs(spec?.labels),
+          'Needs workers': pairs(spec?.workerLabels),
+          'Placement key': spec?.placementKey,
+          'Limit key': spec?.limitKey,
+        }}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,115 @@
+import { useEffect, useState } from 'preact/hooks';
+import { messageOf } from '../api/problem.js';
+import { change, read } from '../api/requests.js';
+import type { BulkResult } from '../api/types.js';
+import type { Live } from '../live/use-live.js';
+import { Dialog } from '../parts/dialog.js';
+import { Field, useFields, useSettled } from '../parts/fields.js';
+import { Loaded } from '../parts/layout.js';
+import { counted, number } from '../text/words.js';
+import { filterBody, type JobFilter } from './job-filter.js';
+
+export const VERBS = ['Retry', 'Change', 'Cancel'] as const;
+const DONE = { Retry: 'run again', Change: 'changed', Cancel: 'cancelled' };
+const MOST_NAMED = 6;
+
+interface Props {
+  readonly verb: (typeof VERBS)[number];
+  readonly filter: JobFilter;
+  /** None: all that the filter finds. */
+  readonly ids: readonly string[];
+  readonly onDone?: () => void;
+}
+
+/** Shows what would be touched, and then touches no other job. */
+export function BulkDialog({ verb, filter, ids, onDone }: Props) {
+  const at = `/v1/jobs:${verb.toLowerCase()}`;
+  const [{ reason, priority, queue }, bind] = useFields({ reason: '', priority: '', queue: '' });
+  const changes = { ...(priority !== '' && { priority: Number(priority) }), ...(queue !== '' && { queue }) };
+  const settled = useSettled(changes);
+  const isComplete = verb !== 'Change' || Object.keys(settled).length > 0;
+  // A filter without states retries only failures; who selects a cancelled or waiting job means it.
+  const isWidened = verb === 'Retry' && ids.length > 0 && filter.states.length === 0;
+  const request = {
+    filter: filterBody(isWidened ? { ...filter, states: ['failed', 'expired', 'cancelled', 'waiting'] } : filter),
+  };
+  const preview = usePreview(
+    at,
+    isComplete ? { ...request, ...settled, ...(ids.length > 0 && { jobIds: ids }) } : undefined,
+  );
+  const jobIds = preview.data?.jobIds ?? [];
+  const run = async () => {
+    const result = await change<BulkResult>('POST', at, {
+      ...request,
+      ...changes,
+      ...(reason !== '' && { reason }),
+      jobIds,
+    });
+    onDone?.();
+    const left = jobIds.length - result.jobIds.length;
+    const why = result.skipped[0]?.reason ?? 'changed since the preview';
+    return `${counted(result.jobIds.length, 'job')} ${DONE[verb]}.${left > 0 ? ` ${number(left)} left alone: ${why}` : ''}`;
+  };
+  const confirm = jobIds.length > 0 ? `${verb} ${counted(jobIds.length, 'job')}` : undefined;
+  return (
+    <Dialog
+      title={`${verb} ${ids.length > 0 ? 'the selected jobs' : 'all jobs that match'}`}
+      confirm={confirm}
+      run={run}
+      isDangerous={verb === 'Cancel'}
+    >
+      {verb === 'Cancel' && <Field label="Reason" {...bind('reason')} />}
+      {verb === 'Change' && (
+        <div class="fields">
+          <Field label="New priority" type="number" hint="-1,000 to 1,000; higher goes first." {...bind('priority')} />
+          <Field label="New queue" {...bind('queue')} />
+        </div>
+      )}
+      <div class="stack" role="status">
+        {isComplete && <Loaded from={preview}>{(result) => <Preview {...result} done={DONE[verb]} />}</Loaded>}
+      </div>
+    </Dialog>
+  );
+}
+
+/** Never refreshed: what is confirmed must be what was read. */
+function usePreview(at: string, request: object | undefined): Live<BulkResult> {
+  const [preview, setPreview] = useState<Live<BulkResult>>({});
+  useEffect(() => {
+    setPreview({});
+    if (request === undefined) return undefined;
+    const stop = new AbortController();
+    read<BulkResult>(at, stop.signal, { ...request, dryRun: true }).then(
+      (data) => setPreview({ data }),
+      (error: unknown) => stop.signal.aborted || setPreview({ error: messageOf(error) }),
+    );
+    return () => stop.abort();
+  }, [JSON.stringify(request)]);
+  return preview;
+}
+
+function Preview({ jobIds, skipped, more, done }: BulkResult & { done: string }) {
+  return (
+    <>
+      <p>
+        <strong>
+          {counted(jobIds.length, 'job')} would be {done}.
+        </strong>{' '}
+        Jobs that come from now on are not touched.
+      </p>
+      {jobIds.length > 0 && (
+        <p class="code">
+          {jobIds.slice(0, MOST_NAMED).join(', ')}
+          {jobIds.length > MOST_NAMED && ` and ${number(jobIds.length - MOST_NAMED)} more`}
+        </p>
+      )}
+      {more && <p class="note warn">These are the newest. Do it again for the others.</p>}
+      {skipped.length > 0 && (
+        <p class="note idle">
+          {number(skipped.length)} left alone:{' '}
+          {[...new Set(skipped.map(({ reason }) => reason))].slice(0, MOST_NAMED).join('; ')}
+        </p>
+      )}
+    </>
+  );
+}

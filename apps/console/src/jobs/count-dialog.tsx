@@ -1,0 +1,40 @@
+import { useState } from 'preact/hooks';
+import { withQuery } from '../api/paths.js';
+import type { JobCounts } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Dialog } from '../parts/dialog.js';
+import { Choice } from '../parts/fields.js';
+import { Loaded } from '../parts/layout.js';
+import { counted, number } from '../text/words.js';
+import type { JobFilter } from './job-filter.js';
+
+const GROUPS = { state: 'By state', queue: 'Queue', schedule: 'Schedule', worker: 'Worker' };
+
+/** Counting reads history, so it is done when asked for and follows no events. */
+export function CountDialog({ filter }: { filter: JobFilter }) {
+  const [groupBy, setGroupBy] = useState('state');
+  const counts = useLive<JobCounts>(withQuery('/v1/jobs:count', { ...filter, groupBy }), [], { idleMs: Infinity });
+  return (
+    <Dialog title="Jobs that the filter finds">
+      <Choice label="Grouping" options={GROUPS} value={groupBy} set={setGroupBy} />
+      <Loaded from={counts}>
+        {({ total, groups, partial }) => (
+          <>
+            <strong role="status">
+              {partial && 'At least '}
+              {counted(total, 'job')}
+            </strong>
+            <ul class="list">
+              {groups.map(({ key, count }) => (
+                <li key={key} class="row spread">
+                  <span>{key || 'none'}</span>
+                  {number(count)}
+                </li>
+              ))}
+            </ul>
+          </>
+        )}
+      </Loaded>
+    </Dialog>
+  );
+}

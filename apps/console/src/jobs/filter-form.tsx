@@ -1,0 +1,69 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { path, withQuery } from '../api/paths.js';
+import { Field, Form, toggled, useFields } from '../parts/fields.js';
+import { navigate } from '../shell/router.js';
+import { timeField } from '../text/times.js';
+import { isoOf, type JobFilter } from './job-filter.js';
+
+const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
+const JOB_ID = /^j[0-9][0-9a-z]{15}(\.[\w-]+)*$/;
+
+function fieldsOf({ states: _states, labels, since, until, ...others }: JobFilter) {
+  const time = (text: string) => text && timeField(Date.parse(text));
+  return { ...others, labels: labels.join(', '), since: time(since), until: time(until) };
+}
+
+export function FilterForm({ filter }: { filter: JobFilter }) {
+  const given = fieldsOf(filter);
+  const [values, bind, setValues] = useFields(given);
+  const further = Object.entries(given).filter(([name, value]) => name !== 'text' && value !== '');
+  const [isOpen, setOpen] = useState(false);
+  useLayoutEffect(() => setValues(given), [JSON.stringify(given)]);
+  const apply = (states: readonly string[]) => {
+    const labels = values.labels.split(',').map((label) => label.trim());
+    navigate(withQuery('/jobs', { ...values, states, labels, since: isoOf(values.since), until: isoOf(values.until) }));
+  };
+  const submit = () =>
+    JOB_ID.test(values.text.trim()) ? navigate(path`/jobs/${values.text.trim()}`) : apply(filter.states);
+  return (
+    <Form class="stack" submit={submit}>
+      <div class="row">
+        <Field label="Search jobs" type="search" placeholder="Text or job id" {...bind('text')} />
+        <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          Filters
+        </button>
+        <button class="primary">Search</button>
+      </div>
+      {isOpen && (
+        <div class="fields">
+          <Field label="Queue" {...bind('queue')} />
+          <Field label="Schedule" {...bind('schedule')} />
+          <Field label="Worker" {...bind('worker')} />
+          <Field label="Labels" placeholder="team=red, env=prod" {...bind('labels')} />
+          <Field label="Submitted since" type="datetime-local" {...bind('since')} />
+          <Field label="Submitted before" type="datetime-local" {...bind('until')} />
+        </div>
+      )}
+      <div class="row" role="group" aria-label="States">
+        {STATES.map((state) => (
+          <button
+            key={state}
+            type="button"
+            class="small pill"
+            aria-pressed={filter.states.includes(state)}
+            onClick={() => apply(toggled(filter.states, state))}
+          >
+            {state}
+          </button>
+        ))}
+        {!isOpen &&
+          further.map(([name, value]) => (
+            <span key={name} class="chip busy">
+              {name}: {value}
+            </span>
+          ))}
+        {withQuery('', filter) !== '' && <a href="/jobs">Clear all</a>}
+      </div>
+    </Form>
+  );
+}

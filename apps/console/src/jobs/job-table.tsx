@@ -1,0 +1,83 @@
+import { path, withQuery, type Query } from '../api/paths.js';
+import type { Job, JobList } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Card, Loaded } from '../parts/layout.js';
+import { Ago, Badge, LinkTo, Took } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { taskOf } from '../text/jobs.js';
+
+const COLUMNS: readonly Column<Job>[] = [
+  { title: 'State', look: 'bare', cell: ({ state }) => <Badge word={state} /> },
+  { title: 'Id', look: 'extra', cell: ({ jobId }) => <span class="mono muted whole">{jobId}</span> },
+  { title: 'Queue', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
+  {
+    title: 'Schedule',
+    look: 'extra',
+    cell: ({ scheduleId }) =>
+      scheduleId && (
+        <span class="name">
+          <LinkTo section="schedules" id={scheduleId} />
+        </span>
+      ),
+  },
+  { title: 'Worker', look: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
+  { title: 'Submitted', look: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
+  {
+    title: 'Took',
+    look: 'number',
+    cell: ({ attempts }) => {
+      const last = attempts.at(-1);
+      return last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />;
+    },
+  },
+];
+
+interface Props {
+  readonly jobs: readonly Job[];
+  readonly empty: string;
+  readonly selection?: { readonly ids: readonly string[]; readonly toggle: (jobId: string) => void } | undefined;
+}
+
+export function JobTable({ jobs, empty, selection }: Props) {
+  const cell = ({ jobId, spec }: Job) => (
+    <div class="job-name">
+      {selection && (
+        <input
+          type="checkbox"
+          aria-label={`Select ${jobId}`}
+          checked={selection.ids.includes(jobId)}
+          onChange={() => selection.toggle(jobId)}
+        />
+      )}
+      <a class="mono" href={path`/jobs/${jobId}`}>
+        {taskOf(spec).trim() || jobId}
+      </a>
+    </div>
+  );
+  return (
+    <Table
+      label="Jobs"
+      rows={jobs}
+      keyOf={({ jobId }) => jobId}
+      empty={empty}
+      columns={[{ title: 'Job', look: 'lead wide', cell }, ...COLUMNS]}
+    />
+  );
+}
+
+export function NewestJobs({
+  filter = {},
+  title = 'Newest jobs',
+  empty = 'No jobs yet.',
+}: {
+  filter?: Query;
+  title?: string;
+  empty?: string;
+}) {
+  const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, view: 'summary', pageSize: 20 }), ['jobs']);
+  return (
+    <Card title={title} actions={<a href={withQuery('/jobs', filter)}>See all</a>}>
+      <Loaded from={live}>{({ jobs }) => <JobTable jobs={jobs} empty={empty} />}</Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,83 @@
+import { useState } from 'preact/hooks';
+import { withQuery } from '../api/paths.js';
+import { may } from '../api/session.js';
+import type { JobList } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Opens } from '../parts/dialog.js';
+import { toggled } from '../parts/fields.js';
+import { Card, Loaded, Page } from '../parts/layout.js';
+import { address, here, parameter } from '../shell/router.js';
+import { BulkDialog, VERBS } from './bulk-dialog.js';
+import { CountDialog } from './count-dialog.js';
+import { FilterForm } from './filter-form.js';
+import { filterOf, type JobFilter } from './job-filter.js';
+import { JobTable } from './job-table.js';
+
+export function JobsPage() {
+  const filter = filterOf(address.value.searchParams);
+  return (
+    <Page title="Jobs">
+      <FilterForm filter={filter} />
+      <Found key={address.value.search} filter={filter} pageToken={parameter('pageToken')} />
+    </Page>
+  );
+}
+
+function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) {
+  const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, pageToken, view: 'summary', pageSize: 50 }), [
+    'jobs',
+  ]);
+  // While some are selected the list stands still, so that no row moves under the pointer.
+  const [{ ids, held }, select] = useState<{ ids: readonly string[]; held?: JobList | undefined }>({ ids: [] });
+  const shown = ids.length > 0 ? { data: held } : live;
+  const verbs = VERBS.filter((verb) => may(`${verb.toLowerCase()}Jobs`));
+  const toggle = (jobId: string) => select({ ids: toggled(ids, jobId), held: shown.data });
+  const clear = () => select({ ids: [] });
+  const actions = (
+    <>
+      {ids.length > 0 ? (
+        <button class="small" onClick={clear}>
+          Select none
+        </button>
+      ) : (
+        <Opens class="small" dialog={<CountDialog filter={filter} />}>
+          Count
+        </Opens>
+      )}
+      {verbs.map((verb) => (
+        <Opens key={verb} class="small" dialog={<BulkDialog verb={verb} filter={filter} ids={ids} onDone={clear} />}>
+          {verb} {ids.length > 0 ? 'selected' : 'all'}
+        </Opens>
+      ))}
+    </>
+  );
+  return (
+    <Card title={ids.length > 0 ? `${ids.length} selected` : 'Newest first'} actions={actions}>
+      <Loaded from={shown}>
+        {({ jobs, nextPageToken }) => (
+          <>
+            <JobTable
+              jobs={jobs}
+              empty={nextPageToken ? 'None so far. Older jobs may match.' : 'No job matches.'}
+              selection={verbs.length > 0 ? { ids, toggle } : undefined}
+            />
+            {(pageToken || nextPageToken) && (
+              <nav class="row" aria-label="Pages">
+                {pageToken && (
+                  <a class="button" href={here({ pageToken: '' })}>
+                    Newest
+                  </a>
+                )}
+                {nextPageToken && (
+                  <a class="button" href={here({ pageToken: nextPageToken })}>
+                    Older
+                  </a>
+                )}
+              </nav>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

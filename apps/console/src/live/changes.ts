@@ -1,0 +1,53 @@
+import { computed, effect, signal } from '@preact/signals';
+import { current, findCoordinator } from '../api/coordinators.js';
+import { needsToken } from '../api/requests.js';
+import { StreamHub, WISH_EVERY_MS, type News } from './stream-hub.js';
+import type { Topic } from './topics.js';
+
+const TICK_MS = 1_000;
+
+const isVisible = signal(!document.hidden);
+/** The reader has asked the page to stand still. */
+export const isPaused = signal(false);
+/** While this is false, the tab asks for nothing by itself. */
+export const isWatching = computed(() => isVisible.value && !isPaused.value && !needsToken.value);
+export const isStreaming = signal(false);
+export const nowMs = signal(Date.now());
+
+const listeners = new Set<(topics: readonly Topic[]) => void>();
+
+/** Returns what ends it. */
+export function onChanges(listener: (topics: readonly Topic[]) => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+/** Joins this tab to the stream that all share; where there is no SharedWorker it has its own while it is visible. */
+export function followChanges(): void {
+  document.addEventListener('visibilitychange', () => (isVisible.value = !document.hidden));
+  setInterval(() => isWatching.peek() && (nowMs.value = Date.now()), TICK_MS);
+  try {
+    const worker = new SharedWorker(document.querySelector<HTMLMetaElement>('meta[name=synod-stream]')?.content ?? '');
+    worker.addEventListener('error', listenAlone, { once: true });
+    listen(worker.port);
+  } catch {
+    listenAlone();
+  }
+}
+
+function listenAlone(): void {
+  const { port1, port2 } = new MessageChannel();
+  new StreamHub().connect(port1);
+  listen(port2);
+}
+
+function listen(port: MessagePort): void {
+  port.onmessage = ({ data: { isOpen, topics } }: MessageEvent<News>) => {
+    isStreaming.value = isOpen;
+    if (!isOpen) void findCoordinator();
+    for (const listener of listeners) listener(topics);
+  };
+  const wish = () => port.postMessage(isWatching.value ? current.value : '');
+  effect(wish);
+  setInterval(wish, WISH_EVERY_MS);
+}

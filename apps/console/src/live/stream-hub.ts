@@ -1,0 +1,100 @@
+import { topicReader, TOPICS, type Topic } from './topics.js';
+
+/** A tab repeats its wish this often; one that crashed is forgotten after three times as long. */
+export const WISH_EVERY_MS = 20_000;
+const GATHER_MS = 100;
+const RECONNECT_MS = 1_000;
+/** Coordinators send a comment every 15 s. */
+const SILENCE_MS = 40_000;
+
+/** For this long after a flood of events the stream is a slower one, which costs the coordinator less. */
+const FLOOD_MS = 15_000;
+
+export interface News {
+  readonly isOpen: boolean;
+  readonly topics: readonly Topic[];
+}
+
+/** One event stream for any number of tabs, and none while nobody looks. */
+export class StreamHub {
+  private readonly tabs = new Map<MessagePort, { origin: string; heardAtMs: number }>();
+  private readonly gathered = new Set<Topic>();
+  private stream: { url: string; stop: AbortController; isOpen: boolean } | undefined;
+  private floodAtMs = -Infinity;
+
+  /** The tab sends the origin of its coordinator, or an empty text when it wants no news. It gets {@link News}. */
+  connect(port: MessagePort): void {
+    port.onmessage = ({ data: origin }: MessageEvent<string>) => {
+      const before = this.tabs.get(port)?.origin;
+      this.tabs.delete(port);
+      if (origin !== '') this.tabs.set(port, { origin, heardAtMs: Date.now() });
+      this.settle();
+      if (before === undefined && this.stream?.isOpen)
+        port.postMessage({ isOpen: true, topics: TOPICS } satisfies News);
+    };
+  }
+
+  private settle(): void {
+    for (const [port, { heardAtMs }] of this.tabs)
+      if (Date.now() - heardAtMs > 3 * WISH_EVERY_MS) this.tabs.delete(port);
+    const every = Date.now() - this.floodAtMs < FLOOD_MS ? '5s' : '500ms';
+    const wanted = [...this.tabs.values()].map(({ origin }) => `${origin}/v1/events?every=${every}`);
+    if (this.stream !== undefined && wanted.includes(this.stream.url)) return;
+    this.stream?.stop.abort();
+    this.stream = undefined;
+    const url = wanted.at(-1);
+    if (url !== undefined) void this.follow(url);
+  }
+
+  private async follow(url: string): Promise<void> {
+    const stream = { url, stop: new AbortController(), isOpen: false };
+    this.stream = stream;
+    await readEvents(url, stream.stop, (topics) => {
+      stream.isOpen = true;
+      if (topics.includes('flood')) this.floodAtMs = Date.now();
+      this.gather(topics);
+      this.settle();
+    }).catch(() => undefined);
+    if (this.stream !== stream) return;
+    this.stream = undefined;
+    this.tell();
+    setTimeout(() => this.settle(), RECONNECT_MS);
+  }
+
+  private gather(topics: readonly Topic[]): void {
+    if (this.gathered.size === 0 && topics.length > 0) setTimeout(() => this.tell(), GATHER_MS);
+    for (const topic of topics) this.gathered.add(topic);
+  }
+
+  private tell(): void {
+    const news: News = { isOpen: this.stream !== undefined, topics: [...this.gathered] };
+    this.gathered.clear();
+    for (const port of this.tabs.keys()) port.postMessage(news);
+  }
+}
+
+/** Until the stream ends, breaks or falls silent. */
+async function readEvents(url: string, stop: AbortController, tell: (topics: readonly Topic[]) => void): Promise<void> {
+  const watch = () => setTimeout(() => stop.abort(), SILENCE_MS);
+  let silence = watch();
+  try {
+    const { ok, body } = await fetch(url, {
+      credentials: 'include',
+      cache: 'no-store',
+      signal: stop.signal,
+    });
+    if (!ok || body === null) return;
+    // Anything may have changed while there was no stream; so no cursor is needed.
+    tell(TOPICS);
+    const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+    const topicsOf = topicReader();
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      clearTimeout(silence);
+      silence = watch();
+      tell(topicsOf(chunk.value));
+    }
+  } finally {
+    clearTimeout(silence);
+    stop.abort();
+  }
+}

@@ -1,0 +1,10 @@
+import { render } from 'preact';
+import { followChanges } from './live/changes.js';
+import { App } from './shell/app.js';
+import { followLinks } from './shell/router.js';
+import { followTheme } from './shell/theme.js';
+
+followTheme();
+followLinks();
+followChanges();
+render(<App />, document.body.appendChild(document.createElement('div')));

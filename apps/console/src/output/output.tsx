@@ -1,0 +1,110 @@
+import { useState } from 'preact/hooks';
+import { current } from '../api/coordinators.js';
+import { path, withQuery } from '../api/paths.js';
+import type { Line } from '../api/types.js';
+import { Choice, Field, Form } from '../parts/fields.js';
+import { Card, Loaded } from '../parts/layout.js';
+import { size } from '../text/words.js';
+import { LineList } from './line-list.js';
+import { edgeOf, type Place } from './output-window.js';
+import { useOutput, type View } from './use-output.js';
+
+const STREAMS = { '': 'Both', stdout: 'stdout', stderr: 'stderr' };
+const STEPS = 1_000;
+const NOWHERE: Place = { stdout: 0, stderr: 0 };
+
+/** The output of one attempt, opened at its last lines. */
+export function Output({ jobId, attempt, title }: { jobId: string; attempt: number; title: string }) {
+  const [view, setView] = useState<View>({ stream: '', search: '', at: 'end' });
+  const [typed, setTyped] = useState('');
+  const [sight, setSight] = useState<{ top?: Line | undefined; isAtBottom: boolean }>({ isAtBottom: true });
+  const { shown, error, extend, isSearching, isFollowing } = useOutput(jobId, attempt, view, sight.isAtBottom);
+  const sizes = shown?.window.size ?? NOWHERE;
+  const bytes = ({ stdout, stderr }: Place) =>
+    (view.stream === 'stderr' ? 0 : stdout) + (view.stream === 'stdout' ? 0 : stderr);
+  const type = (text: string) => {
+    setTyped(text);
+    if (text === '' && view.search !== '') setView({ ...view, search: '', at: 'end' });
+  };
+  // A line has a place in its own stream only.
+  const showAround = ({ stream = 'stdout', position }: Line) =>
+    setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
+  const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
+  const searchedTo = shown && edgeOf(shown.window, view.at === 'end' ? 'earlier' : 'later');
+  const download = current.value + withQuery(path`/v1/jobs/${jobId}/logs`, { attempt, stream: view.stream });
+  const actions = (
+    <>
+      <span class="muted">
+        {isSearching && `Searching at ${size(bytes(searchedTo ?? NOWHERE))} of `}
+        {size(bytes(sizes))}
+        {isFollowing && ', following'}
+      </span>
+      <a class="button small" href={download} download={`${jobId}.log`} target="_blank" rel="noreferrer">
+        Download
+      </a>
+    </>
+  );
+  return (
+    <Card title={title} actions={actions}>
+      <Form class="row output-search" submit={() => setView({ ...view, search: typed, at: 'end' })}>
+        <Field
+          label="Search the output"
+          type="search"
+          placeholder="Only lines with this text"
+          value={typed}
+          set={type}
+        />
+        <button>Search</button>
+        <Choice
+          label="Stream"
+          options={STREAMS}
+          value={view.stream}
+          set={(stream) => setView({ ...view, stream, at: 'end' })}
+        />
+      </Form>
+      <Loaded from={{ data: shown, error }}>
+        {(it) => (
+          <LineList
+            {...it}
+            marked={typed}
+            extend={extend}
+            showAround={showAround}
+            onMoved={(top, isAtBottom) => setSight({ top, isAtBottom })}
+          />
+        )}
+      </Loaded>
+      <Places share={share} sizes={sizes} go={(at) => setView({ ...view, at })} />
+    </Card>
+  );
+}
+
+function Places({ share, sizes, go }: { share: number; sizes: Place; go: (at: View['at']) => void }) {
+  // While it is in use it shows what was chosen: in a short output the next step leads to the same line.
+  const [chosen, setChosen] = useState<number | undefined>(undefined);
+  const value = chosen ?? Math.round(share * STEPS);
+  const jump = (step: number) => {
+    const part = (bytes: number) => Math.floor((bytes * step) / STEPS);
+    go(step === 0 ? 'start' : step === STEPS ? 'end' : { stdout: part(sizes.stdout), stderr: part(sizes.stderr) });
+  };
+  return (
+    <div class="row">
+      <button class="small" onClick={() => go('start')}>
+        Start
+      </button>
+      <input
+        class="grow"
+        type="range"
+        aria-label="Place in the output"
+        aria-valuetext={`${(100 * value) / STEPS} %`}
+        max={STEPS}
+        value={value}
+        onInput={(event) => setChosen(event.currentTarget.valueAsNumber)}
+        onChange={(event) => jump(event.currentTarget.valueAsNumber)}
+        onBlur={() => setChosen(undefined)}
+      />
+      <button class="small" onClick={() => go('end')}>
+        End
+      </button>
+    </div>
+  );
+}

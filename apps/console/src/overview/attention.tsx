@@ -1,0 +1,126 @@
+import type { ComponentChildren as Children } from 'preact';
+import { path } from '../api/paths.js';
+import { read } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Job, JobList, NotificationList, Queue, QueueList, Schedule, Stats } from '../api/types.js';
+import { useLive, type Live } from '../live/use-live.js';
+import { Card, Failure } from '../parts/layout.js';
+import { Ago, Badge, LinkTo } from '../parts/marks.js';
+import { toneOf } from '../parts/tones.js';
+import { useSchedules } from '../schedules/use-schedules.js';
+import { MINUTE_MS, roughly } from '../text/durations.js';
+import { outcomeOf, taskOf } from '../text/jobs.js';
+import { counted } from '../text/words.js';
+
+/** A queue whose oldest ready job has waited longer is worth a look. */
+const BACKLOG_MS = 5 * MINUTE_MS;
+const MOST_LISTED = 5;
+
+type Trouble = readonly [word: string, text: Children];
+
+/** What is failed, late or stuck. */
+export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
+  const failedId = stats.data?.lastFailedJobId;
+  const failure = useLive(stats.data && `failure ${failedId}`, [], { load: (stop) => newestFailure(failedId, stop) });
+  const schedules = useSchedules({ busyMs: 15_000 });
+  const notified = useLive<NotificationList>(may('listNotifications') ? '/v1/notifications' : undefined, []);
+  const troubles = [
+    ...(schedules.data ?? []).flatMap(ofSchedule),
+    ...(notified.data?.notifications ?? []).flatMap(ofNotification),
+    ...(queues.data?.queues ?? []).flatMap(ofQueue),
+  ];
+  const list = (some: readonly Trouble[]) => (
+    <ul class="list">
+      {some.map(([word, text]) => (
+        <li class="trouble">
+          <Badge word={word} />
+          <span>{text}</span>
+        </li>
+      ))}
+    </ul>
+  );
+  return (
+    <Card title="Needs attention">
+      {failure.data && <NewestFailure job={failure.data} />}
+      <Failure text={schedules.error ?? queues.error} />
+      {troubles.length > 0 && list(troubles.slice(0, MOST_LISTED))}
+      {troubles.length > MOST_LISTED && (
+        <details>
+          <summary>{troubles.length - MOST_LISTED} more</summary>
+          {list(troubles.slice(MOST_LISTED))}
+        </details>
+      )}
+      {troubles.length === 0 && schedules.data && queues.data && (
+        <p class="empty">No schedule is late, and no queue is stuck.</p>
+      )}
+    </Card>
+  );
+}
+
+/** The statistics name it, unless it lies before their time or has been retried since. */
+async function newestFailure(jobId: string | undefined, stop: AbortSignal): Promise<Job | undefined> {
+  const named = jobId ? await read<Job>(path`/v1/jobs/${jobId}`, stop) : undefined;
+  if (toneOf(named?.state) === 'bad') return named;
+  const { jobs } = await read<JobList>('/v1/jobs?states=failed&states=expired&view=summary&pageSize=20', stop);
+  return jobs.toSorted((left, right) => Number(right.finishedAtMs) - Number(left.finishedAtMs))[0];
+}
+
+function NewestFailure({ job }: { job: Job }) {
+  return (
+    <a class="note bad failure" href={path`/jobs/${job.jobId}`}>
+      <strong>
+        Newest failure, <Ago timeMs={job.finishedAtMs ?? 0} />
+        {job.scheduleId && `: ${job.scheduleId}`}
+      </strong>
+      <code>{taskOf(job.spec)}</code>
+      <span>{outcomeOf(job)}</span>
+      <u>See its last lines</u>
+    </a>
+  );
+}
+
+function ofSchedule({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Trouble[] {
+  if (lateSinceMs === undefined && toneOf(lastResult?.state) !== 'bad') return [];
+  const success = lastSuccessMs ? (
+    <>
+      last succeeded <Ago timeMs={lastSuccessMs} />
+    </>
+  ) : (
+    'has not succeeded yet'
+  );
+  return [
+    [
+      lateSinceMs ? 'late' : 'failed',
+      <>
+        Schedule <LinkTo section="schedules" id={scheduleId} /> {success}
+      </>,
+    ],
+  ];
+}
+
+function ofQueue({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Trouble[] {
+  if (ready === 0 || (!paused && Number(oldestReadyMs) < BACKLOG_MS)) return [];
+  return [
+    [
+      paused ? 'paused' : 'backlog',
+      <>
+        Queue <LinkTo section="queues" id={queue} /> holds {counted(ready, 'job')}, the oldest for{' '}
+        {roughly(oldestReadyMs)}
+      </>,
+    ],
+  ];
+}
+
+function ofNotification({ name, unsent }: NotificationList['notifications'][number]): Trouble[] {
+  const failed = unsent.filter(({ failedTries }) => failedTries > 0).length;
+  return failed === 0
+    ? []
+    : [
+        [
+          'unsent',
+          <>
+            Notification <a href="/cluster">{name}</a> could not send {counted(failed, 'message')}
+          </>,
+        ],
+      ];
+}

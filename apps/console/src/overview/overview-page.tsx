@@ -1,0 +1,45 @@
+import type { Cluster, QueueList } from '../api/types.js';
+import { Verdict } from '../cluster/verdict.js';
+import { NewestJobs } from '../jobs/job-table.js';
+import { useLive, type Live } from '../live/use-live.js';
+import { Facts, Page } from '../parts/layout.js';
+import { number } from '../text/words.js';
+import { Attention } from './attention.js';
+import { Rates, useStats } from './rates.js';
+
+export function OverviewPage({ cluster }: { cluster: Live<Cluster> }) {
+  const stats = useStats();
+  const queues = useLive<QueueList>('/v1/queues', ['queues', 'jobs']);
+  return (
+    <Page title="Overview">
+      <div class="columns even">
+        <Verdict cluster={cluster} />
+        {queues.data && <UnderWay {...queues.data} />}
+      </div>
+      <div class="columns even">
+        <Attention queues={queues} stats={stats} />
+        <Rates stats={stats} />
+      </div>
+      <NewestJobs empty="No jobs yet. Try: synod run -- echo hello" />
+    </Page>
+  );
+}
+
+function UnderWay({ queues }: QueueList) {
+  const link = (...states: ['running' | 'ready' | 'waiting', ...string[]]) => {
+    const count = number(queues.reduce((sum, queue) => sum + queue[states[0]], 0));
+    return (
+      <a href={`/jobs?states=${states.join('&states=')}`} aria-label={`${count} ${states[0]}`}>
+        {count}
+      </a>
+    );
+  };
+  return (
+    <div class="card">
+      <Facts
+        look="figures"
+        of={{ Running: link('running', 'assigned'), Ready: link('ready'), Waiting: link('waiting') }}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,87 @@
+import { signal } from '@preact/signals';
+import type { ComponentChildren as Children, VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { messageOf } from '../api/problem.js';
+import { useWork, type Work } from './action.js';
+import { Field, Form } from './fields.js';
+import { Failure } from './layout.js';
+import { tell } from './toast.js';
+
+const open = signal<VNode | null>(null);
+
+export function OpenDialog() {
+  return open.value;
+}
+
+export function closeDialog(): void {
+  open.value = null;
+}
+
+/** The dialog keeps what it was given at the click, revision included, whatever the page learns meanwhile. */
+export function Opens({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
+  return <button {...others} type="button" aria-haspopup="dialog" onClick={() => (open.value = dialog)} />;
+}
+
+interface Props {
+  readonly title: string;
+  /** Text of the button that does `run`; without it there is none. */
+  readonly confirm?: string | undefined;
+  readonly run?: Work;
+  readonly isDangerous?: boolean;
+  readonly children: Children;
+}
+
+/** Closes when its work has succeeded, and else says why not. */
+export function Dialog({ title, confirm, run, isDangerous, children }: Props) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const close = () => {
+    if (dialog.current === null) return;
+    // Gives the focus back to what opened it.
+    dialog.current.close();
+    closeDialog();
+  };
+  const { start, isBusy, error } = useWork(async () => {
+    const outcome = await run?.().catch((thrown: unknown) => {
+      if (dialog.current === null) tell(messageOf(thrown), 'bad');
+      throw thrown;
+    });
+    close();
+    return outcome;
+  });
+  return (
+    <dialog ref={dialog} aria-labelledby="dialog-title" onCancel={close} onClose={close}>
+      <Form class="stack" submit={() => confirm !== undefined && start()}>
+        <h2 id="dialog-title">{title}</h2>
+        {children}
+        <div class="stack dialog-end">
+          <Failure text={error} />
+          <div class="row">
+            <button type="button" onClick={close}>
+              Close
+            </button>
+            {confirm !== undefined && (
+              <button class={isDangerous ? 'primary bad' : 'primary'} aria-disabled={isBusy}>
+                {confirm}
+              </button>
+            )}
+          </div>
+        </div>
+      </Form>
+    </dialog>
+  );
+}
+
+export function ReasonDialog({
+  run,
+  children,
+  ...others
+}: Omit<Props, 'run'> & { run: (reason: string) => Promise<unknown> }) {
+  const [reason, setReason] = useState('');
+  return (
+    <Dialog {...others} run={() => run(reason)}>
+      <p>{children}</p>
+      <Field label="Reason" hint="For whoever looks next. May be empty." value={reason} set={setReason} />
+    </Dialog>
+  );
+}

@@ -1,0 +1,110 @@
+import type { ComponentChildren as Children } from 'preact';
+import { useEffect, useId, useState } from 'preact/hooks';
+
+const TYPING_PAUSE_MS = 250;
+
+export interface Bound {
+  readonly value: string;
+  readonly set: (value: string) => void;
+}
+
+/** The texts of a form, and what binds a field to one of them. */
+export function useFields<Name extends string>(initial: Readonly<Record<Name, string>>) {
+  const [values, setValues] = useState(initial);
+  const bind = (name: Name): Bound => ({
+    value: values[name],
+    set: (value) => setValues((before) => ({ ...before, [name]: value })),
+  });
+  return [values, bind, setValues] as const;
+}
+
+/** The value as it was when typing last paused. */
+export function useSettled<Value>(value: Value): Value {
+  const [settled, setSettled] = useState(value);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [JSON.stringify(value)]);
+  return settled;
+}
+
+export function Form({ submit, ...others }: { submit: () => void; class: string; children: Children }) {
+  const onSubmit = (event: Event) => {
+    event.preventDefault();
+    submit();
+  };
+  return <form {...others} onSubmit={onSubmit} />;
+}
+
+interface FieldProps extends Bound {
+  readonly label: string;
+  readonly hint?: string;
+  readonly type?: 'text' | 'search' | 'password' | 'number' | 'datetime-local' | 'lines';
+  readonly placeholder?: string;
+  readonly required?: boolean;
+  readonly suggestions?: readonly string[];
+}
+
+export function Field({ label, hint, set, type = 'text', suggestions, ...others }: FieldProps) {
+  const id = useId();
+  const kind: object = suggestions === undefined ? { type } : { list: `${id}-list` };
+  const common = {
+    ...{ ...others, id, spellcheck: false, autocomplete: 'off', 'aria-describedby': hint && `${id}-hint` },
+    autocapitalize: 'off' as const,
+    onInput: (event: Event) => set((event.target as HTMLInputElement).value),
+  };
+  return (
+    <div class={`field ${type}`}>
+      <label for={id}>{label}</label>
+      {type === 'lines' ? <textarea {...common} rows={2} /> : <input {...common} {...kind} />}
+      {suggestions && (
+        <datalist id={`${id}-list`}>
+          {suggestions.map((it) => (
+            <option key={it} value={it} />
+          ))}
+        </datalist>
+      )}
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  );
+}
+
+interface ChoiceProps extends Bound {
+  readonly label: string;
+  /** Texts by value. */
+  readonly options: Readonly<Record<string, string>>;
+}
+
+export function Select({ label, options, value, set }: ChoiceProps) {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select id={id} value={value} onChange={(event) => set(event.currentTarget.value)}>
+        {Object.entries(options).map(([key, text]) => (
+          <option key={key} value={key}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </div>
+  );
+}
+
+/** One of a few, all in sight. */
+export function Choice({ label, options, value, set }: ChoiceProps) {
+  return (
+    <div class="choice" role="group" aria-label={label}>
+      {Object.entries(options).map(([key, text]) => (
+        <button key={key} type="button" aria-pressed={key === value} onClick={() => set(key)}>
+          {text}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+/** The list with the item if it lacked it, and else without. */
+export function toggled(list: readonly string[], item: string): string[] {
+  return list.includes(item) ? list.filter((it) => it !== item) : [...list, item];
+}

@@ -1,0 +1,96 @@
+import type { ComponentChildren as Children } from 'preact';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
+import { isCutOff } from '../api/coordinators.js';
+import type { Live } from '../live/use-live.js';
+
+interface Titled {
+  readonly title: string;
+  readonly actions?: Children;
+  readonly children: Children;
+}
+
+let isFirstPage = true;
+
+/** Its heading takes the focus, which tells a screen reader that another page has come. */
+export function Page({ title, badge, actions, children }: Titled & { badge?: Children }) {
+  const heading = useRef<HTMLHeadingElement>(null);
+  useLayoutEffect(() => {
+    document.title = `${title} · Synod`;
+    if (!isFirstPage) heading.current?.focus({ preventScroll: true });
+    isFirstPage = false;
+  }, [title]);
+  return (
+    <>
+      <div class="row spread">
+        <div class="row">
+          <h1 ref={heading} tabIndex={-1}>
+            {title}
+          </h1>
+          <span role="status">{badge}</span>
+        </div>
+        <div class="row">{actions}</div>
+      </div>
+      {children}
+    </>
+  );
+}
+
+export function Card({ title, actions, children }: Titled) {
+  const id = useId();
+  return (
+    <section class="card stack" aria-labelledby={id}>
+      <div class="row spread">
+        <h2 id={id}>{title}</h2>
+        {actions && <div class="row">{actions}</div>}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Failure({ text }: { text: string | undefined }) {
+  return text === undefined ? null : (
+    <p class="note bad" role="alert">
+      {text}
+    </p>
+  );
+}
+
+export function Loaded<Data>({
+  from: { data, error },
+  children,
+}: {
+  from: Live<Data>;
+  children: (data: Data) => Children;
+}) {
+  if (data === undefined)
+    return error === undefined ? (
+      <p class="empty" aria-busy="true">
+        Loading…
+      </p>
+    ) : (
+      <Failure text={error} />
+    );
+  return (
+    <>
+      {error !== undefined && !isCutOff.value && <p class="note warn">This may be old. {error}</p>}
+      {children(data)}
+    </>
+  );
+}
+
+/** Names and values; those without a value are left out. `figures` are large, and side by side. */
+export function Facts({ of, look = 'facts' }: { of: Readonly<Record<string, Children>>; look?: 'facts' | 'figures' }) {
+  return (
+    <dl class={look}>
+      {Object.entries(of)
+        .filter(([, value]) => Boolean(value))
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}

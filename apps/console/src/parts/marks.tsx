@@ -1,0 +1,56 @@
+import { path } from '../api/paths.js';
+import { nowMs } from '../live/changes.js';
+import { roughly } from '../text/durations.js';
+import { relative, timeOf, type TimeMs } from '../text/times.js';
+import { number, spaced } from '../text/words.js';
+import { toneOf } from './tones.js';
+
+export function Badge({ word = 'unknown' }: { word: string | undefined }) {
+  return <span class={`badge ${toneOf(word)}`}>{spaced(word)}</span>;
+}
+
+/** From now, and it keeps counting. */
+export function Ago({ timeMs }: { timeMs: TimeMs }) {
+  return (
+    <span class="whole" title={timeOf(timeMs)}>
+      {relative(timeMs, Math.max(nowMs.value, Date.now()))}
+    </span>
+  );
+}
+
+/** Without an end it keeps counting. */
+export function Took({ fromMs, toMs }: { fromMs: TimeMs; toMs: TimeMs | undefined }) {
+  return <span class="whole">{roughly(Number(toMs ?? nowMs.value) - Number(fromMs))}</span>;
+}
+
+export function Meter({ used, of }: { used: number; of: number }) {
+  return (
+    <span class="whole">
+      <span class="meter">
+        <i class={used >= of ? 'warn' : 'busy'} style={{ width: `${Math.min(100, (100 * used) / of)}%` }} />
+      </span>
+      {number(used)} of {number(of)}
+    </span>
+  );
+}
+
+export function LinkTo({ section, id }: { section: 'jobs' | 'schedules' | 'queues'; id: string }) {
+  return (
+    <a class={section === 'jobs' ? 'mono' : undefined} href={path`/${section}/${id}`}>
+      {id}
+    </a>
+  );
+}
+
+/** Words by the class that has their colour. */
+export function Legend({ of }: { of: Readonly<Record<string, string>> }) {
+  return (
+    <p class="row legend">
+      {Object.entries(of).map(([tone, text]) => (
+        <span key={tone}>
+          <i class={`dot ${tone}`} /> {text}
+        </span>
+      ))}
+    </p>
+  );
+}

@@ -1,0 +1,54 @@
+import type { ComponentChildren as Children } from 'preact';
+import { useState } from 'preact/hooks';
+import { number } from '../text/words.js';
+
+const ROWS_AT_ONCE = 100;
+
+export interface Column<Row> {
+  readonly title: string;
+  readonly cell: (row: Row) => Children;
+  /** On a phone a row is a block: `lead` is its first line, `bare` needs no title there, and `extra` is left out. */
+  readonly look?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
+}
+
+interface Props<Row> {
+  readonly label: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly Column<Row>[];
+  readonly keyOf: (row: Row, index: number) => string | number;
+  readonly empty?: string;
+}
+
+export function Table<Row>({ label, rows, columns, keyOf, empty }: Props<Row>) {
+  const [shown, setShown] = useState(ROWS_AT_ONCE);
+  if (rows.length === 0) return <p class="empty">{empty}</p>;
+  return (
+    <>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map(({ title, look }) => (
+              <th key={title} scope="col" class={look}>
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, shown).map((row, index) => (
+            <tr key={keyOf(row, index)}>
+              {columns.map(({ title, cell, look }) => (
+                <td key={title} class={look} data-title={title}>
+                  {cell(row) || null}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > shown && (
+        <button onClick={() => setShown(shown + ROWS_AT_ONCE)}>Show more ({number(rows.length - shown)} left)</button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,32 @@
+import { signal } from '@preact/signals';
+
+const SHOWN_MS = 8_000;
+
+const message = signal<{ text: string; tone: 'good' | 'bad' } | undefined>(undefined);
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+/** Says what became of an action. Bad news stays until it is dismissed. */
+export function tell(text: string, tone: 'good' | 'bad' = 'good'): void {
+  clearTimeout(timer);
+  message.value = { text, tone };
+  if (tone === 'good') timer = setTimeout(dismiss, SHOWN_MS);
+}
+
+function dismiss(): void {
+  message.value = undefined;
+}
+
+export function Toast() {
+  return (
+    <div class="toast" role="status">
+      {message.value && (
+        <p class={`note row spread ${message.value.tone}`}>
+          {message.value.text}
+          <button class="small" onClick={dismiss}>
+            Dismiss
+          </button>
+        </p>
+      )}
+    </div>
+  );
+}

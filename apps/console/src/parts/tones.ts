@@ -1,0 +1,27 @@
+/** Classes that give a colour, the most urgent first. */
+export const TONES = ['bad', 'warn', 'busy', 'good', 'idle'] as const;
+export type Tone = (typeof TONES)[number];
+
+const WORDS: Readonly<Record<Tone, readonly string[]>> = {
+  bad: ['failed', 'expired', 'timedOut', 'lost', 'late', 'missed', 'unreachable', 'workerLost', 'unsent'],
+  warn: [
+    'paused',
+    'skipped',
+    'cordoned',
+    'draining',
+    'full',
+    'candidate',
+    'cancelling',
+    'leaves',
+    'backlog',
+    'cluster',
+  ],
+  busy: ['assigned', 'starting', 'running', 'leader', 'joins'],
+  good: ['succeeded', 'online', 'active', 'free'],
+  idle: [],
+};
+
+/** Of any state that the API has a word for. */
+export function toneOf(word = ''): Tone {
+  return TONES.find((tone) => WORDS[tone].includes(word)) ?? 'idle';
+}

@@ -1,0 +1,51 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Queue } from '../api/types.js';
+import { BulkDialog } from '../jobs/bulk-dialog.js';
+import { filterOf } from '../jobs/job-filter.js';
+import { Action } from '../parts/action.js';
+import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
+import { JobFileButton } from '../parts/job-file-button.js';
+import { queueFile } from '../text/job-file.js';
+import { QueueEditor } from './queue-editor.js';
+
+export function PauseOrResume({ queue, paused }: Queue) {
+  const at = path`/v1/queues/${queue}`;
+  if (!may(paused ? 'resumeQueue' : 'pauseQueue', queue)) return null;
+  if (paused) return <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>;
+  const dialog = (
+    <ReasonDialog
+      title={`Pause ${queue}`}
+      confirm="Pause it"
+      run={(reason) => change('POST', `${at}:pause`, { reason })}
+    >
+      No more of its jobs start. Those that run go on.
+    </ReasonDialog>
+  );
+  return <Opens dialog={dialog}>Pause</Opens>;
+}
+
+export function QueueActions({ queue }: { queue: Queue }) {
+  const { queue: name, revision, deadLetters } = queue;
+  const reset = () => change('DELETE', path`/v1/queues/${name}?ifRevision=${revision}`);
+  const resetDialog = (
+    <Dialog title={`Reset ${name}`} confirm="Reset it" isDangerous run={reset}>
+      <p>Its limits and any pause are taken off, so all its ready jobs may start.</p>
+    </Dialog>
+  );
+  const retryDialog = <BulkDialog verb="Retry" filter={filterOf(new URLSearchParams({ queue: name }))} ids={[]} />;
+  return (
+    <>
+      <PauseOrResume {...queue} />
+      {deadLetters > 0 && may('retryJobs', name) && <Opens dialog={retryDialog}>Retry failed jobs</Opens>}
+      {may('setQueue', name) && <Opens dialog={<QueueEditor queue={queue} />}>Edit</Opens>}
+      <JobFileButton name={name} write={() => queueFile(queue)} />
+      {revision !== '0' && may('resetQueue', name) && (
+        <Opens class="bad" dialog={resetDialog}>
+          Reset
+        </Opens>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,52 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import type { Queue } from '../api/types.js';
+import { Dialog } from '../parts/dialog.js';
+import { Field, Select, useFields } from '../parts/fields.js';
+import { POLICIES } from '../placement/policies.js';
+import { navigate } from '../shell/router.js';
+import { durationField, parseDuration } from '../text/durations.js';
+
+/** Without a queue it makes one. Settings that it doesn't show stay as they are. */
+export function QueueEditor({ queue }: { queue?: Queue }) {
+  const before = queue?.settings;
+  const rate = before?.rate;
+  const text = (value: number | undefined) => (value ? String(value) : '');
+  const [form, bind] = useFields({
+    ...{ name: queue?.queue ?? '', placement: before?.placement ?? '' },
+    ...{ maxRunning: text(before?.maxRunning), perKey: text(before?.maxRunningPerKey) },
+    ...{
+      tokens: text(rate?.tokens),
+      per: durationField(rate?.perMs) || '1m',
+      burst: rate?.burst === rate?.tokens ? '' : text(rate?.burst),
+    },
+  });
+  const save = async () => {
+    const placement = form.placement || undefined;
+    const settings = {
+      ...{ ...before, maxRunning: Number(form.maxRunning), maxRunningPerKey: Number(form.perKey) },
+      rate:
+        form.tokens === ''
+          ? undefined
+          : { tokens: Number(form.tokens), perMs: parseDuration(form.per, 'In'), burst: Number(form.burst) },
+      // Options belong to one policy.
+      ...(placement !== before?.placement && { placement, placementOptions: undefined }),
+    };
+    await change('PUT', path`/v1/queues/${form.name}`, { settings, ifRevision: queue?.revision ?? 0 });
+    navigate(path`/queues/${form.name}`);
+    return `${form.name} is saved.`;
+  };
+  return (
+    <Dialog title={queue ? `Edit ${queue.queue}` : 'New queue'} confirm="Save" run={save}>
+      {!queue && <Field label="Name" required {...bind('name')} />}
+      <div class="fields">
+        <Field label="Jobs at once" type="number" placeholder="no limit" {...bind('maxRunning')} />
+        <Field label="Jobs at once by key" type="number" placeholder="no limit" {...bind('perKey')} />
+        <Select label="Placement" options={{ '': 'Default', ...POLICIES }} {...bind('placement')} />
+        <Field label="Starts" type="number" placeholder="no limit" {...bind('tokens')} />
+        <Field label="In" hint="Such as 1s or 1h." {...bind('per')} />
+        <Field label="Burst" type="number" placeholder="as many as starts" {...bind('burst')} />
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,76 @@
+import { path } from '../api/paths.js';
+import { Problem } from '../api/problem.js';
+import { read } from '../api/requests.js';
+import type { Queue } from '../api/types.js';
+import { NewestJobs } from '../jobs/job-table.js';
+import { useLive } from '../live/use-live.js';
+import { Rates, useStats } from '../overview/rates.js';
+import { Card, Facts, Loaded, Page } from '../parts/layout.js';
+import { Badge } from '../parts/marks.js';
+import { POLICIES } from '../placement/policies.js';
+import { exactly, roughly } from '../text/durations.js';
+import { number } from '../text/words.js';
+import { QueueActions } from './queue-actions.js';
+
+export function QueuePage({ name }: { name: string }) {
+  const live = useLive(`queue ${name}`, ['queues', 'jobs'], { idleMs: 10_000, load: (stop) => loadQueue(name, stop) });
+  const stats = useStats(name);
+  const queue = live.data;
+  return (
+    <Page
+      title={name}
+      badge={queue && <Badge word={queue.paused ? 'paused' : 'active'} />}
+      actions={queue && <QueueActions queue={queue} />}
+    >
+      {queue?.paused && <p class="note warn">Paused{queue.pauseReason && `: ${queue.pauseReason}`}</p>}
+      <div class="columns even">
+        <Card title="Now">
+          <Loaded from={live}>{(it) => <Standing {...it} />}</Loaded>
+        </Card>
+        <Rates stats={stats} />
+      </div>
+      <NewestJobs filter={{ queue: name }} />
+    </Page>
+  );
+}
+
+/** A queue needs no setting up: one that the cluster doesn't know is empty and has no limits. */
+async function loadQueue(queue: string, stop: AbortSignal): Promise<Queue> {
+  try {
+    return await read<Queue>(path`/v1/queues/${queue}`, stop);
+  } catch (error) {
+    if (!(error instanceof Problem) || error.status !== 404) throw error;
+    const counts = { waiting: 0, ready: 0, running: 0, deadLetters: 0, waitingForKey: 0 };
+    return { queue, settings: undefined, paused: false, pauseReason: '', revision: '0', ...counts };
+  }
+}
+
+function Standing({ settings, ...it }: Queue) {
+  const rate = settings?.rate;
+  return (
+    <>
+      <Facts
+        look="figures"
+        of={{
+          Running: number(it.running),
+          Ready: number(it.ready),
+          Waiting: number(it.waiting),
+          'Dead letters': number(it.deadLetters),
+        }}
+      />
+      <Facts
+        of={{
+          'Oldest ready': it.oldestReadyMs && roughly(it.oldestReadyMs),
+          'At once': settings?.maxRunning || 'no limit',
+          'At once by key': settings?.maxRunningPerKey
+            ? `${settings.maxRunningPerKey}; ${number(it.waitingForKey)} wait for their key`
+            : 'no limit',
+          Rate: rate
+            ? `${number(rate.tokens)} in ${exactly(rate.perMs)}; ${number(it.tokens ?? 0)} may start now`
+            : 'no limit',
+          Placement: POLICIES[settings?.placement ?? 'leastLoaded'],
+        }}
+      />
+    </>
+  );
+}

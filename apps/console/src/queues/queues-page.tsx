@@ -1,0 +1,64 @@
+import { may } from '../api/session.js';
+import type { Queue, QueueList } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Opens } from '../parts/dialog.js';
+import { Loaded, Page } from '../parts/layout.js';
+import { Badge, LinkTo, Meter } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { roughly } from '../text/durations.js';
+import { number } from '../text/words.js';
+import { PauseOrResume } from './queue-actions.js';
+import { QueueEditor } from './queue-editor.js';
+
+const COLUMNS: readonly Column<Queue>[] = [
+  { title: 'Queue', look: 'lead', cell: ({ queue }) => <LinkTo section="queues" id={queue} /> },
+  {
+    title: 'State',
+    look: 'bare',
+    cell: ({ paused, pauseReason }) => (
+      <>
+        <Badge word={paused ? 'paused' : 'active'} /> {pauseReason}
+      </>
+    ),
+  },
+  {
+    title: 'Running',
+    cell: ({ running, settings }) =>
+      settings?.maxRunning ? <Meter used={running} of={settings.maxRunning} /> : number(running),
+  },
+  { title: 'Ready', look: 'number', cell: ({ ready }) => number(ready) },
+  { title: 'Oldest ready', look: 'number', cell: ({ oldestReadyMs }) => oldestReadyMs && roughly(oldestReadyMs) },
+  { title: 'Waiting', look: 'number', cell: ({ waiting }) => number(waiting) },
+  { title: 'Dead letters', look: 'number', cell: ({ deadLetters }) => number(deadLetters) },
+  { title: 'Actions', look: 'buttons', cell: (queue) => <PauseOrResume {...queue} /> },
+];
+
+export function QueuesPage() {
+  const live = useLive<QueueList>('/v1/queues', ['queues', 'jobs'], { idleMs: 10_000 });
+  return (
+    <Page
+      title="Queues"
+      actions={
+        may('setQueue') && (
+          <Opens class="primary" dialog={<QueueEditor />}>
+            New queue
+          </Opens>
+        )
+      }
+    >
+      <div class="card stack">
+        <Loaded from={live}>
+          {({ queues }) => (
+            <Table
+              label="Queues"
+              rows={queues}
+              columns={COLUMNS}
+              keyOf={({ queue }) => queue}
+              empty="No queue holds a job or has a limit."
+            />
+          )}
+        </Loaded>
+      </div>
+    </Page>
+  );
+}

@@ -1,0 +1,110 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Schedule, Triggered } from '../api/types.js';
+import { useAsked } from '../live/use-live.js';
+import { Action } from '../parts/action.js';
+import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
+import { Field, Select, useFields } from '../parts/fields.js';
+import { JobFileButton } from '../parts/job-file-button.js';
+import { Failure } from '../parts/layout.js';
+import { navigate } from '../shell/router.js';
+import { DAY_MS } from '../text/durations.js';
+import { scheduleFile } from '../text/job-file.js';
+import { timeField } from '../text/times.js';
+import { counted } from '../text/words.js';
+import { ScheduleEditor } from './schedule-editor.js';
+import { OVERLAPS, reasonOf } from './schedule-words.js';
+
+const MOST_PREVIEWED = 1_000;
+
+export function ScheduleActions({ schedule }: { schedule: Schedule }) {
+  const { scheduleId, paused, revision } = schedule;
+  const at = path`/v1/schedules/${scheduleId}`;
+  const can = (verb: string) => may(`${verb}Schedule`, schedule.spec?.job?.queue);
+  const trigger = async () => {
+    const { jobId, reason } = await change<Triggered>('POST', `${at}:trigger`, {});
+    if (jobId === '') throw new Error(`It was skipped: ${reasonOf(reason)}.`);
+    navigate(path`/jobs/${jobId}`);
+  };
+  const remove = async () => {
+    await change('DELETE', `${at}?ifRevision=${revision}`);
+    navigate('/schedules');
+    return `${scheduleId} is deleted.`;
+  };
+  const triggerDialog = (
+    <Dialog title={`Run ${scheduleId} now`} confirm="Run it" run={trigger}>
+      <p>It runs once more, beside its usual times.</p>
+    </Dialog>
+  );
+  const pauseDialog = (
+    <ReasonDialog
+      title={`Pause ${scheduleId}`}
+      confirm="Pause it"
+      run={(reason) => change('POST', `${at}:pause`, { reason })}
+    >
+      Times that pass while it is paused are not made up for.
+    </ReasonDialog>
+  );
+  const deleteDialog = (
+    <Dialog title={`Delete ${scheduleId}`} confirm="Delete it" isDangerous run={remove}>
+      <p>Its definition and ledger are gone for good. Its jobs go on.</p>
+    </Dialog>
+  );
+  return (
+    <>
+      {can('trigger') && (
+        <Opens class="primary" dialog={triggerDialog}>
+          Run now
+        </Opens>
+      )}
+      {paused && can('resume') && <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>}
+      {!paused && can('pause') && <Opens dialog={pauseDialog}>Pause</Opens>}
+      {can('backfill') && <Opens dialog={<Backfill scheduleId={scheduleId} />}>Backfill</Opens>}
+      {can('set') && <Opens dialog={<ScheduleEditor schedule={schedule} />}>Edit</Opens>}
+      <JobFileButton name={scheduleId} write={() => scheduleFile(schedule)} />
+      {can('delete') && (
+        <Opens class="bad" dialog={deleteDialog}>
+          Delete
+        </Opens>
+      )}
+    </>
+  );
+}
+
+function Backfill({ scheduleId }: { scheduleId: string }) {
+  const [{ from, to, overlap }, bind] = useFields({
+    from: timeField(Date.now() - DAY_MS),
+    to: timeField(Date.now()),
+    overlap: 'bufferAll',
+  });
+  const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
+  const preview = useAsked<{ nominalMs: string[] }>(
+    '/v1/schedules:preview',
+    fromMs > 0 ? { scheduleId, afterMs: fromMs - 1, count: MOST_PREVIEWED } : undefined,
+  );
+  const count = preview.data?.nominalMs.filter((timeMs) => Number(timeMs) <= toMs).length;
+  const run = async () => {
+    const { fired, skipped } = await change<{ fired: string; skipped: string }>(
+      'POST',
+      path`/v1/schedules/${scheduleId}:backfill`,
+      { fromMs, toMs, overlap },
+    );
+    return `${fired} fired, ${skipped} skipped.`;
+  };
+  return (
+    <Dialog title={`Backfill ${scheduleId}`} confirm="Run them" run={run}>
+      <div class="fields">
+        <Field label="From" type="datetime-local" required {...bind('from')} />
+        <Field label="Through" type="datetime-local" required {...bind('to')} />
+        <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
+      </div>
+      <p role="status">
+        {count === undefined
+          ? 'Counting…'
+          : `${count === MOST_PREVIEWED ? 'At least ' : ''}${counted(count, 'time')} would run, whatever became of them before.`}
+      </p>
+      <Failure text={preview.error} />
+    </Dialog>
+  );
+}

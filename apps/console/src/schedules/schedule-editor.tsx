@@ -1,0 +1,87 @@
+import { useMemo } from 'preact/hooks';
+import { path } from '../api/paths.js';
+import { messageOf } from '../api/problem.js';
+import { change } from '../api/requests.js';
+import { caller } from '../api/session.js';
+import type { Schedule } from '../api/types.js';
+import { Dialog } from '../parts/dialog.js';
+import { Choice, Field, Select, useFields, useSettled, type Bound } from '../parts/fields.js';
+import { Failure } from '../parts/layout.js';
+import { navigate } from '../shell/router.js';
+import { formOf, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
+import { CATCH_UPS, DST_RULES, OVERLAPS } from './schedule-words.js';
+import { TimesPreview } from './times-preview.js';
+
+const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };
+
+/** Without a schedule it makes one. It never replaces what somebody else has set meanwhile. */
+export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
+  const [form, bind] = useFields({ ...formOf(schedule?.spec), name: schedule?.scheduleId ?? '' });
+  const save = async () => {
+    const origin = { submitter: `${caller.value?.token?.name ?? 'somebody'} in the console`, file: schedule?.file };
+    await change('PUT', path`/v1/schedules/${form.name}`, {
+      spec: specOf(form, schedule?.spec),
+      ifRevision: schedule?.revision ?? 0,
+      ...origin,
+    });
+    navigate(path`/schedules/${form.name}`);
+    return `${form.name} is saved.`;
+  };
+  const taskLabel = KINDS[form.kind];
+  return (
+    <Dialog title={schedule ? `Edit ${schedule.scheduleId}` : 'New schedule'} confirm="Save" run={save}>
+      {schedule?.file && (
+        <p class="note warn">It comes from {schedule.file}. Change that too, or submitting it again may undo this.</p>
+      )}
+      {!schedule && (
+        <div class="fields">
+          <Field label="Name" required {...bind('name')} />
+          <Select label="Runs a" options={KINDS} {...bind('kind')} />
+        </div>
+      )}
+      {taskLabel && (
+        <Field label={taskLabel} type={form.kind === 'exec' ? 'lines' : 'text'} required {...bind('task')} />
+      )}
+      <When form={form} bind={bind} />
+      <div class="fields">
+        <Field label="Queue" placeholder="default" {...bind('queue')} />
+        <Field label="Timeout" placeholder="none" hint="Such as 30m." {...bind('timeout')} />
+        <Field label="Late after" placeholder="never" hint="Without a success by then." {...bind('late')} />
+        <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
+        <Select label="After an outage" options={CATCH_UPS} {...bind('catchUp')} />
+        {form.catchUp === 'window' && <Field label="Window" required {...bind('window')} />}
+      </div>
+      {schedule && <p class="muted">What is not shown here, such as environment and retries, stays as it is.</p>}
+    </Dialog>
+  );
+}
+
+function When({ form, bind }: { form: ScheduleForm; bind: (name: keyof ScheduleForm) => Bound }) {
+  const zones = useMemo(() => Intl.supportedValuesOf('timeZone'), []);
+  return (
+    <>
+      <Choice label="When" options={{ cron: 'By the clock', interval: 'At intervals' }} {...bind('by')} />
+      {form.by === 'cron' ? (
+        <div class="fields">
+          <Field label="Cron expression" required hint="minute hour day month weekday" {...bind('expression')} />
+          <Field label="Time zone" placeholder="UTC" suggestions={zones} {...bind('timeZone')} />
+          <Select label="When clocks change" options={DST_RULES} {...bind('dst')} />
+        </div>
+      ) : (
+        <div class="fields">
+          <Field label="Every" required {...bind('every')} />
+          <Field label="Offset" placeholder="none" {...bind('offset')} />
+        </div>
+      )}
+      <div class="preview">{previewOf(useSettled(form))}</div>
+    </>
+  );
+}
+
+function previewOf(form: ScheduleForm) {
+  try {
+    return <TimesPreview timing={timingOfForm(form)} />;
+  } catch (error) {
+    return <Failure text={messageOf(error)} />;
+  }
+}

@@ -1,0 +1,53 @@
+import type { ScheduleSpec } from '../api/types.js';
+import { durationField, parseDuration } from '../text/durations.js';
+import { shellLineOf, taskOf } from '../text/jobs.js';
+import { ownZone } from '../text/times.js';
+
+export type ScheduleForm = Readonly<Record<keyof ReturnType<typeof formOf>, string>>;
+
+/** The texts of the editor; without a spec, those of a new schedule. */
+export function formOf(spec: ScheduleSpec | undefined) {
+  const { cron, interval } = spec?.timing ?? {};
+  const job = spec?.job;
+  return {
+    by: interval ? 'interval' : 'cron',
+    expression: cron?.expression ?? '30 2 * * *',
+    timeZone: cron?.timeZone ?? ownZone(),
+    dst: cron?.dst ?? 'cron',
+    every: durationField(interval?.everyMs) || '1h',
+    offset: durationField(interval?.offsetMs),
+    kind: job === undefined ? 'exec' : ((['exec', 'http', 'handler'] as const).find((kind) => job[kind]) ?? ''),
+    task: job?.http?.url ?? taskOf(job),
+    queue: job?.queue ?? '',
+    timeout: durationField(job?.startToCloseTimeoutMs),
+    late: durationField(spec?.lateMs),
+    overlap: spec?.overlap ?? 'skip',
+    catchUp: spec?.catchUp ?? 'latest',
+    window: durationField(spec?.catchUpWindowMs),
+  };
+}
+
+/** @throws Error for a text that is no duration */
+export function timingOfForm({ by, expression, timeZone, dst, every, offset }: ScheduleForm) {
+  if (by === 'cron') return { cron: { expression, timeZone, dst } };
+  return { interval: { everyMs: parseDuration(every, 'Every'), offsetMs: parseDuration(offset, 'Offset') } };
+}
+
+/** The spec with what the form says. All that the form doesn't show stays as it is. @throws Error for a text that is no duration */
+export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): object {
+  const { queue, overlap, catchUp } = form;
+  const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
+  return {
+    ...{ ...before, timing: timingOfForm(form), overlap, catchUp },
+    catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,
+    lateMs: parseDuration(form.late, 'Late after'),
+    job: { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') },
+  };
+}
+
+function taskOfForm({ kind, task }: ScheduleForm, job: ScheduleSpec['job']): object {
+  if (kind === 'http') return { http: { ...job?.http, url: task } };
+  if (kind === 'handler') return { handler: { ...job?.handler, handler: task } };
+  const command = shellLineOf(job) === undefined ? 'sh' : job?.exec?.command;
+  return { exec: { ...job?.exec, command, args: ['-c', task] } };
+}

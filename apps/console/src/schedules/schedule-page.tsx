@@ -1,0 +1,119 @@
+import { path, withQuery } from '../api/paths.js';
+import type { Decision, Schedule } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Card, Facts, Loaded, Page } from '../parts/layout.js';
+import { Ago, Badge, LinkTo } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { durationField } from '../text/durations.js';
+import { taskOf } from '../text/jobs.js';
+import { timeOf } from '../text/times.js';
+import { number } from '../text/words.js';
+import { ScheduleActions } from './schedule-actions.js';
+import { CATCH_UPS, OVERLAPS, reasonOf, standingOf, timingOf } from './schedule-words.js';
+import { TimesPreview } from './times-preview.js';
+import { Week } from './week.js';
+
+const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill' };
+
+const LEDGER: readonly Column<Decision>[] = [
+  {
+    title: 'Nominal time',
+    look: 'lead',
+    cell: ({ fromMs, throughMs }) => timeOf(fromMs) + (throughMs === fromMs ? '' : ` to ${timeOf(throughMs)}`),
+  },
+  {
+    title: 'Became',
+    look: 'bare',
+    cell: ({ outcome, count }) => (
+      <>
+        <Badge word={outcome} />
+        {Number(count) > 1 && ` × ${number(count)}`}
+      </>
+    ),
+  },
+  {
+    title: 'Why',
+    look: 'bare',
+    cell: ({ origin = 'timer', reason }) =>
+      [ORIGINS[origin], origin !== 'timer' && reason === 'due' ? '' : reasonOf(reason)].filter(Boolean).join('; '),
+  },
+  {
+    title: 'Job',
+    look: 'bare',
+    cell: ({ jobId }) =>
+      jobId && (
+        <span class="whole">
+          <LinkTo section="jobs" id={jobId} />
+        </span>
+      ),
+  },
+];
+
+export function SchedulePage({ scheduleId }: { scheduleId: string }) {
+  const live = useLive<Schedule>(path`/v1/schedules/${scheduleId}`, ['schedules']);
+  return (
+    <Page
+      title={scheduleId}
+      badge={live.data && <Badge word={standingOf(live.data)} />}
+      actions={live.data && <ScheduleActions schedule={live.data} />}
+    >
+      <Loaded from={live}>
+        {(it) => (
+          <>
+            <pre class="code task" tabIndex={0}>
+              {taskOf(it.spec?.job)}
+            </pre>
+            {it.lateSinceMs && (
+              <p class="note bad">Late since {timeOf(it.lateSinceMs)}: no job has succeeded in time.</p>
+            )}
+            {it.paused && <p class="note warn">Paused{it.pauseReason && `: ${it.pauseReason}`}</p>}
+            <Week scheduleId={scheduleId} />
+            <div class="columns">
+              <Card title="Ledger" actions={<a href={withQuery('/jobs', { schedule: scheduleId })}>All its jobs</a>}>
+                <Table
+                  label="Ledger"
+                  rows={it.ledger.toReversed()}
+                  columns={LEDGER}
+                  keyOf={(_, index) => index}
+                  empty="No time has come yet."
+                />
+              </Card>
+              <div class="stack">
+                <Definition {...it} />
+                {it.spec?.timing && (
+                  <Card title="Preview">
+                    <TimesPreview timing={it.spec.timing} />
+                  </Card>
+                )}
+              </div>
+            </div>
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Definition({ spec, ...it }: Schedule) {
+  return (
+    <Card title="Definition">
+      <Facts
+        of={{
+          When: <code>{timingOf(spec)}</code>,
+          From: spec?.startAtMs && timeOf(spec.startAtMs),
+          Until: spec?.endAtMs && timeOf(spec.endAtMs),
+          Next: it.nextNominalMs && <Ago timeMs={it.nextNominalMs} />,
+          'Last success': it.lastSuccessMs ? <Ago timeMs={it.lastSuccessMs} /> : 'none yet',
+          'Late after': durationField(spec?.lateMs),
+          Queue: <LinkTo section="queues" id={spec?.job?.queue || 'default'} />,
+          'If one still runs': OVERLAPS[spec?.overlap ?? 'skip'],
+          'After an outage': CATCH_UPS[spec?.catchUp ?? 'latest'],
+          'So far': `${number(it.fired)} fired, ${number(it.caughtUp)} caught up, ${number(it.skipped)} skipped, ${number(it.missed)} missed`,
+          Changed: timeOf(it.changedAtMs),
+          By: it.submitter || it.principal,
+          File: it.file,
+        }}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,74 @@
+import type { CalendarRow, Schedule, ScheduleSpec } from '../api/types.js';
+import { exactly } from '../text/durations.js';
+import { spaced } from '../text/words.js';
+
+export const OVERLAPS = {
+  skip: 'Skip the new one',
+  bufferOne: 'Let one wait',
+  bufferAll: 'Let all wait',
+  cancelOther: 'Cancel the old one',
+  terminateOther: 'Kill the old one',
+  allowAll: 'Run both',
+};
+export const CATCH_UPS = {
+  latest: 'Run the latest time',
+  none: 'Run none',
+  all: 'Run all times',
+  window: 'Run those in a window',
+};
+export const DST_RULES = {
+  cron: 'As cron does',
+  once: 'Run exactly once',
+  skip: 'Run once at the most',
+  both: 'Follow the clock',
+};
+
+const REASONS: Readonly<Record<string, string>> = {
+  due: 'it was due',
+  waitsForOthers: 'put behind earlier jobs',
+  endsOthers: 'it ended earlier jobs',
+  overlap: 'an earlier job was unfinished',
+  bufferFull: 'too many were waiting',
+  tooManyJobs: 'there were too many jobs',
+  late: 'it was decided late',
+  superseded: 'a later time ran instead',
+  outsideWindow: 'it lay outside the catch-up window',
+  paused: 'the schedule was paused',
+  redefined: 'the schedule was changed',
+};
+
+export function reasonOf(reason: string): string {
+  return REASONS[reason] ?? spaced(reason);
+}
+
+export function timingOf(spec: ScheduleSpec | undefined): string {
+  const { cron, interval } = spec?.timing ?? {};
+  if (interval === undefined) return cron ? `${cron.expression} (${cron.timeZone || 'UTC'})` : '';
+  return `every ${exactly(interval.everyMs)}${interval.offsetMs === '0' ? '' : `, offset ${exactly(interval.offsetMs)}`}`;
+}
+
+export function standingOf({ lateSinceMs, paused, nextNominalMs }: Schedule): string {
+  if (lateSinceMs !== undefined) return 'late';
+  return paused ? 'paused' : nextNominalMs === undefined ? 'ended' : 'active';
+}
+
+/** A nominal time, or several in a row, and in one word what became of it. */
+export interface CalendarTime {
+  readonly fromMs: number;
+  readonly throughMs: number;
+  readonly word: string;
+  readonly count: number;
+  readonly jobId: string;
+}
+
+export function timesOf({ past, comingMs }: CalendarRow): CalendarTime[] {
+  const decided = past.flatMap(({ decision, jobState }) => {
+    if (decision === undefined || decision.outcome === 'notTaken') return [];
+    const { fromMs, throughMs, outcome = '', count, jobId } = decision;
+    return [
+      { fromMs: Number(fromMs), throughMs: Number(throughMs), word: jobState ?? outcome, count: Number(count), jobId },
+    ];
+  });
+  const coming = comingMs.map(Number).map((ms) => ({ fromMs: ms, throughMs: ms, word: 'coming', count: 1, jobId: '' }));
+  return [...decided, ...coming].sort((left, right) => left.fromMs - right.fromMs);
+}

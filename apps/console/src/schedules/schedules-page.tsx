@@ -1,0 +1,74 @@
+import { useState } from 'preact/hooks';
+import { path } from '../api/paths.js';
+import { may } from '../api/session.js';
+import type { Schedule } from '../api/types.js';
+import { Opens } from '../parts/dialog.js';
+import { Field } from '../parts/fields.js';
+import { Card, Loaded, Page } from '../parts/layout.js';
+import { Ago, Badge, LinkTo } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { taskOf } from '../text/jobs.js';
+import { counted } from '../text/words.js';
+import { ScheduleEditor } from './schedule-editor.js';
+import { standingOf, timingOf } from './schedule-words.js';
+import { Timelines } from './timelines.js';
+import { useSchedules } from './use-schedules.js';
+
+const COLUMNS: readonly Column<Schedule>[] = [
+  { title: 'Schedule', look: 'lead', cell: ({ scheduleId }) => <LinkTo section="schedules" id={scheduleId} /> },
+  { title: 'State', look: 'bare', cell: (it) => <Badge word={standingOf(it)} /> },
+  { title: 'When', look: 'bare', cell: ({ spec }) => <code>{timingOf(spec)}</code> },
+  {
+    title: 'Last result',
+    cell: ({ lastResult: last }) =>
+      last && (
+        <a href={path`/jobs/${last.jobId}`}>
+          <Badge word={last.state} />
+        </a>
+      ),
+  },
+  { title: 'Last success', cell: ({ lastSuccessMs }) => lastSuccessMs && <Ago timeMs={lastSuccessMs} /> },
+  { title: 'Next', cell: ({ nextNominalMs }) => nextNominalMs && <Ago timeMs={nextNominalMs} /> },
+];
+
+export function SchedulesPage() {
+  const live = useSchedules();
+  const [text, setText] = useState('');
+  const found = (live.data ?? []).filter((it) =>
+    `${it.scheduleId} ${taskOf(it.spec?.job)}`.toLowerCase().includes(text.toLowerCase()),
+  );
+  const find = <Field label="Find a schedule" type="search" placeholder="Name or command" value={text} set={setText} />;
+  return (
+    <Page
+      title="Schedules"
+      actions={
+        may('setSchedule') && (
+          <Opens class="primary" dialog={<ScheduleEditor />}>
+            New schedule
+          </Opens>
+        )
+      }
+    >
+      <Loaded from={live}>
+        {(all) => (
+          <>
+            <Card title={counted(found.length, 'schedule')} actions={find}>
+              <Table
+                label="Schedules"
+                rows={found}
+                columns={COLUMNS}
+                keyOf={(it) => it.scheduleId}
+                empty={
+                  all.length > 0
+                    ? 'No schedule matches.'
+                    : 'No schedules yet. Make one here, or bring yours with: synod import crontab'
+                }
+              />
+            </Card>
+            {all.length > 0 && <Timelines />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

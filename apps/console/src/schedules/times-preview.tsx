@@ -1,0 +1,63 @@
+import { read } from '../api/requests.js';
+import { useLive } from '../live/use-live.js';
+import { Loaded } from '../parts/layout.js';
+import { HOUR_MS } from '../text/durations.js';
+import { ownZone } from '../text/times.js';
+import { clockChanges } from './clock-changes.js';
+
+/** From how long before a change times are asked for: the nearer, the more often a schedule may be due. */
+const LEADS_MS = [48 * HOUR_MS, HOUR_MS, 90_000];
+const ASKED = 100;
+
+interface Timing {
+  readonly cron?: { readonly timeZone: string } | undefined;
+  readonly interval?: unknown;
+}
+
+/** The next times as the coordinator computes them, and those around each change of the zone's clock. */
+export function TimesPreview({ timing }: { timing: Timing }) {
+  const live = useLive(JSON.stringify(timing), [], { idleMs: 60_000, load: (stop) => loadGroups(timing, stop) });
+  return (
+    <Loaded from={live}>
+      {(groups) => (
+        <div class="fields">
+          {groups.map(({ title, times }) => (
+            <div>
+              <h3>{title}</h3>
+              <ol class="times" aria-label={title}>
+                {times.map((time) => (
+                  <li>{time}</li>
+                ))}
+              </ol>
+            </div>
+          ))}
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+async function loadGroups(timing: Timing, stop: AbortSignal) {
+  const ask = async (count: number, afterMs?: number) =>
+    (await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, count, afterMs })).nominalMs.map(
+      Number,
+    );
+  // First, so that a wrong zone is told in the coordinator's words.
+  const groups = [{ title: 'Next times', times: await ask(4) }];
+  const timeZone = timing.cron ? timing.cron.timeZone || 'UTC' : ownZone();
+  for (const { atMs, isForward } of timing.cron ? clockChanges(timeZone, Date.now()).slice(0, 2) : []) {
+    for (const leadMs of LEADS_MS) {
+      const times = await ask(ASKED, atMs - leadMs);
+      const after = times.filter((timeMs) => timeMs >= atMs).slice(0, 2);
+      if (after.length < 2) continue;
+      groups.push({
+        title: `Clocks go ${isForward ? 'forward' : 'back'}`,
+        times: [...times.filter((timeMs) => timeMs < atMs).slice(-2), ...after],
+      });
+      break;
+    }
+  }
+  // The Swedish form is that of ISO 8601.
+  const format = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'long' });
+  return groups.map(({ title, times }) => ({ title, times: times.map((timeMs) => format.format(timeMs)) }));
+}

@@ -1,0 +1,21 @@
+import { withQuery } from '../api/paths.js';
+import { read } from '../api/requests.js';
+import type { Schedule, ScheduleList } from '../api/types.js';
+import type { Pace } from '../live/pacer.js';
+import { useLive, type Live } from '../live/use-live.js';
+
+/** All of them: the one that is late may be the last. */
+export function useSchedules(pace: Partial<Pace> = {}): Live<Schedule[]> {
+  return useLive('schedules', ['schedules'], { ...pace, load: loadAll });
+}
+
+async function loadAll(stop: AbortSignal): Promise<Schedule[]> {
+  const all: Schedule[] = [];
+  let pageToken = '';
+  do {
+    const page = await read<ScheduleList>(withQuery('/v1/schedules', { pageSize: 1_000, pageToken }), stop);
+    all.push(...page.schedules);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
+  return all;
+}

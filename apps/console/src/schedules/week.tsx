@@ -1,0 +1,87 @@
+import { path, withQuery } from '../api/paths.js';
+import type { Calendar, CalendarRow } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Card, Loaded } from '../parts/layout.js';
+import { toneOf } from '../parts/tones.js';
+import { here, parameter } from '../shell/router.js';
+import { dayOf, shortClockOf } from '../text/times.js';
+import { number, spaced } from '../text/words.js';
+import { timesOf, type CalendarTime } from './schedule-words.js';
+
+/** Of a day's past times, and of its coming ones: those nearest to now. */
+const MOST_SHOWN = 3;
+
+/** Seven days of one schedule, at first with today in the middle. */
+export function Week({ scheduleId }: { scheduleId: string }) {
+  const week = Math.trunc(Number(parameter('week'))) || 0;
+  const today = new Date();
+  const startOf = (day: number) =>
+    new Date(today.getFullYear(), today.getMonth(), today.getDate() + 7 * week - 3 + day).getTime();
+  const live = useLive<Calendar>(
+    withQuery('/v1/schedules:calendar', { scheduleId, from: startOf(0), to: startOf(7) }),
+    ['schedules'],
+  );
+  const actions = Object.entries({ Earlier: week - 1, Today: undefined, Later: week + 1 }).map(([text, to]) => (
+    <a key={text} class="button small" href={here({ week: to })}>
+      {text}
+    </a>
+  ));
+  return (
+    <Card title="Calendar" actions={actions}>
+      <Loaded from={live}>
+        {({ schedules: [row] }) =>
+          row && (
+            <ol class="week">
+              {Array.from({ length: 7 }, (_, day) => (
+                <Day key={day} row={row} startMs={startOf(day)} endMs={startOf(day + 1)} />
+              ))}
+            </ol>
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}
+
+function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs: number }) {
+  const times = timesOf(row).filter(({ fromMs, throughMs }) => throughMs >= startMs && fromMs < endMs);
+  const past = times.filter(({ word }) => word !== 'coming');
+  const coming = times.filter(({ word }) => word === 'coming');
+  const folded = (some: CalendarTime[], text: string) => {
+    if (some.length <= 1) return some.map(chip);
+    const bad = some.filter(({ word }) => toneOf(word) === 'bad').length;
+    return (
+      <details>
+        <summary>
+          {some.length} {text}
+          {bad > 0 && `, ${bad} bad`}
+        </summary>
+        {some.map(chip)}
+      </details>
+    );
+  };
+  return (
+    <li aria-current={dayOf(startMs) === dayOf(Date.now()) ? 'date' : undefined}>
+      <h3>{new Date(startMs).toLocaleDateString('en-GB', { weekday: 'short', day: 'numeric', month: 'short' })}</h3>
+      <div>
+        {Number(row.knownFromMs) > startMs && <small>Older times are no longer in the ledger.</small>}
+        {folded(past.slice(0, -MOST_SHOWN), 'earlier')}
+        {[...past.slice(-MOST_SHOWN), ...coming.slice(0, MOST_SHOWN)].map(chip)}
+        {folded(coming.slice(MOST_SHOWN), 'later')}
+        {row.moreComing && Number(row.comingMs.at(-1)) < endMs && <small>Further times are not listed.</small>}
+      </div>
+    </li>
+  );
+}
+
+function chip({ fromMs, word, count, jobId }: CalendarTime) {
+  const text = `${shortClockOf(fromMs)} ${spaced(word)}${count > 1 ? ` × ${number(count)}` : ''}`;
+  const look = `chip ${toneOf(word)}`;
+  return jobId === '' ? (
+    <span class={look}>{text}</span>
+  ) : (
+    <a class={look} href={path`/jobs/${jobId}`}>
+      {text}
+    </a>
+  );
+}

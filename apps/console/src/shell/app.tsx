@@ -1,0 +1,92 @@
+import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { learnMembers } from '../api/coordinators.js';
+import { messageOf } from '../api/problem.js';
+import { needsToken, read } from '../api/requests.js';
+import { caller } from '../api/session.js';
+import type { Caller, Cluster } from '../api/types.js';
+import { ClusterPage } from '../cluster/cluster-page.js';
+import { toneOfCluster, Verdict } from '../cluster/verdict.js';
+import { JobPage } from '../job/job-page.js';
+import { JobsPage } from '../jobs/jobs-page.js';
+import { useLive, type Live } from '../live/use-live.js';
+import { OverviewPage } from '../overview/overview-page.js';
+import { closeDialog, OpenDialog } from '../parts/dialog.js';
+import { Page } from '../parts/layout.js';
+import { Toast } from '../parts/toast.js';
+import { PlacementPage } from '../placement/placement-page.js';
+import { QueuePage } from '../queues/queue-page.js';
+import { QueuesPage } from '../queues/queues-page.js';
+import { SchedulePage } from '../schedules/schedule-page.js';
+import { SchedulesPage } from '../schedules/schedules-page.js';
+import { WorkersPage } from '../workers/workers-page.js';
+import { CutOff, Footer, Header } from './frame.js';
+import { address } from './router.js';
+import { SignIn } from './sign-in.js';
+
+export function App() {
+  return needsToken.value ? <SignIn /> : <Console />;
+}
+
+function Console() {
+  const { pathname } = address.value;
+  // Each member hashes what has changed for this answer, so a busy cluster is asked less often than a quiet one.
+  const cluster = useLive('cluster', ['jobs', 'workers'], { idleMs: 6_000, busyMs: 15_000, load: loadCluster });
+  useLive('me', [], { idleMs: 60_000, load: async (stop) => (caller.value = await read<Caller>('/v1/me', stop)) });
+  useEffect(() => closeDialog, [pathname]);
+  return (
+    <>
+      <Header tone={toneOfCluster(cluster)} />
+      <main id="content">
+        <CutOff />
+        {toneOfCluster(cluster) === 'bad' && !['/', '/cluster'].includes(pathname) && <Verdict cluster={cluster} />}
+        <Guarded key={pathname} pathname={pathname} cluster={cluster} />
+        <OpenDialog />
+        <Toast />
+      </main>
+      <Footer />
+    </>
+  );
+}
+
+async function loadCluster(stop: AbortSignal): Promise<Cluster> {
+  const cluster = await read<Cluster>('/v1/cluster', stop);
+  learnMembers(cluster.members);
+  return cluster;
+}
+
+interface RouteProps {
+  readonly pathname: string;
+  readonly cluster: Live<Cluster>;
+}
+
+/** A page that fails leaves the others usable. */
+function Guarded(props: RouteProps) {
+  const [error] = useErrorBoundary((thrown) => reportError(thrown)) as [unknown, unknown];
+  return error === undefined ? <Route {...props} /> : <Page title="This page can’t be shown">{messageOf(error)}</Page>;
+}
+
+function Route({ pathname, cluster }: RouteProps) {
+  const [, section = '', id] = pathname.split('/').map(decodeURIComponent);
+  switch (section) {
+    case '':
+      return <OverviewPage cluster={cluster} />;
+    case 'jobs':
+      return id ? <JobPage jobId={id} /> : <JobsPage />;
+    case 'schedules':
+      return id ? <SchedulePage scheduleId={id} /> : <SchedulesPage />;
+    case 'queues':
+      return id ? <QueuePage name={id} /> : <QueuesPage />;
+    case 'workers':
+      return <WorkersPage />;
+    case 'cluster':
+      return <ClusterPage cluster={cluster} />;
+    case 'placement':
+      return <PlacementPage />;
+    default:
+      return (
+        <Page title="There is no such page">
+          <a href="/">Go to the overview</a>
+        </Page>
+      );
+  }
+}

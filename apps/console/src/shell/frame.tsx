@@ -1,0 +1,121 @@
+import { useLayoutEffect } from 'preact/hooks';
+import { current, isCutOff, origins } from '../api/coordinators.js';
+import { caller, may, signOut } from '../api/session.js';
+import { isPaused, isStreaming } from '../live/changes.js';
+import { Action } from '../parts/action.js';
+import { Choice } from '../parts/fields.js';
+import type { Tone } from '../parts/tones.js';
+import { address } from './router.js';
+import { theme } from './theme.js';
+
+const SECTIONS = {
+  Overview: '',
+  Jobs: 'jobs',
+  Schedules: 'schedules',
+  Queues: 'queues',
+  Workers: 'workers',
+  Cluster: 'cluster',
+  Placement: 'placement',
+};
+
+export function Brand() {
+  return (
+    <span class="brand">
+      <svg viewBox="0 0 24 24" aria-hidden="true">
+        <circle cx="12" cy="13" r="8" fill="none" stroke="currentColor" stroke-width="1.6" />
+        <circle cx="12" cy="5" r="3.6" />
+        <circle cx="5" cy="17" r="3.6" />
+        <circle cx="19" cy="17" r="3.6" />
+      </svg>
+      Synod
+    </span>
+  );
+}
+
+export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
+  const [, section] = address.value.pathname.split('/');
+  const shown = Object.entries(SECTIONS).filter(([, to]) => to !== 'placement' || may('showPlacement'));
+  // On a phone the sections scroll sideways.
+  useLayoutEffect(() => {
+    const link = document.querySelector<HTMLElement>('.top [aria-current]');
+    link?.parentElement?.scrollTo(link.offsetLeft - innerWidth / 2, 0);
+  }, [section, shown.length]);
+  return (
+    <header class="top">
+      <a class="skip" href="#content">
+        Skip to the content
+      </a>
+      <Brand />
+      <nav aria-label="Sections">
+        {shown.map(([name, to]) => (
+          <a key={to} href={`/${to}`} aria-current={to === section ? 'page' : undefined}>
+            {name}
+            {to === 'cluster' && tone !== 'good' && <i class={`dot ${tone}`} role="img" aria-label="has trouble" />}
+          </a>
+        ))}
+      </nav>
+      <Connection />
+    </header>
+  );
+}
+
+function Connection() {
+  const [name = new URL(current.value).host] = [...origins.value].find(([, origin]) => origin === current.value) ?? [];
+  const [tone, text] = isPaused.value
+    ? ['idle', 'Frozen']
+    : isStreaming.value && !isCutOff.value
+      ? ['good', `Live from ${name}`]
+      : ['warn', 'Connecting'];
+  return (
+    <div class="row connection">
+      <span role="status">
+        <i class={`dot ${tone}`} /> {text}
+      </span>
+      <button class="small" onClick={() => (isPaused.value = !isPaused.value)}>
+        {isPaused.value ? 'Go live' : 'Freeze view'}
+      </button>
+    </div>
+  );
+}
+
+/** A page may only talk to the members that there were when it was loaded; links lead to later ones too. */
+export function CutOff() {
+  if (!isCutOff.value) return null;
+  const { pathname, search } = address.value;
+  return (
+    <p class="note bad row" role="alert">
+      No coordinator answers, so what you see may be old. The page keeps trying.
+      {[...origins.value].map(([id, origin]) => (
+        <a key={id} href={origin + pathname + search}>
+          Open at {id}
+        </a>
+      ))}
+    </p>
+  );
+}
+
+export function Footer() {
+  const token = caller.value?.token;
+  return (
+    <footer class="row">
+      <span class="grow">
+        Times are by this device’s clock. <a href={`${current.value}/docs`}>API reference</a>
+      </span>
+      {token && (
+        <>
+          <span>
+            {token.name}: {token.role}
+            {token.queues.length > 0 && ` of ${token.queues.join(', ')}`}
+          </span>
+          <Action run={signOut}>Sign out</Action>
+        </>
+      )}
+      <Choice
+        label="Theme"
+        options={{ system: 'System', light: 'Light', dark: 'Dark' }}
+        value={theme.value}
+        set={(name) => (theme.value = name)}
+      />
+    </footer>
+  );
+}

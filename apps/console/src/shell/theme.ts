@@ -1,0 +1,16 @@
+import { signal } from '@preact/signals';
+
+const KEY = 'synod-theme';
+
+/** `system`, `light` or `dark`. */
+export const theme = signal('system');
+
+export function followTheme(): void {
+  theme.subscribe((name) => (document.documentElement.dataset['theme'] = name));
+  try {
+    theme.value = localStorage.getItem(KEY) ?? 'system';
+    theme.subscribe((name) => (name === 'system' ? localStorage.removeItem(KEY) : localStorage.setItem(KEY, name)));
+  } catch {
+    // Storage is forbidden: the choice lasts as long as the tab.
+  }
+}

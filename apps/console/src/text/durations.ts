@@ -1,0 +1,39 @@
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
+export const DAY_MS = 24 * HOUR_MS;
+
+const UNITS = new Map(Object.entries({ d: DAY_MS, h: HOUR_MS, m: MINUTE_MS, s: 1_000, ms: 1 }));
+
+/** To be read at a glance: `340 ms`, `2.5 s`, `3 min`, `5 h 10 min`. */
+export function roughly(durationMs: number | string): string {
+  const ms = Math.max(0, Math.round(Number(durationMs)));
+  if (ms < 1_000) return `${ms} ms`;
+  if (ms < 10_000) return `${Math.floor(ms / 100) / 10} s`;
+  if (ms < 2 * MINUTE_MS) return `${Math.floor(ms / 1_000)} s`;
+  const minutes = Math.floor(ms / MINUTE_MS);
+  if (ms < HOUR_MS) return `${minutes} min`;
+  if (ms >= 2 * DAY_MS) return `${Math.floor(ms / DAY_MS)} days`;
+  return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 || ms >= 10 * HOUR_MS ? '' : ` ${minutes % 60} min`}`;
+}
+
+/** As job files have it, in the largest unit without a rest: `90s`. */
+export function exactly(durationMs: number | string): string {
+  const ms = Number(durationMs);
+  const [unit, unitMs] = [...UNITS].find(([, size]) => ms >= size && ms % size === 0) ?? ['ms', 1];
+  return `${ms / unitMs}${unit}`;
+}
+
+/** For a field of a form, which is empty for none. */
+export function durationField(durationMs: number | string | undefined): string {
+  return Number(durationMs ?? 0) === 0 ? '' : exactly(durationMs ?? 0);
+}
+
+/** Milliseconds of `1h30m`; undefined of an empty text. @throws Error that names the field */
+export function parseDuration(text: string, field: string): number | undefined {
+  if (text.trim() === '') return undefined;
+  const part = /(\d+(?:\.\d+)?)\s*(ms|[smhd])/g;
+  if (text.replace(part, '').trim() !== '') throw new Error(`${field} needs a duration such as 30s, 15m or 1h30m.`);
+  return Math.round(
+    [...text.matchAll(part)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS.get(unit) ?? 0), 0),
+  );
+}

@@ -1,0 +1,87 @@
+import { stringify } from 'yaml';
+import type { JobSpec, Queue, Schedule } from '../api/types.js';
+import { exactly } from './durations.js';
+import { decoded } from './words.js';
+
+// The API's messages as `synod submit` reads them. Fields that are not named here keep their names, so that a new one is never left out.
+
+type Fields = Record<string, unknown>;
+
+const NAMES: Readonly<Record<string, string>> = {
+  ...{ startToCloseTimeoutMs: 'timeout', scheduleToStartTimeoutMs: 'startWithin', expression: 'cron' },
+  ...{ startAtMs: 'from', endAtMs: 'until', catchUpWindowMs: 'window', loadFactorPercent: 'loadFactor' },
+};
+/** Fields whose 0 is not the same as leaving them out. */
+const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
+/** Later years have no text that a file may hold. */
+const LAST_TIME_MS = Date.UTC(10_000, 0);
+
+export function scheduleFile({ scheduleId, spec, paused }: Schedule): string {
+  const { timing, job, ...rules } = spec ?? {};
+  const fields = fieldsOf({ ...timing?.cron, ...timing?.interval, ...rules, paused, job: job && jobFields(job) });
+  return yamlOf({ schedules: { [scheduleId]: fields } });
+}
+
+export function queueFile({ queue, settings, paused }: Queue): string {
+  const { rate, placementOptions } = settings ?? {};
+  const rateText = rate && `${rate.tokens}/${exactly(rate.perMs)}${rate.burst === 0 ? '' : `/${rate.burst}`}`;
+  const fields = fieldsOf({ ...settings, rate: rateText, placementOptions: fieldsOf(placementOptions), paused });
+  return yamlOf({ queues: { [queue]: fields } });
+}
+
+export function jobFile(spec: JobSpec): string {
+  return yamlOf({ jobs: [jobFields(spec)] });
+}
+
+function yamlOf(document: Fields): string {
+  return stringify(document, { customTags: ['binary'], lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+function jobFields({ exec, http, handler, retry, placementOptions, onFailure, ...others }: JobSpec): Fields {
+  return {
+    ...fieldsOf({ exec: exec && execFields(exec), http: http && httpFields(http) }),
+    ...fieldsOf(handler && { ...handler, payload: decoded(handler.payload) }),
+    ...fieldsOf({ ...others, placementOptions: fieldsOf(placementOptions) }),
+    ...(retry && { retry: fieldsOf(retry) }),
+    ...(onFailure && { onFailure: jobFields(onFailure) }),
+  };
+}
+
+function execFields({ limits, stdin, ...others }: NonNullable<JobSpec['exec']>): Fields {
+  const bound = (value: string) => (value === '-1' ? 'unlimited' : value);
+  return fieldsOf({
+    ...others,
+    stdin: decoded(stdin),
+    ...(limits && {
+      umask: limits.umask?.toString(8).padStart(3, '0'),
+      ulimits: Object.fromEntries(
+        limits.ulimits.map(({ name, soft, hard }) => [name, `${bound(soft)}:${bound(hard)}`]),
+      ),
+      memory: Number(limits.memoryMaxBytes),
+      cpus: limits.cpuMaxPercent / 100,
+      pids: limits.pidsMax,
+      limitsPolicy: limits.policy,
+    }),
+  });
+}
+
+function httpFields({ expectedStatuses, body, ...others }: NonNullable<JobSpec['http']>): Fields {
+  const expectStatus = expectedStatuses.map(({ from, to }) => (to === 0 || to === from ? from : `${from}-${to}`));
+  return fieldsOf({ ...others, body: decoded(body), expectStatus });
+}
+
+/** The fields that say something, with the names and units of files. */
+function fieldsOf(message: object = {}): Fields {
+  const told = Object.entries(message as Fields).filter(([name, value]) => {
+    if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
+    return ZERO_COUNTS.includes(name) || Boolean(name.endsWith('Ms') ? Number(value) : value);
+  });
+  return Object.fromEntries(
+    told.map(([name, value]) => [NAMES[name] ?? name.replace(/Ms$/, ''), valueOf(name, value)]),
+  );
+}
+
+function valueOf(name: string, value: unknown): unknown {
+  if (name.endsWith('AtMs')) return Number(value) < LAST_TIME_MS ? new Date(Number(value)).toISOString() : value;
+  return name.endsWith('Ms') ? exactly(Number(value)) : value;
+}

@@ -1,0 +1,39 @@
+import type { Attempt, Job, JobSpec } from '../api/types.js';
+import { spaced } from './words.js';
+
+/** What a job runs. A command is written so that a shell would run the same. */
+export function taskOf(spec: JobSpec | undefined): string {
+  if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
+  if (!spec?.exec) return spec?.handler?.handler ?? '';
+  const { command, args } = spec.exec;
+  return shellLineOf(spec) ?? [command, ...args].map(quoted).join(' ');
+}
+
+/** The line of a job that is `sh -c LINE`, or the same with another shell. */
+export function shellLineOf(spec: JobSpec | undefined): string | undefined {
+  const { command = '', args = [] } = spec?.exec ?? {};
+  return /(^|\/)(ba|da|z)?sh$/.test(command) && args.length === 2 && args[0] === '-c' ? args[1] : undefined;
+}
+
+function quoted(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
+  return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
+}
+
+/** How an attempt ended; empty while it runs. */
+export function endOf({ state, exitCode, signal, errorType, message, finishedAtMs }: Attempt): string {
+  if (finishedAtMs === undefined) return '';
+  const status = exitCode === undefined ? signal || errorType : `exit status ${exitCode}`;
+  const saysIt = message.includes(exitCode === undefined ? status : `status ${exitCode}`);
+  return [saysIt ? '' : status, message].filter(Boolean).join(': ') || spaced(state ?? '');
+}
+
+/** Why a job ended as it did. */
+export function outcomeOf({ state, cancelReason, attempts }: Job): string {
+  if (state === 'expired') return 'no worker started it in time';
+  const last = attempts.at(-1);
+  return cancelReason || (last === undefined ? '' : endOf(last));
+}

@@ -1,0 +1,41 @@
+import type { JobSpec } from '../api/types.js';
+import { filterBody, filterOf } from '../jobs/job-filter.js';
+import { readable, splitAt } from '../output/line-text.js';
+import { clockChanges } from '../schedules/clock-changes.js';
+import { exactly, parseDuration } from './durations.js';
+import { taskOf } from './jobs.js';
+
+describe('texts of the console', () => {
+  it.each([0, 1, 1_500, 90_000, 86_400_000])('a duration of %d ms reads back as it was written', (ms) => {
+    expect(parseDuration(exactly(ms), 'Timeout')).toBe(ms);
+  });
+
+  it.each(['5', '-5m', '1 month', '1h30'])('"%s" is no duration', (text) => {
+    expect(() => parseDuration(text, 'Timeout')).toThrow('Timeout');
+  });
+
+  it('a command is quoted as a shell needs it', () => {
+    const spec = { exec: { command: 'echo', args: ['a b', "it's", '', '$HOME'] } };
+    expect(taskOf(spec as unknown as JobSpec)).toBe(String.raw`echo 'a b' 'it'\''s' '' '$HOME'`);
+  });
+
+  it('output loses the escapes of terminals, and a search is no pattern', () => {
+    expect(readable('10 %\r\x1b[31m99 %\x1b[0m\u202e\r')).toBe('99 %\ufffd');
+    expect(splitAt('axb( A.B( c', 'a.b(')).toEqual(['axb( ', 'A.B(', ' c']);
+  });
+
+  it('a bulk action gets the filter of the address, and a wrong time does not widen it', () => {
+    const filter = filterOf(new URLSearchParams('labels=a=b=c&since=1798189200&until=never'));
+    expect(filterBody(filter)).toMatchObject({ labels: { a: 'b=c' }, sinceMs: '1798189200000', untilMs: 'NaN' });
+  });
+
+  it.each([
+    ['Europe/London', ['2026-03-29T01:00Z', '2026-10-25T01:00Z']],
+    ['America/New_York', ['2026-03-08T07:00Z', '2026-11-01T06:00Z']],
+    ['Asia/Kolkata', []],
+  ])('the changes of the clock in %s are found', (zone, times) => {
+    expect(clockChanges(zone, Date.UTC(2026, 0))).toEqual(
+      times.map((time, index) => ({ atMs: Date.parse(time), isForward: index === 0 })),
+    );
+  });
+});

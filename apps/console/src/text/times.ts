@@ -1,0 +1,42 @@
+import { MINUTE_MS, roughly } from './durations.js';
+
+/** Unix milliseconds, as a number or as the API's text. All here is by the browser's zone. */
+export type TimeMs = number | string;
+
+const two = (value: number): string => String(value).padStart(2, '0');
+
+export function dayOf(timeMs: TimeMs): string {
+  const date = new Date(Number(timeMs));
+  return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
+}
+
+export function clockOf(timeMs: TimeMs): string {
+  const date = new Date(Number(timeMs));
+  return [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
+}
+
+/** Without seconds where they are 0. */
+export function shortClockOf(timeMs: TimeMs): string {
+  return clockOf(timeMs).replace(/:00$/, '');
+}
+
+export function timeOf(timeMs: TimeMs): string {
+  return `${dayOf(timeMs)} ${clockOf(timeMs)}`;
+}
+
+/** For an input of the type `datetime-local`. */
+export function timeField(timeMs: TimeMs): string {
+  return `${dayOf(timeMs)}T${clockOf(timeMs).slice(0, 5)}`;
+}
+
+export function relative(timeMs: TimeMs, nowMs: number): string {
+  const aheadMs = Number(timeMs) - nowMs;
+  const apartMs = Math.abs(aheadMs);
+  if (apartMs < 2_000) return 'just now';
+  const text = apartMs < MINUTE_MS ? `${Math.floor(apartMs / 1_000)} s` : roughly(apartMs);
+  return aheadMs > 0 ? `in ${text}` : `${text} ago`;
+}
+
+export function ownZone(): string {
+  return new Intl.DateTimeFormat().resolvedOptions().timeZone;
+}

@@ -1,0 +1,38 @@
+/** `12,345`. */
+export function number(value: number | string): string {
+  return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
+export function counted(value: number | string, noun: string): string {
+  return `${number(value)} ${noun}${Number(value) === 1 ? '' : 's'}`;
+}
+
+export function percent(share: number): string {
+  return `${Math.round(share * 1_000) / 10} %`;
+}
+
+export function size(bytes: number | string): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, Number(bytes))) / 10));
+  return `${Math.round((10 * Number(bytes)) / 1_024 ** power) / 10} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+
+/** `timed out` of `timedOut`. */
+export function spaced(word: string): string {
+  return word.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+}
+
+export function pairs(labels: Readonly<Record<string, string>> = {}): string {
+  return Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(', ');
+}
+
+/** Text where the bytes are UTF-8, else the bytes. */
+export function decoded(base64: string): string | Uint8Array {
+  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return bytes;
+  }
+}

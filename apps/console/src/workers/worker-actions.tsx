@@ -1,0 +1,52 @@
+import { path, withQuery } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Worker } from '../api/types.js';
+import { Action } from '../parts/action.js';
+import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
+import { Field, useFields } from '../parts/fields.js';
+import { parseDuration } from '../text/durations.js';
+
+const set = (workerId: string, body: object) => change('PUT', path`/v1/workers/${workerId}/scheduling`, body);
+
+export function WorkerActions({ workerId, state, scheduling }: Worker) {
+  if (!may('setWorkerScheduling')) return null;
+  const cordon = (
+    <ReasonDialog
+      title={`Cordon ${workerId}`}
+      confirm="Cordon it"
+      run={(reason) => set(workerId, { scheduling: 'cordoned', reason })}
+    >
+      It gets no new jobs. Those that run go on.
+    </ReasonDialog>
+  );
+  return (
+    <>
+      {scheduling !== 'active' && <Action run={() => set(workerId, { scheduling: 'active' })}>Take back</Action>}
+      {state === 'online' && scheduling === 'active' && <Opens dialog={cordon}>Cordon</Opens>}
+      {state === 'online' && scheduling !== 'draining' && <Opens dialog={<Drain workerId={workerId} />}>Drain</Opens>}
+    </>
+  );
+}
+
+function Drain({ workerId }: { workerId: string }) {
+  const [{ reason, after }, bind] = useFields({ reason: '', after: '' });
+  const run = async () =>
+    set(workerId, { scheduling: 'draining', reason, evictAfterMs: parseDuration(after, 'Move jobs after') });
+  return (
+    <Dialog title={`Drain ${workerId}`} confirm="Drain it" run={run}>
+      <div class="fields">
+        <Field label="Reason" {...bind('reason')} />
+        <Field
+          label="Move jobs after"
+          placeholder="never"
+          hint="Such as 10m: what still runs then starts anew elsewhere."
+          {...bind('after')}
+        />
+      </div>
+      <p>
+        It gets no new jobs. <a href={withQuery('/placement', { remove: workerId })}>See which keys would move.</a>
+      </p>
+    </Dialog>
+  );
+}

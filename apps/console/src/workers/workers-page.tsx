@@ -1,0 +1,85 @@
+import { useState } from 'preact/hooks';
+import { withQuery } from '../api/paths.js';
+import type { Worker, WorkerList } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Field } from '../parts/fields.js';
+import { Card, Loaded, Page } from '../parts/layout.js';
+import { Badge, Meter } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { parameter } from '../shell/router.js';
+import { number, pairs, size } from '../text/words.js';
+import { WorkerActions } from './worker-actions.js';
+import { rankOf, standingOf, whyAvoided } from './worker-words.js';
+
+const COLUMNS: readonly Column<Worker>[] = [
+  {
+    title: 'Worker',
+    look: 'lead',
+    cell: ({ workerId, host, version }) => (
+      <>
+        <a href={withQuery('/jobs', { worker: workerId })}>{workerId}</a>
+        <small>{[host, version].filter(Boolean).join(' · ')}</small>
+      </>
+    ),
+  },
+  {
+    title: 'State',
+    look: 'bare',
+    cell: (it) => (
+      <>
+        <Badge word={standingOf(it)} />
+        <small>{whyAvoided(it)}</small>
+      </>
+    ),
+  },
+  { title: 'Busy', cell: (it) => it.state === 'online' && <Meter used={it.activeAttempts} of={it.capacity} /> },
+  {
+    title: 'Load',
+    cell: ({ load }) => load && `${load.loadPerProcessor.toFixed(2)} per processor, ${size(load.freeMemoryBytes)} free`,
+  },
+  {
+    title: 'Runs',
+    cell: (it) => (
+      <>
+        {[it.runsExec && 'commands', it.runsHttp && 'requests', ...it.handlers].filter(Boolean).join(', ')}
+        <small>{pairs(it.labels)}</small>
+      </>
+    ),
+  },
+  { title: 'Actions', look: 'buttons', cell: (it) => <WorkerActions {...it} /> },
+];
+
+export function WorkersPage() {
+  const live = useLive<WorkerList>('/v1/workers?includeGone=true', ['workers', 'jobs'], { idleMs: 10_000 });
+  const [text, setText] = useState(parameter('find'));
+  const matches = (it: Worker) =>
+    [it.workerId, it.host, standingOf(it), pairs(it.labels), ...it.handlers]
+      .join(' ')
+      .toLowerCase()
+      .includes(text.toLowerCase());
+  const find = (
+    <Field label="Find a worker" type="search" placeholder="Name, state or label" value={text} set={setText} />
+  );
+  return (
+    <Page title="Workers">
+      <Loaded from={live}>
+        {({ workers }) => (
+          <Card title={summaryOf(workers.filter(({ state }) => state === 'online'))} actions={find}>
+            <Table
+              label="Workers"
+              rows={workers.filter(matches).sort((left, right) => rankOf(left) - rankOf(right))}
+              columns={COLUMNS}
+              keyOf={({ workerId }) => workerId}
+              empty={workers.length > 0 ? 'No worker matches.' : 'No worker has joined yet. Jobs wait until one does.'}
+            />
+          </Card>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function summaryOf(online: readonly Worker[]): string {
+  const sum = (field: 'activeAttempts' | 'capacity') => number(online.reduce((total, it) => total + it[field], 0));
+  return `${number(online.length)} online, running ${sum('activeAttempts')} of ${sum('capacity')}`;
+}

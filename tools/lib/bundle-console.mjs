@@ -1,0 +1,42 @@
+// The console as a coordinator serves it: index.html and assets/NAME-HASH.ext, each with a compressed copy beside it.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { build } from 'esbuild';
+import { ROOT } from './workspace.mjs';
+
+const PROJECT = join(ROOT, 'apps/console');
+/** By the names that index.html has for them in double braces. No lazy chunks: a coordinator that has died serves none. */
+const ENTRIES = { main: 'main.tsx', stream: 'live/shared-worker.ts', style: 'styles/index.css', icon: 'icon.svg' };
+
+/** Builds it into `outdir`, and returns the `inputs` of esbuild's metafile. */
+export async function bundleConsole(outdir) {
+  const { outputFiles, metafile } = await build({
+    entryPoints: Object.entries(ENTRIES).map(([out, file]) => ({ out, in: join(PROJECT, 'src', file) })),
+    entryNames: '[name]-[hash]',
+    outdir: join(outdir, 'assets'),
+    absWorkingDir: ROOT,
+    tsconfig: join(PROJECT, 'tsconfig.lib.json'),
+    loader: { '.svg': 'copy' },
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: ['chrome123', 'firefox124', 'safari17.5'],
+    metafile: true,
+    write: false,
+    logLevel: 'warning',
+  });
+  mkdirSync(join(outdir, 'assets'), { recursive: true });
+  let page = readFileSync(join(PROJECT, 'src/index.html'), 'utf8');
+  for (const { path, contents } of outputFiles) {
+    writeBoth(path, contents);
+    page = page.replace(`{{${basename(path).split('-')[0]}}}`, `/assets/${basename(path)}`);
+  }
+  writeBoth(join(outdir, 'index.html'), page);
+  return metafile.inputs;
+}
+
+function writeBoth(path, contents) {
+  writeFileSync(path, contents);
+  writeFileSync(`${path}.gz`, gzipSync(contents, { level: 9 }));
+}
