@@ -77,12 +77,12 @@ export function findServer(name) {
   }
 }
 
-function programInPath(name) {
+export function programInPath(name) {
   const folders = (process.env.PATH ?? '').split(delimiter).filter(Boolean);
   return folders.map((folder) => join(folder, name)).find(existsSync);
 }
 
-function runs(path, args) {
+export function runs(path, args) {
   return spawnSync(path, args, { stdio: 'ignore', timeout: 30_000 }).status === 0;
 }
 

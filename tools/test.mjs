@@ -1,6 +1,7 @@
 // npm test: everything that is checked, in one run. The last line is `N passed, N failed, N skipped`.
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
+import { findChromium } from './chromium.mjs';
 import { findConsul } from './consul.mjs';
 import { findServer, SERVER_NAMES } from './servers.mjs';
 import { fail, install, requireNode } from './lib/ensure.mjs';
@@ -76,6 +77,7 @@ async function runSteps(chosen) {
     provideConsul();
     provideServers();
   }
+  if (chosen.includes('integration')) provideChromium();
   const wanted = chosen.some((name) => RUN_BUILDS.includes(name)) ? ['build', ...chosen] : chosen;
   const inOrder = async ({ steps, niceness }) => {
     for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
@@ -106,6 +108,12 @@ function provideConsul() {
     if (IN_CI) results.fail(`consul: ${reason}`);
     else results.skip('tests with a real Consul', reason);
   }
+}
+
+/** The tests of the console skip themselves without a browser. */
+function provideChromium() {
+  const { reason } = findChromium();
+  if (reason !== undefined) results.missing.set('chromium', reason);
 }
 
 /** Tests with other real servers find them in the cache, to which this brings them. */

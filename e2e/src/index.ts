@@ -21,3 +21,4 @@ export { until } from './harness/until.js';
 export { Authority } from './harness/authority.js';
 export { failAndKill, failOnce, THREE_RECEIVERS } from './harness/killed-notifier.js';
 export { Receivers } from './harness/receivers.js';
+export { launchChromium, see, Visitor } from './harness/browser.js';

@@ -1,0 +1,234 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { JobSpec } from '@synod/client';
+import type { Browser, Page } from 'playwright-core';
+import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { tokenCluster } from './harness/token-cluster.js';
+import { until, type LocalCluster } from './index.js';
+
+const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
+const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
+const RARELY = { cron: '0 0 29 2 *' };
+const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
+
+/** Has much that no form shows, and values that YAML would read as something else. */
+const ELABORATE: JobSpec = {
+  exec: {
+    ...{ command: 'report', args: ['two words', '007', ''], cwd: '/tmp', stdin: Buffer.of(0xff, 0, 1) },
+    ...{ env: { EMPTY: '', NO: 'false', KEY: 'kept-from-readers', waitMs: '0' }, secretEnv: ['KEY'] },
+    limits: {
+      umask: 0o27,
+      memoryMaxBytes: 2 ** 28,
+      cpuMaxPercent: 150,
+      ulimits: [{ name: 'core', soft: 0, hard: -1 }],
+    },
+  },
+  ...{ labels: { note: 'a: #b' }, priority: -3, killGraceMs: 0, startToCloseTimeoutMs: 90_000 },
+  retry: { maxAttempts: 4, jitterPercent: 0, notRetriedExitCodes: [2] },
+  onFailure: {
+    http: {
+      url: 'http://127.0.0.1/',
+      method: 'POST',
+      body: Buffer.from('a\nb'),
+      expectedStatuses: [{ from: 200, to: 204 }],
+    },
+  },
+};
+
+const itself = chromiumMissing() === undefined ? describe : describe.skip;
+
+itself('console in Chromium (1 coordinator, tokens)', () => {
+  let cluster: LocalCluster;
+  let browser: Browser;
+  let visitor: Visitor;
+  let page: Page;
+  let base: string;
+
+  beforeAll(async () => {
+    cluster = await tokenCluster(1, 1);
+    await cluster.startAll();
+    base = cluster.httpOf('c1');
+    browser = await launchChromium();
+    visitor = await Visitor.of(browser);
+    page = await visitor.open(base, cluster.token);
+  });
+  afterEach(() => expect(visitor.faults.splice(0)).toEqual([]));
+  afterAll(async () => {
+    await browser?.close();
+    await cluster.stop();
+  });
+
+  /** What is wrong with the page, wide and light, and on a phone in the dark. */
+  async function flaws(): Promise<string[]> {
+    await page.locator('[aria-busy]').first().waitFor({ state: 'detached' });
+    const found = (await page.locator('img, b').count()) > 0 ? ['text became markup'] : [];
+    for (const [width, colorScheme] of [
+      [390, 'dark'],
+      [1_440, 'light'],
+    ] as const) {
+      await page.setViewportSize({ width, height: 900 });
+      await page.emulateMedia({ colorScheme });
+      if ((await page.evaluate<number>('document.documentElement.scrollWidth')) > width)
+        found.push(`wider than ${width}`);
+      const check = `axe.run({ preload: false, resultTypes: ['violations'] }).then((it) => it.violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))`;
+      found.push(...(await page.evaluate<string[]>(check)));
+    }
+    return found.map((flaw) => `${page.url()}: ${flaw}`);
+  }
+
+  it('on every page text of users stays text, axe finds nothing, and a phone need not scroll sideways', async () => {
+    const { client } = cluster;
+    const job = { ...sh(`echo '${MARKUP}' ${'x'.repeat(200)}; exit 1`), queue: 'odd', labels: { note: MARKUP } };
+    await client.schedules.set('odd', { ...RARELY, job });
+    await client.wait((await client.schedules.trigger('odd')).jobId ?? '');
+    await client.schedules.pause('odd', { reason: MARKUP });
+    await client.queues.pause('odd', { reason: MARKUP });
+    await client.setWorkerScheduling('w1', { scheduling: 'cordoned', reason: MARKUP });
+    const asked = new Set<string>();
+    page.on('request', (request) => asked.add(new URL(request.url()).origin));
+    const answer = await page.goto(`${base}/placement?add=1&key=${encodeURIComponent(MARKUP)}`);
+    expect(answer?.headers()['content-security-policy']).toContain("default-src 'none'; script-src 'self';");
+    await page.evaluate(AXE);
+    await see(page, MARKUP);
+    const found = await flaws();
+    for (const link of [
+      'Overview',
+      /Newest failure/,
+      'Jobs',
+      'Queues',
+      'odd',
+      'Workers',
+      /^Cluster/,
+      'Schedules',
+      'odd',
+    ]) {
+      await follow(page, link);
+      if (!/Cluster|Schedules/.test(String(link))) await see(page, MARKUP);
+      found.push(...(await flaws()));
+    }
+    await press(page, 'Edit');
+    await fill(page, { 'Time zone': '<b>bold</b>' });
+    await see(page.getByRole('alert'), '<b>bold</b>');
+    found.push(...(await flaws()));
+    await client.setWorkerScheduling('w1', { scheduling: 'active' });
+    expect(found).toEqual([]);
+    expect([...asked]).toEqual([base]);
+  });
+
+  it('a million lines open at their end, scroll back without a gap, and any of them is found', async () => {
+    const { jobId } = await cluster.client.submit(sh('seq 1000001 2000000'));
+    await cluster.client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}`);
+    const log = page.getByRole('log');
+    const numbers = async () => (await log.locator('samp').allTextContents()).map(Number);
+    await see(log, '2000000');
+    await log.hover();
+    const held = await until('the last lines dropped for earlier ones', async () => {
+      await page.mouse.wheel(0, -10_000);
+      const lines = await numbers();
+      return lines.includes(2_000_000) ? undefined : lines;
+    });
+    expect(held).toEqual(Array.from({ length: 800 }, (_, index) => Number(held[0]) + index));
+    await fill(page, { 'Place in the output': '250' });
+    await see(log, '1250001');
+    await fill(page, { 'Search the output': '1777777' });
+    await press(page, 'Search');
+    await see(log, 'In context');
+    expect(await numbers()).toEqual([1_777_777]);
+    await press(log, 'In context');
+    await see(log, '1777776', '1777778');
+    const [download] = await Promise.all([page.waitForEvent('download'), follow(page, 'Download')]);
+    expect(readFileSync(await download.path()).length).toBe(8_000_000);
+  });
+
+  /** Downloads the page's job file, and submits it after something else was done. */
+  async function submitJobFile(meanwhile: () => Promise<unknown>): Promise<void> {
+    await press(page, 'Job file');
+    const [download] = await Promise.all([page.waitForEvent('download'), follow(page, 'Download it')]);
+    const file = join(cluster.directory, download.suggestedFilename());
+    await download.saveAs(file);
+    await confirm(page, 'Close');
+    await meanwhile();
+    const { status, stderr } = await cluster.cli(['submit', file]);
+    if (status !== 0) throw new Error(stderr);
+  }
+
+  it('a schedule keeps what its form does not show, and `synod submit` makes the same of its job file', async () => {
+    const { schedules } = cluster.client;
+    await schedules.set('rich', {
+      ...RARELY,
+      timeZone: 'Asia/Tokyo',
+      jitterMs: 1_500,
+      endAtMs: Date.UTC(2100, 0),
+      job: ELABORATE,
+    });
+    const edited = { ...(await schedules.get('rich')).spec, overlap: 'allowAll' };
+    await page.goto(`${base}/schedules/rich`);
+    await press(page, 'Edit');
+    await page.getByLabel('If one still runs').selectOption('allowAll');
+    await confirm(page, 'Save');
+    expect((await schedules.get('rich')).spec).toEqual(edited);
+    await see(page, 'Run both');
+    await submitJobFile(() => schedules.set('rich', { ...RARELY, job: { ...ELABORATE, priority: 1 } }));
+    expect((await schedules.get('rich')).spec).toEqual(edited);
+  });
+
+  it('so does a queue; and a form does not undo what somebody else has set meanwhile', async () => {
+    const { queues } = cluster.client;
+    const settings = {
+      lostAfterMs: 45_000,
+      rate: { tokens: 5, perMs: 1_500, burst: 9 },
+      placement: 'boundedHash',
+      placementOptions: { loadFactorPercent: 150 },
+    } as const;
+    await page.goto(`${base}/queues/rich`);
+    await press(page, 'Edit');
+    await queues.set('rich', settings);
+    await see(page, '5 in 1500ms');
+    await press(page, 'Save');
+    await see(page.getByRole('alert'), /./);
+    await press(page, 'Close', 'Edit');
+    await fill(page, { 'Jobs at once by key': '3' });
+    await confirm(page, 'Save');
+    await see(page, 'wait for their key');
+    await submitJobFile(() => queues.reset('rich'));
+    expect((await queues.get('rich')).settings).toMatchObject({ ...settings, maxRunningPerKey: 3 });
+  });
+
+  it('a change whose answer is lost is not sent again; the keyboard gets into a dialog and back', async () => {
+    await cluster.client.schedules.set('once', { ...RARELY, overlap: 'allowAll', job: sh('true') });
+    await page.goto(`${base}/schedules/once`);
+    await page.route(/:trigger$/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await page.getByRole('button', { name: 'Run now' }).press('Enter');
+    for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+    await see(page, 'the change may have been made');
+    expect((await cluster.client.schedules.get('once')).ledger).toHaveLength(1);
+    await page.keyboard.press('Escape');
+    expect(await page.locator(':focus').textContent()).toBe('Run now');
+  });
+
+  it('a reader has no button that changes anything, scripts cannot see its token, and it can sign out', async () => {
+    const { token } = await cluster.client.access.createToken({ role: 'reader', name: 'ann' });
+    const { jobId } = await cluster.client.submit({ ...sh('true'), delayMs: 3_600_000 });
+    const reader = await Visitor.of(browser);
+    // As on browsers of some phones: it is live all the same.
+    await reader.context.addInitScript('delete window.SharedWorker');
+    const tab = await reader.open(`${base}/jobs/${jobId}`, token);
+    await see(tab, 'ann: reader', 'Why it waits');
+    expect(await tab.getByRole('main').getByRole('button').allTextContents()).toEqual(['Job file']);
+    expect(await tab.evaluate('[document.cookie, localStorage.length, sessionStorage.length]')).toEqual(['', 0, 0]);
+    await press(tab, 'Sign out');
+    await fill(tab, { Token: 'wrong' });
+    await press(tab, 'Sign in');
+    await see(tab.getByRole('alert'), /token/);
+    expect(await reader.context.cookies()).toEqual([]);
+    await reader.context.close();
+  });
+
+  it('more tabs are live than a browser has connections to one host', async () => {
+    const tabs: Page[] = [];
+    for (let count = 0; count < 6; count += 1) tabs.push(await visitor.open(`${base}/jobs?queue=seen`));
+    await cluster.client.submit({ ...sh('echo seen by all'), queue: 'seen' });
+    for (const tab of tabs) await see(tab, 'echo seen by all');
+  });
+});

@@ -1,0 +1,96 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import { ROOT } from './processes.js';
+
+/** Chromium is to talk to the cluster and to nobody else. */
+const FLAGS = [
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+];
+/** Only ends a wait that would hang. */
+const WAIT_LIMIT_MS = 60_000;
+
+let found: { readonly path: string; readonly missing: string | undefined } | undefined;
+
+function findChromium() {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/chromium.mjs')], {
+    encoding: 'utf8',
+  });
+  return { path: stdout.trim(), missing: status === 0 ? undefined : stderr.trim() };
+}
+
+/** Why there is no Chromium; undefined when there is one. */
+export function chromiumMissing(): string | undefined {
+  return (found ??= findChromium()).missing;
+}
+
+export async function launchChromium(): Promise<Browser> {
+  const { path, missing } = (found ??= findChromium());
+  if (missing !== undefined) throw new Error(missing);
+  // Takes long to load, and most users of the harness need no browser.
+  const { chromium } = await import('playwright-core');
+  return chromium.launch({ executablePath: path, args: FLAGS });
+}
+
+/** One person's browser: tabs that share cookies and a SharedWorker. */
+export class Visitor {
+  /** Uncaught errors, and what the content policy refused. */
+  readonly faults: string[] = [];
+
+  private constructor(readonly context: BrowserContext) {
+    context.setDefaultTimeout(WAIT_LIMIT_MS);
+    context.on('weberror', (thrown) => this.faults.push(String(thrown.error().stack)));
+    context.on('console', (message) => {
+      if (message.text().includes('Content Security Policy')) this.faults.push(message.text());
+    });
+  }
+
+  static async of(browser: Browser, options: BrowserContextOptions = {}): Promise<Visitor> {
+    return new Visitor(
+      await browser.newContext({ viewport: { width: 1_440, height: 900 }, timezoneId: 'UTC', ...options }),
+    );
+  }
+
+  /** A new tab that is live. With a token it signs in first. */
+  async open(url: string, token?: string): Promise<Page> {
+    const page = await this.context.newPage();
+    await page.goto(url);
+    if (token !== undefined) {
+      await fill(page, { Token: token });
+      await press(page, 'Sign in');
+    }
+    await see(page, 'Live from');
+    return page;
+  }
+}
+
+/** Buttons by their names, one after the other. */
+export async function press(within: Page | Locator, ...names: readonly string[]): Promise<void> {
+  for (const name of names) await within.getByRole('button', { name, exact: true }).click();
+}
+
+/** Presses a button of the open dialog, and waits until that has closed. */
+export async function confirm(page: Page, name: string): Promise<void> {
+  await press(page.getByRole('dialog'), name);
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+/** Links by their names, one after the other. */
+export async function follow(within: Page | Locator, ...names: readonly (string | RegExp)[]): Promise<void> {
+  for (const name of names) await within.getByRole('link', { name, exact: true }).first().click();
+}
+
+/** Fields by their labels. */
+export async function fill(within: Page | Locator, values: Readonly<Record<string, string>>): Promise<void> {
+  for (const [label, value] of Object.entries(values)) await within.getByLabel(label, { exact: true }).fill(value);
+}
+
+/** Waits until each text is shown. */
+export async function see(within: Page | Locator, ...texts: readonly (string | RegExp)[]): Promise<void> {
+  for (const text of texts) await within.getByText(text).filter({ visible: true }).first().waitFor();
+}

@@ -1,0 +1,75 @@
+// node tools/chromium.mjs: prints the path of a Chromium for the tests of the console. Status 3, and the reason on stderr, when none is to be had.
+// Looked for in CHROMIUM_BIN, the PATH and the cache, and then fetched from the package archive of this system, without installing it.
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { aptIn, unpackAll } from './lib/apt.mjs';
+import { ROOT } from './lib/workspace.mjs';
+import { programInPath, runs } from './servers.mjs';
+
+const CACHE = join(ROOT, 'node_modules/.cache/synod/chromium');
+const SHELL = 'chromium-headless-shell';
+const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
+
+/** `{ path }`, or `{ reason }` why there is none. */
+export function findChromium() {
+  const works = (path) => path !== undefined && runs(path, ['--version']);
+  const { CHROMIUM_BIN: given } = process.env;
+  if (given) return works(given) ? { path: given } : { reason: `CHROMIUM_BIN is ${given}, which does not run` };
+  const inPath = NAMES.map(programInPath).find(works);
+  if (inPath !== undefined) return { path: inPath };
+  const path = join(CACHE, SHELL);
+  try {
+    if (!existsSync(path)) fetchChromium();
+    return works(path) ? { path } : { reason: 'the fetched Chromium does not run here' };
+  } catch (error) {
+    const why = String(error.stderr || error.message)
+      .trim()
+      .split('\n')
+      .at(-1);
+    return { reason: `no Chromium in the PATH, and fetching it failed: ${why}` };
+  }
+}
+
+/** With the libraries that this system lacks, and a font: without one no text has a size. */
+function fetchChromium() {
+  const work = mkdtempSync(join(tmpdir(), 'synod-chromium-'));
+  mkdirSync(join(CACHE, '..'), { recursive: true });
+  const aside = mkdtempSync(`${CACHE}-`);
+  try {
+    const apt = aptIn(work);
+    const plan = String(apt('install', '--simulate', '--no-install-recommends', SHELL));
+    // Lines of upgrades have the old version in brackets behind the name.
+    const missing = [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
+    apt('download', ...new Set([SHELL, 'chromium-common', 'fonts-liberation', ...missing]));
+    unpackAll(work, aside);
+    const fonts = `<fontconfig><dir>${CACHE}/usr/share/fonts</dir><cachedir>${CACHE}/font-cache</cachedir></fontconfig>\n`;
+    writeFileSync(join(aside, 'fonts.conf'), fonts);
+    writeFileSync(join(aside, SHELL), startScript(), { mode: 0o755 });
+    // Renamed into place, so that another reader sees all of it or nothing.
+    if (!existsSync(CACHE)) renameSync(aside, CACHE);
+  } finally {
+    for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function startScript() {
+  const libraries = readdirSync('/usr/lib')
+    .filter((name) => name.endsWith('-gnu'))
+    .flatMap((name) => [`lib/${name}`, `usr/lib/${name}`, `usr/lib/${name}/pulseaudio`]);
+  return `#!/bin/sh
+export LD_LIBRARY_PATH="${['usr/lib/chromium', ...libraries].map((folder) => join(CACHE, folder)).join(':')}"
+export FONTCONFIG_FILE="${CACHE}/fonts.conf"
+exec "${CACHE}/usr/lib/chromium/${SHELL}" "$@"
+`;
+}
+
+if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
+  const { path, reason } = findChromium();
+  if (path) process.stdout.write(`${path}\n`);
+  else {
+    process.stderr.write(`${reason}\n`);
+    process.exitCode = 3;
+  }
+}
