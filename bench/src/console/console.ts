@@ -1,0 +1,65 @@
+import { launchChromium, LocalCluster } from '@synod/e2e';
+import { runJobs } from '../life/run-jobs.js';
+import { startHandlers } from '../programs.js';
+import type { Row } from '../report.js';
+import { measureCpu } from './cpu-share.js';
+import { measureFirstPage } from './first-page.js';
+import { measureFlood } from './flood.js';
+import { measureLargeLog } from './large-log.js';
+import { Recording } from './recording.js';
+import type { Browser } from 'playwright-core';
+
+const HANDLER_CAPACITY = 4_000;
+const BATCH = 100;
+const MAX_UNENDED = 10_000;
+/** Four events each. */
+const RECORDED_JOBS = 2_500;
+
+export interface ConsoleOptions {
+  /** In the cluster when the first page is opened, and of each run for the CPU figure. */
+  readonly jobs?: number | undefined;
+  /** Of the CPU figure; 0 leaves it out. */
+  readonly rounds?: number | undefined;
+  /** Size of the large log; 0 leaves it out. */
+  readonly logMib?: number | undefined;
+}
+
+/** The console in Chromium: its first page, a flood of events, what it costs the cluster, and a large log. */
+export async function measureConsole({ jobs = 100_000, rounds = 5, logMib = 1_024 }: ConsoleOptions = {}): Promise<
+  Row[]
+> {
+  const browser = await launchChromium();
+  const recording = await Recording.start();
+  try {
+    const figures = [
+      ...(await withCluster(browser, recording, jobs, rounds)),
+      ...(await measureFlood(browser, recording)),
+      ...(logMib > 0 ? await measureLargeLog(browser, logMib) : []),
+    ];
+    return figures.map((figure) => ({ scenario: 'console', ...figure }));
+  } finally {
+    recording.close();
+    await browser.close();
+  }
+}
+
+async function withCluster(browser: Browser, recording: Recording, jobs: number, rounds: number) {
+  const cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+  const handlers = await startHandlers(cluster.addresses, HANDLER_CAPACITY);
+  const run = (count: number) => runJobs(cluster.client, count, BATCH, { maxUnended: MAX_UNENDED });
+  const base = cluster.httpOf('c1');
+  try {
+    await run(jobs);
+    const finished = await measureFirstPage(browser, base, `${jobs} finished jobs`);
+    await recording.record(browser, base, () => run(RECORDED_JOBS));
+    const cpu = rounds > 0 ? await measureCpu(browser, cluster, rounds, () => run(jobs)) : [];
+    for (let sent = 0; sent < jobs; sent += MAX_UNENDED)
+      await cluster.client.submitMany(
+        Array.from({ length: Math.min(MAX_UNENDED, jobs - sent) }, () => ({ handler: { handler: 'unserved' } })),
+      );
+    return [...finished, ...(await measureFirstPage(browser, base, `and ${jobs} ready jobs`)), ...cpu];
+  } finally {
+    await handlers.stop();
+    await cluster.stop();
+  }
+}

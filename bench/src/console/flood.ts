@@ -1,0 +1,35 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { see, Visitor } from '@synod/e2e';
+import type { Browser } from 'playwright-core';
+import type { Figure } from './figure.js';
+import type { Recording } from './recording.js';
+
+const WATCHED_MS = 15_000;
+const OBSERVE = `window.long = [];
+  new PerformanceObserver((list) => long.push(...list.getEntries())).observe({ type: 'longtask' })`;
+/** Ends with a long task of its own: an observer that sees nothing at all must not pass. */
+const COUNT = `new Promise((resolve) => setTimeout(() => {
+  const before = long.length;
+  for (const end = performance.now() + 60; performance.now() < end; );
+  setTimeout(() => resolve(long.length > before ? before : NaN), 500);
+}))`;
+
+/** Tasks over 50 ms on the page's thread, once it is loaded, while 10,000 events a second arrive. */
+export async function measureFlood(browser: Browser, recording: Recording): Promise<Figure[]> {
+  const figures: Figure[] = [];
+  for (const isShared of [true, false]) {
+    const visitor = await Visitor.of(browser);
+    if (!isShared) await visitor.context.addInitScript('delete window.SharedWorker');
+    const page = await visitor.open(recording.base);
+    await see(page, 'Median wait', 'noop');
+    await page.evaluate(OBSERVE);
+    const { sentEvents, listsServed } = recording;
+    await pause(WATCHED_MS);
+    const rate = Math.round((1_000 * (recording.sentEvents - sentEvents)) / WATCHED_MS);
+    const note = `${rate} events/s for ${WATCHED_MS / 1_000} s; ${recording.listsServed - listsServed} lists drawn`;
+    const metric = `tasks over 50 ms, stream in ${isShared ? 'the shared worker' : 'the tab'}`;
+    figures.push({ metric, value: await page.evaluate<number>(COUNT), unit: 'tasks', note, atMost: 0 });
+    await visitor.context.close();
+  }
+  return figures;
+}
