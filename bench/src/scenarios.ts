@@ -1,6 +1,7 @@
 import { measureAgents } from './agents.js';
 import { measureBacklog } from './backlog/backlog.js';
 import { measureChurn } from './churn.js';
+import { measureConsole } from './console/console.js';
 import { measureDisaster } from './disaster.js';
 import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
@@ -86,6 +87,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',
     byDefault: false,
     measure: measureFailover,
+  },
+  console: {
+    summary: 'the console in Chromium: first page, a flood of events, CPU, a log of 1 GiB',
+    byDefault: false,
+    measure: ({ jobs, rounds, outputMib }) => measureConsole({ jobs, rounds, logMib: outputMib }),
   },
   notifications: {
     summary: 'a failing schedule told of by webhook, Slack and mail, also while the leader is killed',

@@ -26,7 +26,7 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   const stops = stop === undefined ? [] : [stop];
   const ask = (at: string, ends: readonly AbortSignal[]) => {
     const work = () => send<Answer>(at + path, init, ends);
-    return path === '/v1/cluster' ? work() : inTurn(work);
+    return path === '/v1/cluster?brief=true' ? work() : inTurn(work);
   };
   try {
     return await ask(origin, [...stops, left.signal]);

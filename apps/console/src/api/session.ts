@@ -25,7 +25,7 @@ export async function signIn(token: string): Promise<void> {
   const init = { method: 'POST', headers: { authorization: `Bearer ${token}` } };
   await findCoordinator();
   await send(`${current.peek()}/v1/session`, init);
-  learnMembers((await read<Cluster>('/v1/cluster')).members);
+  learnMembers((await read<Cluster>('/v1/cluster?brief=true')).members);
   await atOthers(init);
   notSignedOutAt.value = [];
   tabs.postMessage(true);

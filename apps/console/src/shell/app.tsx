@@ -49,7 +49,7 @@ function Console() {
 }
 
 async function loadCluster(stop: AbortSignal): Promise<Cluster> {
-  const cluster = await read<Cluster>('/v1/cluster', stop);
+  const cluster = await read<Cluster>('/v1/cluster?brief=true', stop);
   learnMembers(cluster.members);
   return cluster;
 }

@@ -51,17 +51,17 @@ const PEER_DEADLINE_MS = 1_000;
 
 export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers<(typeof services)['ClusterService']> {
   return {
-    getMemberStatus: unary(() => {
+    getMemberStatus: unary(({ brief }) => {
       const own = modules.own();
       const { clusterId, ownBackups } = modules;
-      return { clusterId, leaderId: own.leader ?? '', member: ownMember(modules, own), backup: ownBackups() };
+      return { clusterId, leaderId: own.leader ?? '', member: ownMember(modules, own, brief), backup: ownBackups() };
     }),
-    getClusterStatus: unary(async () => {
-      const others = await Promise.all(modules.peers().map((peer) => peerStatus(modules, peer)));
+    getClusterStatus: unary(async ({ brief }) => {
+      const others = await Promise.all(modules.peers().map((peer) => peerStatus(modules, peer, brief)));
       const own = modules.own();
       const learners = modules.learners();
       const ownBackups = { id: modules.coordinatorId, backup: modules.ownBackups() };
-      const members = [ownMember(modules, own), ...others.map(({ member }) => member)]
+      const members = [ownMember(modules, own, brief), ...others.map(({ member }) => member)]
         .map((member) => (learners.includes(member.id ?? '') ? { ...member, learner: true } : member))
         .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
       const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
@@ -181,13 +181,14 @@ interface PeerStatus {
 async function peerStatus(
   modules: ClusterServiceModules,
   { id, address }: { readonly id: string; readonly address: string },
+  brief: boolean,
 ): Promise<PeerStatus> {
   const unreachable = (problem: string): PeerStatus => {
     return { id, member: { id, address, happy: false, problem }, backup: null };
   };
   try {
     const options = { deadlineMs: PEER_DEADLINE_MS };
-    const { clusterId, member, backup } = await callUnary(modules.client(id), 'getMemberStatus', {}, options);
+    const { clusterId, member, backup } = await callUnary(modules.client(id), 'getMemberStatus', { brief }, options);
     if (clusterId !== modules.clusterId) return unreachable('belongs to another cluster');
     return member === null ? unreachable('unreachable') : { id, member, backup };
   } catch (error) {

@@ -67,7 +67,7 @@ const DISK_STATES = {
 } as const;
 
 /** This coordinator, as its status calls tell it. */
-export function ownMember(identity: OwnIdentity, own: OwnStatus): WireMemberInput {
+export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false): WireMemberInput {
   const { replica, snapshot } = own;
   const clockOffsetMs = clockOffset(own);
   const clockDiffers = Math.abs(clockOffsetMs ?? 0) > DEFAULT_REPLICA_OPTIONS.maxClockSkewMs;
@@ -79,7 +79,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus): WireMemberInpu
     role: ROLES[own.role],
     appliedSlot: String(own.appliedSlot),
     chosenThroughSlot: String(replica?.chosenThroughSlot ?? 0),
-    stateHash: own.stateHash,
+    stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
     // It serves on over the connections that it has.

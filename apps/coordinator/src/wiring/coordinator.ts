@@ -359,7 +359,7 @@ function buildHttpDoor(
       const { clusterId, member } = await callUnary(
         modules.transport.clusterClient(id),
         'getMemberStatus',
-        {},
+        { brief: true },
         { deadlineMs },
       );
       return clusterId === context.clusterId ? (member?.httpAddress ?? '') : '';

@@ -354,7 +354,10 @@ export function ownStatus(modules: ServerModules): OwnStatus {
     ...{ role, leader, ballot },
     httpAddress: modules.ownUrl()?.split('://')[1],
     appliedSlot: state.appliedSlot,
-    stateHash: state.stateHash(),
+    // Most who ask don't read it.
+    get stateHash() {
+      return state.stateHash();
+    },
     logBytes: log.stats().bytesOnDisk,
     featureLevel: state.view.featureLevel,
     maxFeatureLevel: modules.featureLevel,

@@ -4722,7 +4722,12 @@ const schema: unknown = {
               }
             },
             "GetClusterStatusRequest": {
-              "fields": {}
+              "fields": {
+                "brief": {
+                  "type": "bool",
+                  "id": 1
+                }
+              }
             },
             "GetClusterStatusResponse": {
               "fields": {
@@ -4809,7 +4814,12 @@ const schema: unknown = {
               }
             },
             "GetMemberStatusRequest": {
-              "fields": {}
+              "fields": {
+                "brief": {
+                  "type": "bool",
+                  "id": 1
+                }
+              }
             },
             "GetMemberStatusResponse": {
               "fields": {

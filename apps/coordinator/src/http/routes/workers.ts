@@ -47,6 +47,7 @@ const PLACEMENT: readonly UnaryRoute[] = [
 const CLUSTER: readonly UnaryRoute[] = [
   {
     ...{ method: 'GET', path: '/v1/cluster', tag: 'cluster', service: 'ClusterService', rpc: 'getClusterStatus' },
+    inQuery: ['brief'],
     summary: 'The coordinators, who leads, and what is wrong with whom',
   },
   {

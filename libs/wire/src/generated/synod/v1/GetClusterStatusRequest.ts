@@ -2,7 +2,9 @@
 
 
 export interface GetClusterStatusRequest {
+  'brief'?: (boolean) | undefined;
 }
 
 export interface GetClusterStatusRequest__Output {
+  'brief': (boolean);
 }

@@ -2,7 +2,9 @@
 
 
 export interface GetMemberStatusRequest {
+  'brief'?: (boolean) | undefined;
 }
 
 export interface GetMemberStatusRequest__Output {
+  'brief': (boolean);
 }
