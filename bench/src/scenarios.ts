@@ -1,4 +1,5 @@
 import { measureAgents } from './agents.js';
+import { measureArray } from './array.js';
 import { measureBacklog } from './backlog/backlog.js';
 import { measureChurn } from './churn.js';
 import { measureConsole } from './console/console.js';
@@ -62,6 +63,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a million jobs, 10,000 at a time, beside a burst of 10,000: rate and memory as it goes on',
     byDefault: false,
     measure: measureSustained,
+  },
+  array: {
+    summary: 'an array of a million beside jobs in batches of 100; another whose leader is killed',
+    byDefault: false,
+    measure: measureArray,
   },
   peers: {
     summary: 'the same jobs by Synod, BullMQ, graphile-worker and pg-boss, in turn',

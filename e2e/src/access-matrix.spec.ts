@@ -14,7 +14,7 @@ const READER = [
   ...OF_NO_QUEUE,
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue listQueues showPlacement simulatePlacement
-  countJobs getStats getJobLines getCalendar listNotifications`),
+  planJobs countJobs getStats getJobLines getCalendar listNotifications`),
 ];
 const SUBMITTER = [
   ...READER,

@@ -3,7 +3,7 @@
 import protobuf from 'protobufjs';
 
 /** What the client library reads, with all messages inside. */
-const READ = `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification
+const READ = `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
   GetCallerResponse GetAccessReportResponse AuditRecord`.split(/\s+/);
@@ -22,6 +22,8 @@ const ALWAYS_THERE = {
   JobSpec: ['queue'],
   ExecTask: ['command', 'args'],
   ExecLimits: [],
+  Step: ['name', 'job'],
+  ArraySpec: [],
   HandlerTask: ['handler', 'payload'],
   HttpTask: ['url', 'method'],
   RetryPolicy: ['maxAttempts', 'maxMs', 'notRetriedExitCodes', 'notRetriedErrors'],

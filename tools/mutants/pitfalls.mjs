@@ -24,4 +24,6 @@ export const PITFALLS = Object.freeze({
   P22: 'a limit of a queue is exceeded, or never freed',
   P23: 'a firing of a schedule is lost or doubled',
   P24: 'a group that was recovered or restored lacks what was kept, or mixes with what it was before',
+  P25: 'a step or an index runs out of turn, twice or never',
+  P26: 'resources of a worker are oversold, or never freed',
 });

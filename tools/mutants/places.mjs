@@ -6,6 +6,7 @@
  */
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
 export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', share: 0.1 });
+export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', share: 0.05 });
 
 /** The same without faults: nothing is injected, links and clocks are perfect, and it is seen from outside. */
 export const FAULT_FREE_SIMULATOR = Object.freeze({ kind: 'faultFreeSimulator', world: 'consensus', share: 1 });

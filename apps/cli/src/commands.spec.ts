@@ -14,6 +14,11 @@ const withJob = async () => {
   };
   await cli.run('submit', '--', 'true');
 };
+const withWorkflow = async () => {
+  await withJob();
+  const parts = { size: 1, failed: 1, steps: [{ name: 'load', state: 'PART_STATE_FAILED' }] };
+  Object.assign(cli.cluster.jobs.get('j1') ?? {}, { state: 'JOB_STATE_FAILED', parts });
+};
 const withQueue = { queue: 'mail', revision: 3 };
 
 interface Row {
@@ -57,6 +62,9 @@ const ROWS: Readonly<Record<string, Row>> = {
   'notify test': { text: /ops +mailto:ops@example.org +sent/, json: [{ name: 'ops', error: '' }] },
   'notify redrive': { text: '2 messages are sent again', json: { redriven: 2 } },
   'notify delete': { text: 'notification ops is deleted', json: { name: 'ops' } },
+  plan: { text: /1 of 2 +starts: at once/, json: [{ outcome: 'starts', runs: 1 }] },
+  'workflow graph': { before: withWorkflow, text: 'load  failed', json: { steps: [{ name: 'load' }] } },
+  'workflow retry': { before: withWorkflow, text: 'job j1 runs again', json: { retried: true } },
   'queue list': { text: /QUEUE +STATE/, json: [withQueue] },
   'queue show': { text: 'paused (server moves)', json: withQueue },
   'queue set': { text: 'mail', json: { queue: 'mail' } },

@@ -65,7 +65,13 @@ const OPTIONS = {
   ...{ killGraceMs: 0, maxLostAttempts: 2, priority: -5, delayMs: 86_400_000, runAtMs: 1_800_000_000_123 },
   ...{ expiresAtMs: 300_000_000_000_000, scheduleToStartTimeoutMs: 61_000, retry: RETRY, limitKey: 'customer' },
   onFailure: { exec: { command: 'mail', args: [] } },
+  ...{ array: { size: 9, maxRunning: 2, maxFailed: 1 }, broadcast: true, waitForWorker: true },
+  ...{ resources: { cpu: 0.5, memory: 2 ** 30 }, constraints: ['os != windows'] },
 } satisfies JobOptions;
+const STEPS = [
+  { name: 'a', job: { exec: EXEC, queue: 'default' }, items: ['007', '{"n":1}'] },
+  { name: 'b', job: { http: HTTP }, needs: { a: 'finished' }, when: 'a.length > 0', forEach: 'a' },
+] as const;
 const SETTINGS = {
   ...{ maxRunning: 4, maxRunningPerKey: 1, rate: { tokens: 10, perMs: 1_500, burst: 20 }, lostAfterMs: 30_000 },
   ...{ placement: 'powerOfChoices' as const, placementOptions: PLACEMENT },
@@ -87,7 +93,7 @@ describe('an exported file', () => {
       messageShape(message)
         .fields.map(({ name }) => name)
         .sort();
-    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0 };
+    const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, workflow: 0 };
     const all = { JobSpec: job, ExecTask: EXEC, ExecLimits: LIMITS, HttpTask: HTTP, RetryPolicy: RETRY };
     const others = {
       PlacementOptions: PLACEMENT,
@@ -101,6 +107,7 @@ describe('an exported file', () => {
 
   it.each<[string, JobSpec]>([
     ['a command with all that it may have', { ...OPTIONS, exec: EXEC }],
+    ['a workflow', { queue: 'mail', workflow: { steps: STEPS } }],
     ['a request', { ...OPTIONS, http: HTTP }],
     ['a request by its address alone', { http: { url: 'https://h/p?q=1#f' } }],
     ['a handler', { handler: { handler: 'resize', payload: Buffer.from('{"n": 1}') } }],

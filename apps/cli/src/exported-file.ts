@@ -1,4 +1,13 @@
-import type { JobSpec, Queue, QueueSettings, RateLimit, Schedule, ScheduleSpec, ScheduleTiming } from '@synod/client';
+import type {
+  JobSpec,
+  Queue,
+  QueueSettings,
+  RateLimit,
+  Schedule,
+  ScheduleSpec,
+  ScheduleTiming,
+  StepSpec,
+} from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { messageShape, type FieldShape } from '@synod/wire';
 import { taskFields } from './exported-tasks.js';
@@ -72,14 +81,22 @@ function timingFields(timing: ScheduleTiming): Fields {
 }
 
 function jobFields(job: JobSpec): Fields {
-  const { exec: _exec, http: _http, handler: _handler, queue, ...options } = job;
+  const { exec: _exec, http: _http, handler: _handler, workflow, queue, ...options } = job;
   const own = {
     placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
     retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
     onFailure: (value: unknown) => jobFields(value as JobSpec),
   };
   const where = queue === undefined || queue === 'default' ? {} : { queue };
-  return { ...taskFields(job), ...fieldsOf('JobSpec', { ...where, ...options }, own) };
+  return {
+    ...(workflow === undefined ? taskFields(job) : { jobs: workflow.steps.map(stepFields) }),
+    ...fieldsOf('JobSpec', { ...where, ...options }, own),
+  };
+}
+
+/** With its queue even where that is the default: it would inherit its workflow's. */
+function stepFields({ job, items, ...step }: StepSpec): Fields {
+  return { ...step, ...(items && { forEach: items }), ...jobFields(job), ...(job.queue && { queue: job.queue }) };
 }
 
 type Writer = (value: unknown) => unknown;

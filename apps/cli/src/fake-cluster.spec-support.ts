@@ -122,6 +122,9 @@ export class FakeCluster {
       }),
       ...JOB_SET_ANSWERS,
       explainJob: unary(async () => this.explained),
+      planJobs: unary(async () => ({
+        jobs: [{ runs: 1, outcome: 'starts', message: 'at once', workers: { online: 2, fitting: 1 } }],
+      })),
       checkFence: unary(async ({ jobId, fencingToken }) => {
         const { state, attempts } = this.find(jobId);
         const newestToken = attempts?.at(-1)?.fencingToken;

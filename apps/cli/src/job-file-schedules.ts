@@ -31,7 +31,7 @@ export type JobReader = (job: unknown, place: FilePlace) => JobSpec;
 const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
 const KEYS: readonly string[] = [
   ...['cron', 'timeZone', 'dst', 'every', 'offset', 'jitter', 'overlap', 'catchUp', 'window', 'from', 'until'],
-  ...['paused', 'job', ...keysOf('ScheduleSpec').filter((key) => key !== '')],
+  ...['paused', 'job', 'jobs', ...keysOf('ScheduleSpec').filter((key) => key !== '')],
 ];
 
 /**
@@ -52,12 +52,16 @@ export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: J
 export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReader): ScheduleDefinition {
   if (!isFields(fields)) throw malformed(at, 'needs a mapping');
   refuseUnknown(fields, KEYS, at);
-  const { job, timing, ...rules } = fields;
-  if (job === undefined) throw malformed(at, 'has no job: say what it runs');
+  const { job, jobs, timing, ...rules } = fields;
+  if (job === undefined && jobs === undefined) throw malformed(at, 'has no job: say what it runs');
+  needsOne(fields, ['job', 'jobs'], at);
   const twice = timing === undefined ? undefined : WHEN.find((key) => rules[key] !== undefined);
   if (twice !== undefined) throw malformed(at.at(twice, ''), `has timing, and ${twice} beside it: give one of them`);
   const spec = rulesOf({ ...rules, ...besideJob(timing ?? {}, at) }, at);
-  return { ...spec, job: parseJob(job, at.at('job')) } as ScheduleDefinition;
+  return {
+    ...spec,
+    job: job === undefined ? parseJob({ jobs }, at) : parseJob(job, at.at('job')),
+  } as ScheduleDefinition;
 }
 
 /** The same in the forms of the client, `{cron, timeZone}`, and of HTTP's answers, `{cron: {expression, timeZone}}`. */

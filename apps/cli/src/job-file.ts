@@ -21,6 +21,8 @@ import { parseNotifications } from './job-file-notifications.js';
 import type { NotificationOfFile } from './job-file-notifications.js';
 import { parseSchedules } from './job-file-schedules.js';
 import type { ScheduleOfFile } from './job-file-schedules.js';
+import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './job-file-steps.js';
+import type { ListedJob } from './job-file-steps.js';
 import { parseExec, parseHttp } from './job-file-tasks.js';
 import { bytesOrJson } from './json-text.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
@@ -30,7 +32,30 @@ import type { QueueOfFile } from './job-file-queues.js';
 /** A first word of this form is a file of jobs, not a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
 
-const JOB_KEYS: readonly string[] = ['exec', 'http', 'handler', 'payload', 'secretPayload', ...keysOf('JobSpec')];
+const JOB_KEYS: readonly string[] = [
+  'exec',
+  'http',
+  'handler',
+  'payload',
+  'secretPayload',
+  ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
+  'jobs',
+  ...STEP_KEYS,
+];
+
+/** Beside `jobs` that are a workflow: what is said of the whole. */
+const WORKFLOW_KEYS: readonly string[] = [
+  'name',
+  'queue',
+  'labels',
+  'workerLabels',
+  'priority',
+  'timeout',
+  'delay',
+  'runAt',
+  'onFailure',
+  'waitForWorker',
+];
 
 /** Keys of a document that is more than jobs. */
 const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
@@ -67,7 +92,9 @@ export function parseJobFile(text: string, name: string): JobFile {
     if (value === null) continue;
     const place = new FilePlace(name, document);
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
-    if (isWhole) refuseUnknown(value, [...WHOLE_KEYS, ...KEY_FIELDS], place);
+    const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
+    const areSteps = isWorkflow(listed);
+    if (isWhole) refuseUnknown(value, [...WHOLE_KEYS, ...KEY_FIELDS, ...(areSteps ? WORKFLOW_KEYS : [])], place);
     if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
       if (key !== undefined)
         throw malformed(place.at(KEY_FIELDS[0], ''), 'has a second idempotencyKey: one is for all of its jobs');
@@ -78,17 +105,20 @@ export function parseJobFile(text: string, name: string): JobFile {
       notifications.push(...parseNotifications(value['notifications'], place.at('notifications')));
     if (isWhole && value['schedules'] !== undefined)
       schedules.push(...parseSchedules(value['schedules'], place.at('schedules'), parseJob));
-    const listed = isWhole ? (value['jobs'] ?? []) : value;
-    const placeOfJobs = isWhole ? place.at('jobs', '') : place;
-    const count = jobs.length + (Array.isArray(listed) ? listed.length : 1);
+    if (areSteps) {
+      jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow: parseWorkflow(listed, place, parseJob) });
+      places.push(place);
+      continue;
+    }
+    const count = jobs.length + listed.length;
     if (count > SUBMIT_MAX_JOBS)
       throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
-    for (const [index, job] of (Array.isArray(listed) ? listed : [listed]).entries()) {
+    for (const { fields: job, place: at } of listed) {
       if (isShownSchedule(job)) {
-        schedules.push(parseShownSchedule(job, listed === job ? placeOfJobs : placeOfJobs.at(index, '')));
+        schedules.push(parseShownSchedule(job, at));
         continue;
       }
-      const placeOfJob = (listed === job ? placeOfJobs : placeOfJobs.at(index, '')).called(`job ${jobs.length + 1}`);
+      const placeOfJob = at.called(`job ${jobs.length + 1}`);
       jobs.push(parseJob(job, placeOfJob));
       places.push(placeOfJob);
     }
@@ -107,6 +137,11 @@ export function parseJobFile(text: string, name: string): JobFile {
   };
 }
 
+/** A document without the key `jobs`: a list, or one job. */
+function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
+  return Array.isArray(value) ? listedJobs(value, place) : [{ fields: value, place }];
+}
+
 function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePlace) {
   if (idempotencyKey === undefined) throw malformed(place, 'has an idempotencyKeyLifetime without an idempotencyKey');
   return {
@@ -120,14 +155,26 @@ function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePl
 
 function parseJob(job: unknown, place: FilePlace): JobSpec {
   if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, http or handler');
+  refuseMisplaced(job, place);
   refuseUnknown(job, JOB_KEYS, place);
+  return { ...parseOptions(job, place), ...parseTask(job, place) };
+}
+
+/** A name outside a workflow is a label. */
+function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, ...options } = job;
-  const own = { placementOptions, retry: retryOf, onFailure: parseJob };
-  return { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseTask(job, place) };
+  const own = { placementOptions, retry: retryOf, onFailure: parseJob, ...DEMAND_READERS };
+  const read = messageOf<JobOptions>('JobSpec', options, place, own);
+  if (job['name'] === undefined) return read;
+  return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };
 }
 
 function parseTask(job: Fields, place: FilePlace): JobSpec {
   const { exec, http, handler, payload, secretPayload } = job;
+  if (job['jobs'] !== undefined) {
+    needsOne(job, ['exec', 'http', 'handler', 'jobs'], place);
+    return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };
+  }
   needsOne(job, ['exec', 'http', 'handler'], place);
   if (handler !== undefined) {
     const name = scalar(handler, place.at('handler'));

@@ -14,6 +14,8 @@ import {
   WORDS,
 } from '@synod/wire';
 import { Option, type Command } from 'commander';
+import { addDemandFlags, demandOptions } from './demand-options.js';
+import type { DemandFlags } from './demand-options.js';
 import { CliError, EXIT } from './failure.js';
 import { checked, keyValue } from './flags.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
@@ -32,7 +34,7 @@ export interface PlacementOptionFlags {
  * Flags that `run` and `submit` share, as commander gives them. Those of {@link jobOptions} that nobody else reads have no line here: each is
  * the value of the field whose name it has.
  */
-export interface JobFlags extends LimitFlags, PlacementOptionFlags, SecretFlags {
+export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
   readonly env?: Record<string, string>;
   readonly cwd?: string;
   readonly user?: string;
@@ -110,6 +112,7 @@ export function addJobFlags(command: Command): Command {
     'for how long the key is remembered: 1s to 7d (default 24h)',
     checked('--idempotency-key-lifetime', keyLifetime),
   );
+  addDemandFlags(command);
   return addLimitFlags(command);
 }
 
@@ -238,7 +241,7 @@ export function jobOptions(flags: JobFlags): JobOptions {
 export function plainOptions(flags: JobFlags): JobOptions {
   const given = flags as Readonly<Record<string, unknown>>;
   const said = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
-  return { ...(Object.fromEntries(said) as JobOptions), ...placementOptions(flags) };
+  return { ...(Object.fromEntries(said) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
 }
 
 /** The bytes of a file that a flag names. */

@@ -11,7 +11,7 @@ export function bytesOrJson(value: unknown, place: FilePlace): Buffer {
   return bytesOf(isWhole ? value : jsonText(value, place), place);
 }
 
-function jsonText(value: unknown, place: FilePlace): string {
+export function jsonText(value: unknown, place: FilePlace): string {
   if (value instanceof Literal) return literalText(value, place);
   if (value instanceof Uint8Array) throw malformed(place, 'has bytes, which JSON can’t hold: write a text');
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

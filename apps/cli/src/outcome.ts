@@ -14,6 +14,16 @@ interface JobOutcome {
 function outcomeOf(job: Job): JobOutcome {
   const last = job.attempts.at(-1);
   if (job.state === 'succeeded') return { status: EXIT.ok, line: undefined };
+  if (job.skipped) return { status: EXIT.ok, line: `job ${job.jobId} was skipped: ${job.cancelReason}` };
+  if (job.state === 'failed' && job.parts !== undefined) {
+    return {
+      status: EXIT.failure,
+      line: `job ${job.jobId} has failed: ${job.parts.failure}; see: synod jobs --parent ${job.jobId} --state failed`,
+    };
+  }
+  if (job.state === 'failed' && job.parent !== undefined && !job.cancelRequested && job.cancelReason !== '') {
+    return { status: EXIT.failure, line: `job ${job.jobId} has failed: ${job.cancelReason}` };
+  }
   const why = last !== undefined && last.message !== '' ? `: ${last.message}` : '';
   if (last?.state === 'failed') {
     // A command that was not found, say, had no chance to speak for itself.

@@ -68,20 +68,24 @@ function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offse
 }
 
 function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): JobSpec {
-  const { exec, http, handler, retry: retryBefore, placementOptions, ...kept } = before;
+  const { exec, http, handler, workflow, retry: retryBefore, placementOptions, ...kept } = before;
   const policy = retryPolicy({ ...retryBefore, ...retry });
   // Options go with a policy: those of another would be refused.
   const isPlacedAnew = options.placement !== undefined && options.placement !== before.placement;
   return {
     ...(merged({ ...kept, ...(isPlacedAnew ? {} : filled({ placementOptions })) }, options) as JobOptions),
     ...filled({ retry: policy }),
-    ...editedTask(filled({ exec, http, handler }), tasks, flags),
+    ...editedTask(filled({ exec, http, handler, workflow }), tasks, flags),
   } as JobSpec;
 }
 
 function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlags): Fields {
   const named = KINDS.filter((kind) => tasks[kind][TASKS[kind][0]] !== undefined);
   if (named.length > 1) throw conflict(`${named.map((kind) => TASKS[kind][1]).join(' and ')} exclude each other`);
+  if (before['workflow'] !== undefined && named.length === 0) {
+    if (KINDS.every((it) => Object.keys(tasks[it]).length === 0)) return before;
+    throw conflict('this schedule runs a workflow: change its steps in its file, and submit that');
+  }
   const kind = named[0] ?? KINDS.find((it) => before[it] !== undefined) ?? 'exec';
   const stray = KINDS.find((it) => it !== kind && Object.keys(tasks[it]).length > 0);
   if (stray !== undefined) {

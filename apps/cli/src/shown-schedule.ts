@@ -3,6 +3,7 @@ import { messageShape, type FieldShape } from '@synod/wire';
 import type { FilePlace } from './file-place.js';
 import { flag, integer, isFields, malformed, refuseUnknown, scalar, textMap, type Fields } from './job-file-fields.js';
 import { parseSchedule, type ScheduleOfFile } from './job-file-schedules.js';
+import { parseResources } from './job-file-steps.js';
 
 /** Whether a part of a file is a schedule as `schedule show` and `schedule list` print it for programs, and as HTTP answers with it. */
 export function isShownSchedule(value: unknown): value is Fields {
@@ -34,14 +35,20 @@ function asShown<Message>(message: string, value: unknown, place: FilePlace): Me
     fields.map(({ name }) => name),
     place,
   );
-  const given = fields.filter(({ name }) => value[name] !== undefined && value[name] !== '');
+  const given = fields.filter(
+    ({ name }) => value[name] !== undefined && value[name] !== '' && !(name === 'items' && isEmptyList(value[name])),
+  );
   return Object.fromEntries(
     given.map((field) => [field.name, fieldOf(field, value[field.name], place.at(field.name))]),
   ) as Message;
 }
 
+function isEmptyList(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 0;
+}
+
 function fieldOf(field: FieldShape, value: unknown, place: FilePlace): unknown {
-  if (field.isMap) return textMap(value, place);
+  if (field.isMap) return field.type === 'double' ? parseResources(value, place) : textMap(value, place);
   if (!field.repeated) return itemOf(field, value, place);
   if (!Array.isArray(value)) throw malformed(place, 'needs a list');
   return value.map((item, index) => itemOf(field, item, place.at(index, '')));

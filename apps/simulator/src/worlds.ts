@@ -2,6 +2,7 @@ import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
 import { schedulerWorld } from './scheduler/world.js';
+import { workflowsWorld } from './workflows/world.js';
 import type { World } from './world.js';
 
 const consensus = consensusWorld() as World;
@@ -12,6 +13,7 @@ export const WORLDS: readonly World[] = [
   consensus,
   scheduler,
   rollingRestartWorld(),
+  workflowsWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },
     { world: scheduler, share: 1 },

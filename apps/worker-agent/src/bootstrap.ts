@@ -22,6 +22,8 @@ import { AttemptFiles } from './agent/attempt-files.js';
 import { Discovery, openNodeStore } from './agent/discovery.js';
 import { GuardLink, type GuardListener } from './agent/guard-link.js';
 import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './agent/host-health.js';
+import { hostResources } from './agent/host-resources.js';
+import type { HostResources } from './agent/host-resources.js';
 import { followedCluster, nextIncarnation } from './agent/identity.js';
 import { FileLogReading } from './agent/log-reading.js';
 import { endOrphans } from './agent/orphans.js';
@@ -55,6 +57,7 @@ export async function bootstrap(
   checkOwnIdentity(security, 'agent', options.id);
   followCertificate(security, log);
   const directory = dataDirectory(options.data);
+  const host = hostResources(options, env);
   const rules = await workerRules(options, security, log);
   const problem = closeDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
@@ -75,6 +78,7 @@ export async function bootstrap(
       guardEntry,
       spool,
       rules,
+      host,
       close: async () => {
         await store.close();
         lock.release();
@@ -97,6 +101,7 @@ interface Given {
   readonly guardEntry: string;
   readonly spool: AttemptSpool;
   readonly rules: WorkerRules;
+  readonly host: HostResources;
   readonly close: () => Promise<void>;
 }
 
@@ -147,6 +152,7 @@ function assemble(given: Given): AgentProcess {
     { ...worker, ...facts },
     {
       ...{ agent, heartbeats, log, logs, runsHttp: () => guard.supports('http') },
+      ...{ host: given.host, runsParts: () => guard.supports('results') },
       ...{ onWelcome: () => app.welcomed(), onOutdated: () => app.outdated() },
     },
   );

@@ -48,6 +48,11 @@ const DEFINITIONS = {
     group: 'Work',
   }),
   labels: option.keyValues({ summary: 'Labels that jobs can ask for', group: 'Work' }),
+  resources: option.keyValues({
+    summary:
+      'What jobs can reserve, such as cpu=6,memory=24Gi,gpu=2,matlab=3; cpu, memory and NVIDIA GPUs are found out unless given',
+    group: 'Work',
+  }),
   onStop: option.choice({
     summary:
       'At SIGTERM: "drain" lets what runs end for --stop-timeout, and what may run at most once for up to a day; "end" ends it, so that it runs elsewhere; "keep" leaves it to an agent started in its place',

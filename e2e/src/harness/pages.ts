@@ -18,6 +18,7 @@ export const FOLLOWED = {
     // Last: it kills the leader.
     'README.md',
   ],
+  'workflow-files.spec.ts': ['docs/workflows.md'],
   'troubleshooting.spec.ts': ['docs/troubleshooting.md'],
   'deployment.spec.ts': ['docs/deployment.md'],
   'python-clients.spec.ts': ['docs/clients.md'],

@@ -5,6 +5,7 @@ import {
   readExplainJobResponse,
   readGetClusterStatusResponse,
   readInviteMemberResponse,
+  readPlanJobsResponse,
   readReleaseClusterResponse,
   readRemoveMemberResponse,
   readShowPlacementResponse,
@@ -65,6 +66,7 @@ import type {
 import { JobWaits, type WaitOptions } from './wait.js';
 import { watch } from './watch.js';
 import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './workers.js';
+import type { PlannedJob } from './workflow-types.js';
 
 export interface SynodClientOptions {
   /**
@@ -166,6 +168,16 @@ export class SynodClient {
   ): Promise<SubmitResult> {
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
+    if (spec.workflow !== undefined) {
+      // Coordinators decode this call in slices, so that thousands of steps hold up nobody.
+      const { jobIds, replayed } = await submitUnderKey(
+        this.calls,
+        request.idempotencyKey,
+        patientFor([spec], options),
+        ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
+      );
+      return { jobId: jobIds[0] ?? '', replayed };
+    }
     const { jobId, replayed } = await submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'submitJob', request, once),
     );
@@ -179,7 +191,7 @@ export class SynodClient {
   ): Promise<readonly string[]> {
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
-    const patient = { ...options, enoughMs: specs.length * ENOUGH_MS_A_JOB };
+    const patient = patientFor(specs, options);
     const { jobIds } = await submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
     );
@@ -227,7 +239,8 @@ export class SynodClient {
   /**
    * Runs a job again that has ended, under its id, or ends the wait of one that waits. Rejects with `failedPrecondition` in any other
    * state, and when it ended too long ago; with `aborted` when it hasn't the revision of `ifRevision`. A call that was repeated
-   * because its answer was lost may be told `failedPrecondition` though it took effect.
+   * because its answer was lost may be told `failedPrecondition` though it took effect. Of a workflow or an array it runs what didn't succeed,
+   * or else all; `ID.load` runs that step and those behind it.
    */
   async retry(
     jobId: string,
@@ -243,6 +256,16 @@ export class SynodClient {
   async change(jobId: string, { ifRevision = 0, priority, queue, ...options }: CallOptions & JobChange): Promise<void> {
     const request = { jobId, ifRevision, ...(priority === undefined ? {} : { priority }), queue: queue ?? '' };
     await this.calls.withFailover(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+  }
+
+  /** What submitting these would do now, job by job and step by step. Nothing is submitted. */
+  async plan(specs: readonly JobSpec[], options: CallOptions = {}): Promise<readonly PlannedJob[]> {
+    const request = { specs: specsToWire(specs) };
+    const response = await this.calls.withFailover(
+      ({ jobs }, once) => callUnary(jobs, 'planJobs', request, once),
+      options,
+    );
+    return readPlanJobsResponse(response).jobs;
   }
 
   /** Why a job does not run, and what would start it. */
@@ -429,4 +452,9 @@ export class SynodClient {
     this.waits.close();
     this.calls.channels.close();
   }
+}
+
+function patientFor(specs: readonly JobSpec[], options: CallOptions) {
+  const jobs = specs.reduce((sum, { workflow }) => sum + (workflow?.steps.length ?? 1), 0);
+  return { ...options, enoughMs: jobs * ENOUGH_MS_A_JOB };
 }

@@ -94,6 +94,7 @@ export class FakeCoordinator {
       ...{ countJobs: unimplemented, getStats: unimplemented, getJobLines: unimplemented, resubmitJob: unimplemented },
       ...{ cancelJobs: unimplemented, retryJobs: unimplemented, changeJobs: unimplemented },
       explainJob: unimplemented,
+      planJobs: unimplemented,
       checkFence: unary(async (request) => (behaviour.checkFence ?? fail)(request)),
       watchEvents: serverStream((request, stream) => (behaviour.watch ?? fail)(request, stream, this)),
       getJobLogs: serverStream((request, stream) => (behaviour.logs ?? fail)(request, stream, this)),

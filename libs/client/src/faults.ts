@@ -1,7 +1,12 @@
 import { RpcSetupError, toRpcError } from '@synod/rpc';
 import type { StatusName } from '@synod/wire';
-import { NEEDS_SECRETS_LABEL } from '@synod/wire';
+import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL } from '@synod/wire';
 import { clientError, SynodClientError, type SynodClientErrorCode } from './errors.js';
+
+const NEEDED_FEATURES = {
+  [NEEDS_SECRETS_LABEL]: 'secrets',
+  [NEEDS_PARTS_LABEL]: 'workflows, arrays, resources and constraints',
+};
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   // Nobody here cancelled: a coordinator that stops ends its calls so.
@@ -32,8 +37,9 @@ export function toClientError(error: unknown): SynodClientError {
   if (error instanceof RpcSetupError) return clientError('invalidArgument', error.message, { cause: error });
   const { facts, message } = toRpcError(error);
   const { reason, violations, retryAfterMs } = facts;
-  if (violations?.some(({ field }) => field.endsWith(`worker_labels["${NEEDS_SECRETS_LABEL}"]`))) {
-    const tooOld = 'this coordinator is too old to know of secrets, and has taken nothing: upgrade the cluster';
+  for (const [label, what] of Object.entries(NEEDED_FEATURES)) {
+    if (!violations?.some(({ field }) => field.endsWith(`worker_labels["${label}"]`))) continue;
+    const tooOld = `this coordinator is too old to know of ${what}, and has taken nothing: upgrade the cluster`;
     return clientError('failedPrecondition', tooOld, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
   }
   return clientError(codeOf(facts.status, reason, message), message, {

@@ -136,3 +136,18 @@ export type {
   TokenRequest,
   TokenRole,
 } from './access-types.js';
+export { workflow } from './workflow.js';
+export type { StepOptions, Workflow } from './workflow.js';
+export type {
+  ArraySpec,
+  NeededEnd,
+  Parts,
+  PartState,
+  PlannedJob,
+  Resources,
+  StepSpec,
+  StepStatus,
+  WorkerChoice,
+  WorkerSearch,
+  WorkflowTaskSpec,
+} from './workflow-types.js';

@@ -9,8 +9,8 @@ export class JobFailedError extends SynodClientError {
   constructor(readonly job: Job) {
     const { jobId, state, cancelReason, attempts } = job;
     const last = attempts.at(-1);
-    const cause = state === 'failed' && last !== undefined ? causeOf(last) : undefined;
-    const why = state === 'cancelled' ? cancelReason : (cause?.text ?? '');
+    const cause = state === 'failed' && last !== undefined && last.state !== 'succeeded' ? causeOf(last) : undefined;
+    const why = state === 'cancelled' ? cancelReason : (job.parts?.failure ?? cause?.text ?? cancelReason);
     const tries = state === 'failed' && attempts.length > 1 ? ` after ${attempts.length} attempts` : '';
     const facts = { reason: '', addresses: [], violations: [], retryAfterMs: undefined, idempotencyKey: undefined };
     super(
@@ -38,7 +38,11 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
-  const text = Buffer.from(job.attempts.at(-1)?.result ?? []).toString();
+  return resultValue(Buffer.from(job.attempts.at(-1)?.result ?? []).toString());
+}
+
+/** The same of a result's text. */
+export function resultValue<Result>(text: string): Result {
   if (text === '') return undefined as Result;
   try {
     return JSON.parse(text) as Result;

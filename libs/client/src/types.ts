@@ -1,3 +1,5 @@
+import type { ArraySpec, Parts, Resources, WorkerChoice, WorkerSearch, WorkflowTaskSpec } from './workflow-types.js';
+
 /** Where a job stands. `succeeded`, `failed`, `cancelled` and `expired` are final. */
 export type JobState =
   | 'waiting'
@@ -189,21 +191,38 @@ export interface JobOptions {
   readonly onFailure?: JobSpec;
   /** Jobs of a queue with equal keys share its `maxRunningPerKey`. */
   readonly limitKey?: string;
+  /** It runs once for each index; a number is the size. */
+  readonly array?: ArraySpec | number;
+  /** It runs once on each worker that matches. */
+  readonly broadcast?: boolean;
+  /** What an attempt holds of its worker. */
+  readonly resources?: Resources;
+  /** On labels of workers: `os != windows`, `zone in (a, b)`, `ssd exists`, `driver >= 1.2`. */
+  readonly constraints?: readonly string[];
+  /** Without it, a job with one of the last three is refused when no known worker could hold it. */
+  readonly waitForWorker?: boolean;
 }
 
-/** What to run and how: exactly one of `exec`, `http` and `handler`. */
-export type JobSpec = JobOptions &
-  (
-    | { readonly exec: ExecTaskSpec; readonly handler?: undefined; readonly http?: undefined }
-    | { readonly handler: HandlerTaskSpec; readonly exec?: undefined; readonly http?: undefined }
-    | { readonly http: HttpTaskSpec; readonly exec?: undefined; readonly handler?: undefined }
-  );
+/** What to run and how: exactly one of `exec`, `http`, `handler` and `workflow`. */
+export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'>);
+
+interface Tasks {
+  readonly exec: ExecTaskSpec;
+  readonly handler: HandlerTaskSpec;
+  readonly http: HttpTaskSpec;
+  readonly workflow: WorkflowTaskSpec;
+}
+
+type Only<Kind extends keyof Tasks> = Pick<Tasks, Kind> & {
+  readonly [Other in Exclude<keyof Tasks, Kind>]?: undefined;
+};
 
 /** A job whose handler returns a `Result`, as `defineHandler` makes them. (`~result` is for the type alone, and never there.) */
 export type HandlerJob<Result = unknown> = JobOptions & {
   readonly handler: HandlerTaskSpec;
   readonly exec?: undefined;
   readonly http?: undefined;
+  readonly workflow?: undefined;
   readonly '~result'?: Result;
 };
 
@@ -265,6 +284,13 @@ export interface Job {
   readonly file: string;
   /** The last attempts, oldest first. */
   readonly attempts: readonly Attempt[];
+  /** Of a step or an index: the job that it belongs to, and its name there. */
+  readonly parent?: string | undefined;
+  readonly part?: string | undefined;
+  /** True of a step that was skipped; its state is `cancelled`. */
+  readonly skipped?: boolean | undefined;
+  /** Of a workflow, an array or a broadcast, which have no attempts of their own. */
+  readonly parts?: Parts | undefined;
 }
 
 /** One thing that keeps a job from starting. */
@@ -286,6 +312,10 @@ export interface Explanation {
   readonly summary: string;
   /** Empty: nothing holds it. */
   readonly hindrances: readonly Hindrance[];
+  /** Of a job that waits for a worker. */
+  readonly workers?: WorkerSearch | undefined;
+  /** Of the last assignment of a job with resources or constraints. */
+  readonly choice?: WorkerChoice | undefined;
 }
 
 export interface JobFilter {
@@ -300,6 +330,8 @@ export interface JobFilter {
   readonly schedule?: string;
   /** Only jobs of which an attempt was given to this worker. */
   readonly worker?: string;
+  /** The parts of this workflow or array, in their own order. */
+  readonly parent?: string;
   /** Only jobs that were submitted at this time or later, and before that one. */
   readonly sinceMs?: number;
   readonly untilMs?: number;
@@ -327,6 +359,9 @@ export interface JobEvent {
   readonly message: string;
   /** Of the schedule that it is about, or that submitted the job that is submitted or has ended; else empty. */
   readonly scheduleId: string;
+  /** Of an event about a step or an index. */
+  readonly parent?: string | undefined;
+  readonly part?: string | undefined;
   /** With `jobSubmitted`, as {@link Job} has them. */
   readonly nominalMs: number | undefined;
   readonly submitter: string;
@@ -439,6 +474,9 @@ export interface Worker {
   readonly lostAtMs: number | undefined;
   /** Of a lost worker: how many of its jobs run again elsewhere. */
   readonly movedJobs: number;
+  /** What it offers, and what its attempts hold of that. */
+  readonly resources?: Resources;
+  readonly heldResources?: Resources;
 }
 
 const FINAL_STATES: ReadonlySet<JobState> = new Set<JobState>(['succeeded', 'failed', 'cancelled', 'expired']);

@@ -60,12 +60,22 @@ export class JobWaits {
   /** Resolves with the job when it has ended; survives the loss of coordinators, for as long as it takes. */
   wait(jobId: string, options: WaitOptions): Promise<Job> {
     return unlessGivenUp(this.calls.time, jobId, options, async (signal) => {
-      return (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
+      if (jobId.includes('.')) return this.endOfPart(jobId, signal);
+      const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
+      return isFinal(job.state) ? job : this.endOfPart(`${job.parent}.${job.part}`, signal);
     });
   }
 
   close(): void {
     this.ends.close();
+  }
+
+  /** No event has the name `ID.load`, and some parts end without any. */
+  private async endOfPart(name: string, signal: AbortSignal): Promise<Job> {
+    for (;;) {
+      const job = await getJob(this.calls, name, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });
+      if (isFinal(job.state)) return job;
+    }
   }
 
   private async shortWait(jobId: string, signal: AbortSignal): Promise<Job | undefined> {
@@ -85,12 +95,16 @@ export class JobWaits {
     return getJob(this.calls, jobId, { deadlineMs: Infinity, signal }).finally(leave);
   }
 
+  /** Gives a part as soon as it is seen to be one. */
   private async end(jobId: string, signal: AbortSignal): Promise<Job> {
     let leave: (() => void) | undefined;
     try {
       return await new Promise<Job>((resolve, reject) => {
         const look = () => {
-          this.look(jobId, signal).then((job) => isFinal(job.state) && resolve(job), reject);
+          this.look(jobId, signal).then(
+            (job) => (isFinal(job.state) || job.parent !== undefined) && resolve(job),
+            reject,
+          );
         };
         leave = this.ends.add(jobId, { look, fail: reject });
         signal.addEventListener('abort', () => reject(abortedError(signal)));

@@ -20,7 +20,7 @@ export {
   SECURITY_OPTIONS,
 } from './shared-options.js';
 export type { ConsulValues } from './shared-options.js';
-export { decodeSize } from './size.js';
+export { decodeSize, formatSize } from './size.js';
 export { decodeText, MAX_TEXT_BYTES, readBytes } from './text.js';
 export { InformationRequested, UsageError } from './usage-error.js';
 export { Literal, readYaml } from './yaml-text.js';

@@ -1,5 +1,5 @@
 import { withFiring } from '@synod/jobs';
-import type { AttemptEnd, AttemptRecord, AttemptRef, AttemptReport, Firing, JobSpec } from '@synod/jobs';
+import type { AttemptEnd, AttemptRecord, AttemptRef, AttemptReport, Firing, JobSpec, PartInput } from '@synod/jobs';
 import { writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
 import type {
   WireAssignment,
@@ -134,15 +134,28 @@ export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
   /** Of the schedule that submitted the job; told with the spec, and not read back. */
   readonly firing?: Firing;
+  /** Of a step or an index; not read back either. */
+  readonly input?: PartInput;
+  readonly gpus?: readonly number[] | undefined;
 }
 
-export function assignmentToWire(assigned: AssignedAttempt): WireAssignmentInput {
-  return {
+/** A part has only index and item when all else is as in the attempt `before` it in the same message. */
+export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt): WireAssignmentInput {
+  const { spec, input, gpus } = assigned;
+  const isAlike =
+    input !== undefined &&
+    before?.spec === spec &&
+    before.input?.parent === input.parent &&
+    before.input.step === input.step;
+  const wire: WireAssignmentInput = {
     jobId: assigned.jobId,
     attempt: assigned.attempt,
     fencingToken: fencingTokenToWire(assigned.fencingToken),
-    spec: jobSpecToWire(forWorker(withFiring(assigned.spec, assigned.firing))),
+    spec: isAlike ? null : jobSpecToWire(forWorker(withFiring(spec, assigned.firing ?? input?.firing))),
   };
+  if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;
+  if (gpus !== undefined) wire.gpus = gpus;
+  return wire;
 }
 
 const NOT_FOR_WORKERS = [
@@ -152,6 +165,7 @@ const NOT_FOR_WORKERS = [
   'scheduleToStartTimeoutMs',
   'retry',
   'onFailure',
+  'constraints',
 ] as const;
 
 /** What happens before and after an attempt is none of its worker's business. */

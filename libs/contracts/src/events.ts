@@ -1,5 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobEvent, JobState } from '@synod/jobs';
+import { partName } from '@synod/jobs';
 import type { WireEventInput } from '@synod/wire';
 import { attemptStates, jobStates } from './enums.js';
 import { fencingTokenToWire } from './integers.js';
@@ -14,6 +15,7 @@ const TYPES: Readonly<Record<Exclude<JobEvent['type'], 'nodeChanged'>, true>> = 
   evictionRequested: true,
   jobChanged: true,
   jobFinished: true,
+  jobProgressed: true,
   jobReady: true,
   jobReopened: true,
   jobRetried: true,
@@ -40,6 +42,11 @@ export function eventToWire(
   at: { readonly cursor: string; readonly timeMs: number },
 ): WireEventInput | undefined {
   const wire: WireEventInput = { cursor: at.cursor, timeMs: at.timeMs, type: event.type };
+  if (event.part !== undefined) Object.assign(wire, { parent: event.part.parent, part: partName(event.part) });
+  return withDetails(wire, event);
+}
+
+function withDetails(wire: WireEventInput, event: JobEvent): WireEventInput | undefined {
   switch (event.type) {
     case 'jobSubmitted':
       wire.jobId = event.jobId;
@@ -66,6 +73,8 @@ export function eventToWire(
     case 'jobReopened':
     case 'jobReady':
       return inState(wire, event.jobId, 'ready');
+    case 'jobProgressed':
+      return inState(wire, event.jobId, 'running');
     case 'jobWaitsForOthers':
       return inState(wire, event.jobId, 'waiting');
     case 'jobFinished':

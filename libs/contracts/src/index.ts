@@ -162,3 +162,5 @@ export {
 export type { CountQuery, Selection, StatsQuery } from './job-sets.js';
 export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, shownReceiver } from './notifications.js';
 export type { Receiver } from './notifications.js';
+export { resourceProblem } from './demands.js';
+export { readStepsAhead } from './job-spec.js';

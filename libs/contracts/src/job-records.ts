@@ -1,16 +1,17 @@
 import { unreachable } from '@synod/base';
-import type { JobRecord, Task } from '@synod/jobs';
-import { withoutSecrets } from '@synod/jobs';
+import type { JobRecord, JobSpec, Task } from '@synod/jobs';
+import { partName, stepsOf, withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
+import { partsToWire } from './parts.js';
 
 /** A job as it is shown to its users. */
-export function jobToWire(record: JobRecord): WireJobInput {
+export function jobToWire(record: JobRecord & { readonly skipped?: true }): WireJobInput {
   const wire: WireJobInput = {
     jobId: record.jobId,
-    spec: jobSpecToWire(withoutSecrets(record.spec)),
+    spec: jobSpecToWire(withoutSecrets(shownSpec(record.spec))),
     state: jobStates.toWire[record.state],
     revision: record.revision,
     submittedAtMs: record.submittedAtMs,
@@ -26,7 +27,18 @@ export function jobToWire(record: JobRecord): WireJobInput {
   if (record.waitsUntilMs !== undefined) wire.waitsUntilMs = record.waitsUntilMs;
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;
   if (record.finishedAtMs !== undefined) wire.finishedAtMs = record.finishedAtMs;
+  const { part, parts, skipped } = record;
+  const { task } = record.spec;
+  if (part !== undefined) Object.assign(wire, { parent: part.parent, part: partName(part), skipped });
+  if (parts !== undefined) wire.parts = partsToWire(parts, task.kind === 'workflow' ? task.steps : undefined);
   return Object.assign(wire, originToWire(record));
+}
+
+/** To write out more would hold up a coordinator at each look. `parts` has all steps, and `ID.NAME` the spec of each. */
+const MAX_SHOWN_STEPS = 1_000;
+
+function shownSpec(spec: JobSpec): JobSpec {
+  return stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
 }
 
 /** Where a job comes from, as jobs and events have it. */
@@ -60,6 +72,8 @@ function taskSummary(task: Task): Task {
       return { ...task, headers: {}, body: '' };
     case 'handler':
       return { ...task, payload: '' };
+    case 'workflow':
+      return { ...task, steps: [] };
     default:
       return unreachable(task);
   }

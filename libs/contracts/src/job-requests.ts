@@ -230,7 +230,7 @@ export interface ListJobsQuery {
   readonly limit: number;
   /** Only what a table shows of each. */
   readonly summary: boolean;
-  /** Jobs below this id, newest first; undefined: from the newest. */
+  /** Jobs below this id, newest first; undefined: from the newest. With `parent`: the index to go on from. */
   readonly beforeJobId: string | undefined;
 }
 
@@ -243,11 +243,18 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
   });
   const filter = readFilter(request, violations);
   const before = request.pageToken;
-  if (before !== '' && parseJobId(before) === undefined)
+  const parent = violations.text('', 'parent', request.parent, { ...JOB_ID_RULE, required: false });
+  const isToken = parent === '' ? parseJobId(before) !== undefined : /^\d{1,7}$/.test(before);
+  if (before !== '' && !isToken)
     violations.add('', 'page_token', 'is none that this list gave: pass on next_page_token unchanged');
   const summary = jobViews.fromWire(request.view) === 'summary';
   violations.throwIfAny();
-  return { filter, limit, summary, beforeJobId: before === '' ? undefined : before };
+  return {
+    filter: parent === '' ? filter : { ...filter, parent },
+    limit,
+    summary,
+    beforeJobId: before === '' ? undefined : before,
+  };
 }
 
 /** The page token behind which a listing goes on: empty at the end. */

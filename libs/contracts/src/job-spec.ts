@@ -1,7 +1,8 @@
 import type { HandlerTask, JobSpec, Task } from '@synod/jobs';
-import { namesSecrets, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
-import { writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
+import { namesSecrets, PARTS_LABEL, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
+import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
+import { constraints, wantedResources } from './demands.js';
 import { executionModes } from './enums.js';
 import { readExecTask } from './exec-task.js';
 import { readHttpTask } from './http-task.js';
@@ -23,7 +24,7 @@ import {
   PRIORITY_MAX,
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
-import { SPEC_MAX_BYTES } from './limits.js';
+import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
 import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, word } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
@@ -31,6 +32,8 @@ import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } 
 import { unmasked } from './secrets.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { pathOf, Violations } from './violations.js';
+import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTask } from './workflow-task.js';
+import type { StepJobReader } from './workflow-task.js';
 
 /**
  * A spec from the wire, validated, its defaults filled in. Throws `invalidRequest` with all violations; `field` is the path
@@ -58,7 +61,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     queue: text(QUEUE_RULE, DEFAULT_QUEUE),
     labels,
     workerLabels: (value, violations, prefix, field) =>
-      labels(without(NEEDS_SECRETS_LABEL, value), violations, prefix, field),
+      labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: word(executionModes, 'oneLiveHolder'),
     // 0 is replaced by the default of its queue.
@@ -74,8 +77,11 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     scheduleToStartTimeoutMs: orNone(span(DELAY_MAX_MS)),
     retry: inside(readRetryPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
+    array: inside(readArraySpec),
+    resources: wantedResources,
+    constraints,
   },
-  ['exec', 'handler', 'http', 'placement', 'placementOptions', 'onFailure'],
+  ['exec', 'handler', 'http', 'workflow', 'placement', 'placementOptions', 'onFailure'],
 );
 
 const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
@@ -84,14 +90,15 @@ const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
   payload: unmasked(base64(PAYLOAD_MAX_BYTES)),
 });
 
-/** The same into violations of a larger request; the result counts only if there are none. */
+/** The same into violations of a larger request; the result counts only if there are none. `isLoop`: it is a step with items. */
 export function readJobSpec(
   wire: WireJobSpec,
   prefix: string,
   violations: Violations,
   defaults: SpecDefaults = CLUSTER_DEFAULTS,
+  isLoop = false,
 ): JobSpec {
-  const task = readTask(wire, prefix, violations);
+  const task = readTask(wire, prefix, violations, defaults);
   const fields = readFields(wire, prefix, violations);
   const lostAfterMs = fields.lostAfterMs || defaults(fields.queue).lostAfterMs;
   // Not spread together: on Node 20 that takes microseconds for each property that is new.
@@ -100,10 +107,17 @@ export function readJobSpec(
   if (onFailure !== undefined) spec.onFailure = onFailure;
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
   checkTogether(spec, prefix, violations);
-  if (!violations.any && specBytesBound(spec) > SPEC_MAX_BYTES) {
+  checkArray(spec, isLoop, prefix, violations);
+  if (task.kind === 'workflow') {
+    checkWorkflow(spec, task.steps, prefix, violations);
+    // A token for the queues of all steps is then enough for the whole.
+    if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
+  }
+  const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
+  if (!violations.any && specBytesBound(spec) > maxBytes) {
     const sizeBytes = specBytes(spec);
-    if (sizeBytes > SPEC_MAX_BYTES) {
-      const most = `at most ${SPEC_MAX_BYTES} are allowed: keep large data in a store`;
+    if (sizeBytes > maxBytes) {
+      const most = `at most ${maxBytes} are allowed: keep large data in a store`;
       violations.add(prefix, '', `takes ${sizeBytes} bytes; ${most}`);
     }
   }
@@ -130,17 +144,28 @@ function checkTogether(spec: JobSpec, prefix: string, violations: Violations): v
 
 const NO_TASK: Task = { kind: 'handler', handler: '', payload: '' };
 
-function readTask({ exec, handler, http }: WireJobSpec, prefix: string, violations: Violations): Task {
-  if (Number(Boolean(exec)) + Number(Boolean(handler)) + Number(Boolean(http)) > 1) {
-    const named = Object.entries({ exec, handler, http }).flatMap(([name, task]) => (task ? [name] : []));
+function readTask(wire: WireJobSpec, prefix: string, violations: Violations, defaults: SpecDefaults): Task {
+  const { exec, handler, http, workflow } = wire;
+  if (Number(Boolean(exec)) + Number(Boolean(handler)) + Number(Boolean(http)) + Number(Boolean(workflow)) > 1) {
+    const named = Object.entries({ exec, handler, http, workflow }).flatMap(([name, task]) => (task ? [name] : []));
     violations.add(prefix, '', `names ${named.join(' and ')}: keep one`);
     return NO_TASK;
   }
   if (exec) return readExecTask(exec, pathOf(prefix, 'exec'), violations);
   if (handler) return readHandlerTask(handler, pathOf(prefix, 'handler'), violations);
   if (http) return readHttpTask(http, pathOf(prefix, 'http'), violations);
+  if (workflow) return readWorkflowTask(wire, prefix, violations, stepJobReader(defaults));
   violations.add(prefix, '', 'one of exec, http and handler must say what to run');
   return NO_TASK;
+}
+
+function stepJobReader(defaults: SpecDefaults): StepJobReader {
+  return (job, prefix, violations, isLoop) => readJobSpec(job, prefix, violations, defaults, isLoop);
+}
+
+/** For callers that let others get between the steps of a large workflow: reading the spec afterwards is quick. */
+export function readStepsAhead(wire: WireJobSpec, defaults: SpecDefaults): Generator<void> {
+  return readEachStep(wire, stepJobReader(defaults));
 }
 
 function readOnFailure(
@@ -152,6 +177,14 @@ function readOnFailure(
   const field = pathOf(prefix, 'on_failure');
   if (wire.onFailure) {
     violations.add(field, 'on_failure', 'is one too many: a job that follows a failure has none of its own');
+    return undefined;
+  }
+  if (wire.workflow) {
+    violations.add(
+      field,
+      'workflow',
+      'cannot follow a failure: make the job a step, and give others needs: {STEP: failed}',
+    );
     return undefined;
   }
   const spec = readJobSpec(wire, field, violations, defaults);
@@ -180,8 +213,10 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   const wire = writeJobSpec(spec);
   if (task.kind === 'exec') wire.exec = writeExecTask(task);
   else if (task.kind === 'handler') wire.handler = writeHandlerTask(task);
-  else wire.http = writeHttpTask(task);
+  else if (task.kind === 'http') wire.http = writeHttpTask(task);
+  else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
   if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
+  wire.workerLabels = without(PARTS_LABEL, wire.workerLabels);
   if (isPlacementOpen(spec)) wire.placement = undefined;
   if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
   return wire;

@@ -1,6 +1,6 @@
 import { SECRET_MASK } from '@synod/jobs';
-import type { ExecTask, HttpTask, JobSpec } from '@synod/jobs';
-import type { WireExecTask, WireHttpTask, WireJobSpec } from '@synod/wire';
+import type { ExecTask, HttpTask, JobSpec, Step } from '@synod/jobs';
+import type { WireExecTask, WireHttpTask, WireJobSpec, WireStep } from '@synod/wire';
 
 // A schedule that was read, changed and set again has masks where its secrets were. Each stands for the value that the schedule has there.
 
@@ -8,7 +8,7 @@ const MASK_BYTES = Buffer.from(SECRET_MASK);
 
 /** Whether a job has a mask in place of a value. */
 export function hasMasks(wire: WireJobSpec): boolean {
-  return [wire, wire.onFailure].some((job) => {
+  return [wire, wire.onFailure, ...(wire.workflow?.steps ?? []).map(({ job }) => job)].some((job) => {
     const { exec, http, handler } = job ?? {};
     const texts = Object.values(exec?.env ?? http?.headers ?? {});
     return texts.includes(SECRET_MASK) || isMask(exec?.stdin ?? http?.body ?? handler?.payload);
@@ -27,7 +27,16 @@ export function withKeptSecrets(wire: WireJobSpec, { task, onFailure }: JobSpec)
     job.handler = { ...wire.handler, payload: Buffer.from(task.payload, 'base64'), secretPayload: true };
   }
   if (wire.onFailure && onFailure) job.onFailure = withKeptSecrets(wire.onFailure, onFailure);
+  if (wire.workflow && task.kind === 'workflow') job.workflow = { steps: keptOfSteps(wire.workflow.steps, task.steps) };
   return job;
+}
+
+function keptOfSteps(wires: readonly WireStep[], steps: readonly Step[]): WireStep[] {
+  const byName = new Map(steps.map(({ name, job }) => [name, job]));
+  return wires.map((step) => {
+    const kept = byName.get(step.name);
+    return step.job && kept ? { ...step, job: withKeptSecrets(step.job, kept) } : step;
+  });
 }
 
 function keptOfExec(wire: WireExecTask, { env, secretEnv, stdin, secretStdin }: ExecTask): WireExecTask {

@@ -8,6 +8,9 @@ const KIB = 1024;
 /** One job spec as it lies in the log (payloads as base64), in bytes: a payload of the largest size and 170 KiB besides. */
 export const SPEC_MAX_BYTES = 512 * KIB;
 
+/** A workflow with all its steps, likewise; what they have in common lies there once. */
+export const WORKFLOW_MAX_BYTES = 3 * 1024 * KIB;
+
 /** One log entry, in bytes of its encoded commands; a command must fit. */
 export const LOG_ENTRY_MAX_BYTES = 4 * 1024 * KIB;
 

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import type { CommandEnvelope, JobSpec, SubmitJobs } from '@synod/jobs';
 import { COMMAND_TYPES } from '@synod/jobs';
 import { anyEnvelope, contractError } from './contracts.spec-support.js';
+import { GOLDEN_PARTS_COMMANDS } from './golden-parts.spec-support.js';
 import { GOLDEN_COMMANDS } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 import { GOLDEN_LEVEL_2_COMMANDS } from './golden-level-2.spec-support.js';
@@ -23,6 +24,7 @@ const GOLDEN = [
   ...GOLDEN_LEVEL_5_COMMANDS,
   ...GOLDEN_LEVEL_7_COMMANDS,
   ...GOLDEN_NOTIFICATION_COMMANDS,
+  ...GOLDEN_PARTS_COMMANDS,
 ];
 /** What `encodeCommand` gave for these when the format began, a line each. */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')

@@ -1,8 +1,9 @@
 import type { JobSpec } from '@synod/jobs';
+import { jobSpec, writeOne } from '@synod/jobs';
 
 /** Bytes that a spec takes in the log. */
 export function specBytes(spec: JobSpec): number {
-  return Buffer.byteLength(JSON.stringify(spec));
+  return Buffer.byteLength(JSON.stringify(spec.task.kind === 'workflow' ? writeOne(jobSpec, spec) : spec));
 }
 
 /** The most that JSON makes of one UTF-16 unit: \\u0000. */
@@ -18,6 +19,7 @@ export function specBytesBound(spec: JobSpec): number {
 
 /** Base64 stands in JSON as it is. */
 function savedBytes({ task, onFailure }: JobSpec): number {
+  if (task.kind === 'workflow') return 0;
   const base64 = task.kind === 'exec' ? task.stdin : task.kind === 'handler' ? task.payload : task.body;
   return base64.length * (ESCAPED_BYTES - 1) + (onFailure === undefined ? 0 : savedBytes(onFailure));
 }

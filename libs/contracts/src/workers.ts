@@ -1,4 +1,5 @@
 import type { AttemptRef, NodeRecord, SetWorkerScheduling, WorkerDescription, WorkerRecord } from '@synod/jobs';
+import { offeredResources, offerLabels, PARTS_LABEL, visibleLabels } from '@synod/jobs';
 import { writeNode, writeWorker } from '@synod/wire';
 import type {
   WireHello,
@@ -11,6 +12,7 @@ import type {
 } from '@synod/wire';
 import { attemptRefFromWire } from './attempts.js';
 import type { WorkerLoad } from './attempts.js';
+import { workerResources } from './demands.js';
 import { nodeKinds, workerSchedulings } from './enums.js';
 import {
   CAPACITY_MAX,
@@ -32,7 +34,11 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
   const description: WorkerDescription = {
     workerId: violations.text('hello', 'worker_id', hello.workerId, NODE_ID_RULE),
     incarnation: violations.unsigned('hello', 'incarnation', hello.incarnation, 1),
-    labels: readLabels(violations, 'hello', 'labels', hello.labels),
+    labels: {
+      ...readLabels(violations, 'hello', 'labels', hello.labels),
+      ...offerLabels(workerResources(hello.resources, violations, 'hello', 'resources') ?? {}),
+      ...(hello.runsParts ? { [PARTS_LABEL]: '' } : {}),
+    },
     capacity: violations.integer('hello', 'capacity', hello.capacity, { min: 1, max: CAPACITY_MAX, unit: 'attempts' }),
     runsExec: violations.flag('hello', 'runs_exec', hello.runsExec),
     ...(violations.flag('hello', 'runs_http', hello.runsHttp) ? { runsHttp: true } : {}),
@@ -63,7 +69,13 @@ function compareCodeUnits(a: string, b: string): number {
 
 /** A worker as the scheduler knows it. `heardAgoMs` is the leader's; undefined when it never heard of it. */
 export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefined, load?: WorkerLoad): WireWorkerInput {
-  return writeWorker({ ...worker, heardAgoMs: heardAgoMs === undefined ? undefined : Math.round(heardAgoMs), load });
+  return writeWorker({
+    ...worker,
+    labels: visibleLabels(worker.labels),
+    resources: offeredResources(worker.labels),
+    heardAgoMs: heardAgoMs === undefined ? undefined : Math.round(heardAgoMs),
+    load,
+  });
 }
 
 /** How an operator wants a worker scheduled. `nowMs` is the wall clock, from which `evict_after_ms` counts. */

@@ -1,6 +1,7 @@
 import { accessMode, commandCaller, newToken } from './access/tokens.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from './job.js';
 import { NOTIFICATION_COMMANDS } from './notifications/commands.js';
+import { workerChoice } from './placement.js';
 import { queueSettings } from './queue.js';
 import { count, flag, integer, only, optional, orUndefined, text, word } from './record/cells.js';
 import { choice, list, record } from './record/records.js';
@@ -29,6 +30,8 @@ const cancelJob = record({
   reason: text,
   /** Refused unless the job has this revision; absent: whatever it has. */
   ifRevision: optional(count),
+  /** Only the part with this index, which may be no job yet. From feature level 8. */
+  part: optional(count),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
 
@@ -38,6 +41,8 @@ const retryJob = record({
   ifRevision: orUndefined(count),
   /** The job as history has it: it comes back where it has left the active state. From feature level 4. */
   ended: optional(jobRecord),
+  /** Only the part with this index, and the steps behind it. From feature level 8. */
+  part: optional(count),
 });
 /** The job runs again: one that has ended, under its old id, its attempts go on; one that waits waits no longer. */
 export type RetryJob = ValueOf<typeof retryJob>;
@@ -108,7 +113,13 @@ const loseAttempts = record({ type: only('loseAttempts'), attempts: list(attempt
 /** The leader's decision that these attempts are lost, because their worker was unheard for their `lostAfterMs`. */
 export type LoseAttempts = ValueOf<typeof loseAttempts>;
 
-const proposedAssignment = record({ jobId: text, jobRevision: integer, workerId: text, workerIncarnation: count });
+const proposedAssignment = record({
+  jobId: text,
+  jobRevision: integer,
+  workerId: text,
+  workerIncarnation: count,
+  choice: optional(workerChoice),
+});
 /** A proposal of the planner, item by item: apply checks everything again and may refuse. */
 export type ProposedAssignment = ValueOf<typeof proposedAssignment>;
 

@@ -1,4 +1,5 @@
 import type { JobEvent } from './events.js';
+import type { PartPlace } from './parts/records.js';
 
 /** What one log entry has done so far. Handlers add events; the entry's replies and retired jobs are collected outside. */
 export interface EntryContext {
@@ -8,4 +9,10 @@ export interface EntryContext {
   readonly events: JobEvent[];
   /** Index of the next job that this entry submits, over all its commands. */
   nextJobIndex: number;
+}
+
+/** Adds a new event about this job. */
+export function tell(entry: EntryContext, { part }: { readonly part: PartPlace | undefined }, event: JobEvent): void {
+  if (part !== undefined) event.part = part;
+  entry.events.push(event);
 }

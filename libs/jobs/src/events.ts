@@ -1,10 +1,16 @@
 import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState, WaitReason } from './job.js';
+import type { PartPlace } from './parts/records.js';
 import type { ScheduleChange } from './replies.js';
 import type { FiringDecision } from './schedule.js';
 import type { WorkerScheduling, WorkerState } from './worker.js';
 
 /** What a command changed. Every replica produces the same events at the same place: cursor = (slot, index). */
-export type JobEvent =
+export type JobEvent = Change & {
+  /** There when it is about a part of a workflow or an array. */
+  part?: PartPlace;
+};
+
+type Change =
   | ({ readonly type: 'jobSubmitted'; readonly jobId: JobId } & Pick<JobRecord, 'firing' | 'source'>)
   | {
       readonly type: 'attemptAssigned';
@@ -35,6 +41,8 @@ export type JobEvent =
   | { readonly type: 'jobWaits'; readonly jobId: JobId; readonly reason: WaitReason; readonly untilMs: number }
   /** Somebody gave it another priority or queue. */
   | { readonly type: 'jobChanged'; readonly jobId: JobId; readonly priority: number; readonly queue: string }
+  /** Parts of a workflow or an array have moved (one event for many). */
+  | { readonly type: 'jobProgressed'; readonly jobId: JobId }
   /** A job that had ended runs again, as somebody asked. */
   | { readonly type: 'jobReopened'; readonly jobId: JobId }
   /** `revision` 0: nothing is set of it any more. */

@@ -1,5 +1,7 @@
 import type { Command } from './commands.js';
 import { isNotificationCommand } from './notifications/commands.js';
+import type { JobSpec } from './job.js';
+import { isParent } from './parts/parts-entry.js';
 import { usesSecrets } from './secrets.js';
 
 /** What begins when a level is chosen through the log, and not before: new behaviour starts on all replicas at the same slot. */
@@ -26,7 +28,11 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'a queue that was reset never has a revision again that it had before; it is kept when a worker was lost, and where a job comes from; tokens and the audit; secrets of jobs',
   },
-  { level: 8, starts: 'notifications; schedules keep their last result, and may be late' },
+  {
+    level: 8,
+    starts:
+      'notifications; schedules keep their last result, and may be late; workflows, arrays, resources and constraints',
+  },
 ];
 
 /** The level that every group begins at, without a command. */
@@ -61,10 +67,21 @@ const SECRETS_LEVEL = 7;
 /** The level from which there are notifications, and schedules keep their last result. */
 export const NOTIFICATIONS_LEVEL = 8;
 
+/** The level from which a job may have parts, resources and constraints. */
+const PARTS_LEVEL = 8;
+
+function needsPartsLevel(spec: JobSpec): boolean {
+  if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
+  return spec.onFailure !== undefined && needsPartsLevel(spec.onFailure);
+}
+
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
 export function neededFeatureLevel(command: Command): number {
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;
+  if (command.type === 'submitJobs' && command.specs.some(needsPartsLevel)) return PARTS_LEVEL;
+  if (command.type === 'setSchedule' && needsPartsLevel(command.spec.job)) return PARTS_LEVEL;
+  if ('part' in command) return PARTS_LEVEL;
   if (OF_ACCESS.has(command.type)) return ACCESS_LEVEL;
   if (command.type === 'release') return MEMBERS_CHANGE_LEVEL;
   if ('source' in command && command.source !== undefined) return JOB_SOURCE_LEVEL;

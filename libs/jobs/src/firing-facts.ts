@@ -21,6 +21,7 @@ function taskOf(task: Task, { scheduleId, nominalMs }: Firing): Task {
       return { ...task, headers: { ...task.headers, ...facts } };
     }
     case 'handler':
+    case 'workflow':
       return task;
     default:
       return unreachable(task);

@@ -7,7 +7,7 @@ import { MAX_WAITING_FIRINGS } from './schedule.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from './state/jobs-state.js';
 import type { ScheduleEntry } from './state/schedule-entry.js';
-import { beginJob, finishJob, requestCancel } from './transitions.js';
+import { beginJob, cancelUnfinished } from './transitions.js';
 
 /** A firing that is to be, unless its overlap policy or a limit is against it. */
 export interface WantedFiring {
@@ -74,15 +74,7 @@ function meet(
 /** Those that wait go first: else the end of one that is active would start one of them. */
 function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
   const reason = 'a newer firing of its schedule takes its place';
-  const end = (job: JobEntry): void => {
-    if (job.activeAttempt !== undefined) {
-      if (!job.cancelRequested || (withoutGrace && !job.terminated))
-        requestCancel(state, entry, job, reason, withoutGrace);
-      return;
-    }
-    requestCancel(state, entry, job, reason);
-    finishJob(state, entry, job, 'cancelled');
-  };
+  const end = (job: JobEntry): void => cancelUnfinished(state, entry, job, reason, withoutGrace);
   for (const job of state.schedules.waiting(scheduleId)) end(job);
   for (const job of state.schedules.active(scheduleId)) end(job);
 }

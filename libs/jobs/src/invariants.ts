@@ -2,8 +2,10 @@ import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from './job.js';
 import type { JobState } from './job.js';
 import { MAX_KEPT_ATTEMPTS } from './options.js';
+import { checkParts } from './parts/parts-invariants.js';
 import type { JobEntry } from './state/job-entry.js';
 import { checkQueues } from './queue-invariants.js';
+import { isIndexed } from './state/job-index.js';
 import { isAssignedFirst } from './state/ordered-jobs.js';
 import type { OrderedJobs } from './state/ordered-jobs.js';
 import { checkSchedules } from './schedule-invariants.js';
@@ -35,6 +37,7 @@ export function checkInvariants(state: JobsState): void {
   checkSchedules(state);
   checkTimers(state);
   checkQueues(state);
+  checkParts(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }
 
@@ -61,6 +64,7 @@ function checkIndex({ jobs }: JobsState): void {
   const { queues, schedules, workers, begun } = jobs.index;
   const expected = { queues: 0, schedules: 0, workers: 0, begun: 0 };
   for (const job of jobs.values()) {
+    if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: OrderedJobs<JobEntry>): boolean => list.at(job) === job;
     const { firing, spec, state, jobId } = job;
@@ -99,7 +103,7 @@ function checkAttempts(state: JobsState, job: JobEntry, tokens: Set<number>): vo
   }
   const active = job.activeAttempt;
   assert(
-    (active !== undefined) === ACTIVE_STATES.has(job.state),
+    (active !== undefined) === (ACTIVE_STATES.has(job.state) && job.parts === undefined),
     'J4 active attempt while assigned or running',
     () => jobId,
   );
@@ -153,7 +157,11 @@ function checkWorkers(state: JobsState): void {
     }
   }
   const { assigned, running } = state.jobs.counts();
-  assert(active === assigned + running, 'J2 as many active attempts as active jobs', () => `${active}`);
+  assert(
+    active === assigned + running - state.parents.running.size,
+    'J2 as many active attempts as active jobs',
+    () => `${active}`,
+  );
 }
 
 /** Each count of the index has so many attempts, and all together are all that are active. */
@@ -169,7 +177,11 @@ function checkActiveByQueue(state: JobsState): void {
     }
   }
   const { assigned, running } = state.jobs.counts();
-  assert(counted === assigned + running, 'J10 all active attempts are counted by queue', () => `${counted}`);
+  assert(
+    counted === assigned + running - state.parents.running.size,
+    'J10 all active attempts are counted by queue',
+    () => `${counted}`,
+  );
 }
 
 function checkScheduling({ workerId, incarnation, scheduled }: WorkerEntry): void {

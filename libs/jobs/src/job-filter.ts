@@ -1,10 +1,12 @@
 import type { JobRecord } from './job.js';
+import { partGroupOf } from './parts/records.js';
 import type { JobFilter } from './state-machine-port.js';
 
 /** What a filter asks of a job. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
   readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
   readonly firing?: { readonly scheduleId: string } | undefined;
+  readonly part?: JobRecord['part'] | undefined;
   readonly attempts: readonly { readonly workerId: string }[];
 }
 
@@ -12,6 +14,7 @@ export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> 
 export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   const { state, spec, submittedAtMs } = job;
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
+  if (!matchesParent(job, filter)) return false;
   if (states.length > 0 && !states.includes(state)) return false;
   if (queue !== '' && queue !== spec.queue) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
@@ -30,4 +33,9 @@ function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
   if (task.kind === 'handler') parts.push(task.handler);
   if (task.kind === 'http') parts.push(task.url);
   return parts.join('\n');
+}
+
+function matchesParent({ part }: FilteredJob, { parent, partGroup, worker = '' }: JobFilter): boolean {
+  if (parent === undefined) return part === undefined || worker !== '';
+  return part?.parent === parent && (partGroup === undefined || partGroup === partGroupOf(part.index));
 }

@@ -1,6 +1,8 @@
-import { placementOptions, placementPolicy } from './placement.js';
+import { arraySpec, partPlace, partsRecord } from './parts/records.js';
+import { placementOptions, placementPolicy, workerChoice } from './placement.js';
 import {
   added,
+  amounts,
   count,
   flag,
   integer,
@@ -13,7 +15,7 @@ import {
   texts,
   word,
 } from './record/cells.js';
-import { choice, list, record } from './record/records.js';
+import { choice, hashedOnce, list, record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
 
 /** Bytes as base64 text: opaque to the state machine, encoded and decoded at the edges. */
@@ -115,8 +117,7 @@ const handlerTask = record({
 /** A function that a handler worker registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;
 
-const task = choice('kind', { exec: execTask, handler: handlerTask, http: httpTask });
-export type Task = ValueOf<typeof task>;
+const WORKER_TASKS = { exec: execTask, handler: handlerTask, http: httpTask };
 
 const executionMode = word('oneLiveHolder', 'atLeastOnce', 'atMostOnce');
 /** What happens to an attempt whose worker can't be reached. */
@@ -143,8 +144,8 @@ const retryPolicy = record({
 /** When a job whose attempt failed or timed out runs again. Lost attempts are another matter: see `maxLostAttempts`. */
 export type RetryPolicy = ValueOf<typeof retryPolicy>;
 
-const specWithoutFollower = record({
-  task,
+const releasedSpec = record({
+  task: choice('kind', WORKER_TASKS),
   queue: text,
   labels,
   /** Labels that a worker must have, with these values. */
@@ -181,10 +182,49 @@ const specWithoutFollower = record({
   limitKey: optional(text),
 });
 
+/** From feature level 8. */
+const laterFields = {
+  array: added(arraySpec),
+  /** One part on each worker that fits when it begins. */
+  broadcast: added(only(true)),
+  /** What an attempt holds of its worker; at least one. */
+  resources: added(amounts),
+  /** On labels of workers, as `parseConstraint` reads them; at least one. */
+  constraints: added(texts),
+  /** It is accepted although no known worker could hold it. */
+  waitForWorker: added(flag),
+};
+
+const innerSpec = record({ ...releasedSpec.fields, ...laterFields });
+/** The job of a step: it is no workflow, and has no `onFailure`. */
+export type InnerSpec = ValueOf<typeof innerSpec>;
+
+const step = record({
+  name: text,
+  job: innerSpec,
+  /** By step: `succeeded`, `failed` or `finished`. Those that `when` and `forEach` read are among them. */
+  needs: labels,
+  /** As `parseCondition` reads it. */
+  when: optional(text),
+  /** As `parseResultPath` reads it; not together with `items`. */
+  forEach: optional(text),
+  items: optional(texts),
+});
+export type Step = ValueOf<typeof step>;
+
+const workflowTask = record({ kind: only('workflow'), steps: hashedOnce(list(step)) });
+/** At least one step, and no cycle. From feature level 8. */
+export type WorkflowTask = ValueOf<typeof workflowTask>;
+
+const task = choice('kind', { ...WORKER_TASKS, workflow: workflowTask });
+export type Task = ValueOf<typeof task>;
+
 export const jobSpec = record({
-  ...specWithoutFollower.fields,
+  ...releasedSpec.fields,
+  task,
   /** Submitted when this job has failed or expired. Without an `onFailure` of its own. */
-  onFailure: optional(specWithoutFollower),
+  onFailure: optional(record({ ...innerSpec.fields, task })),
+  ...laterFields,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -255,6 +295,9 @@ const attemptRecord = record({
   end: orUndefined(attemptEnd),
   /** There, and true, once its worker was drained and told to end it. */
   evicting: optional(only(true)),
+  /** Which of its worker's GPUs it has, from 0. This and the next: from feature level 8. */
+  gpus: added(list(count)),
+  choice: added(workerChoice),
 });
 export type AttemptRecord = ValueOf<typeof attemptRecord>;
 
@@ -289,6 +332,10 @@ export const jobRecord = record({
   terminated: optional(only(true)),
   /** There where something was said. From feature level 7. */
   source: added(jobSource),
+  /** There for a part of a workflow or an array. This and the next: from feature level 8. */
+  part: added(partPlace),
+  /** There for a workflow, an array or a broadcast. */
+  parts: added(partsRecord),
 });
 /** A job, as readers see it. It never changes: the next state of the job is another record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

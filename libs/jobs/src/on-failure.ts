@@ -19,6 +19,7 @@ function withFailedJob(task: Task, failedJobId: JobId): Task {
     case 'http':
       return { ...task, headers: { ...task.headers, [FAILED_JOB_HEADER]: failedJobId } };
     case 'handler':
+    case 'workflow':
       return task;
     default:
       return unreachable(task);

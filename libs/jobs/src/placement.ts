@@ -1,5 +1,5 @@
 import { count, optional, text, word } from './record/cells.js';
-import { record } from './record/records.js';
+import { list, record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
 
 /** All of them, in the order of the documentation. */
@@ -46,3 +46,13 @@ export function placementOf(job: PlacementWish, queueDefault?: Placement): Place
   if (queueDefault !== undefined && policy === 'leastLoaded' && job.ownPlacement !== true) return queueDefault;
   return options === undefined ? { policy } : { policy, options };
 }
+
+export const workerChoice = record({
+  policy: placementPolicy,
+  /** Workers that fitted and had room. */
+  candidates: count,
+  /** The chosen one, then the least loaded others; each with the part of it that would be in use with the job. */
+  scores: list(record({ workerId: text, loadPercent: count })),
+});
+/** What the planner saw when it placed a job with resources or constraints. It is for people, and decides nothing. */
+export type WorkerChoice = ValueOf<typeof workerChoice>;

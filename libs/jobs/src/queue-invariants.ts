@@ -4,6 +4,7 @@ import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from './state/jobs-state.js';
 import { isAssignedFirst } from './state/ordered-jobs.js';
 import type { QueueEntry } from './state/queue-entry.js';
+import { stateInQueue } from './state/queue-entry.js';
 
 interface Counted {
   readonly queue: string;
@@ -41,9 +42,10 @@ function countAll(state: JobsState): Map<string, Counted> {
     const { queue, limitKey } = job.spec;
     let counted = all.get(queue);
     if (counted === undefined) all.set(queue, (counted = { queue, counts: {}, keys: new Map() }));
-    counted.counts[job.state] = (counted.counts[job.state] ?? 0) + 1;
+    const inQueue = stateInQueue(job, job.state);
+    counted.counts[inQueue] = (counted.counts[inQueue] ?? 0) + 1;
     assert(!job.parked || job.state === 'ready', 'J11 only ready jobs are parked', () => job.jobId);
-    const isActive = job.state === 'assigned' || job.state === 'running';
+    const isActive = inQueue === 'assigned' || inQueue === 'running';
     if (limitKey === undefined || !(isActive || job.state === 'ready')) {
       assert(!job.parked, 'J11 a job without a key waits for no other', () => job.jobId);
       continue;

@@ -15,7 +15,7 @@ export const SECRETS_LABELS = { [SECRETS_LABEL]: 'true' } as const;
  * The spec as readers may see it: each value that is marked as secret is {@link SECRET_MASK}, in what follows a failure too. Marks and names of
  * files stay. A spec without such values is returned as it is.
  */
-export function withoutSecrets(spec: JobSpec): JobSpec {
+export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   if (!someTask(spec, hasMarks)) return spec;
   const { task, onFailure } = spec;
   return { ...spec, task: maskedTask(task), ...(onFailure && { onFailure: withoutSecrets(onFailure) }) };
@@ -42,11 +42,12 @@ export function lacksSecrets(spec: JobSpec): boolean {
 
 /** Whether it needs files of its agent. */
 export function namesSecrets(task: Task): boolean {
-  return task.kind !== 'handler' && task.secrets !== undefined;
+  return (task.kind === 'exec' || task.kind === 'http') && task.secrets !== undefined;
 }
 
 /** What is marked: values of variables or headers, and stdin, body or payload, which is empty when it isn't. */
 export function secretValues(task: Task): { readonly texts: readonly string[]; readonly content: Base64 } {
+  if (task.kind === 'workflow') return { texts: [], content: '' };
   if (task.kind === 'handler') return { texts: [], content: task.secretPayload ? task.payload : '' };
   return task.kind === 'exec'
     ? { texts: valuesOf(task.env, task.secretEnv), content: task.secretStdin ? task.stdin : '' }
@@ -54,16 +55,20 @@ export function secretValues(task: Task): { readonly texts: readonly string[]; r
 }
 
 function someTask({ task, onFailure }: JobSpec, holds: (task: Task) => boolean): boolean {
+  if (task.kind === 'workflow' && task.steps.some(({ job }) => holds(job.task))) return true;
   return holds(task) || (onFailure !== undefined && holds(onFailure.task));
 }
 
 function hasMarks(task: Task): boolean {
+  if (task.kind === 'workflow') return false;
   if (task.kind === 'handler') return task.secretPayload !== undefined;
   if (task.kind === 'exec') return task.secretEnv !== undefined || task.secretStdin !== undefined;
   return task.secretHeaders !== undefined || task.secretBody !== undefined;
 }
 
 function maskedTask(task: Task): Task {
+  if (task.kind === 'workflow')
+    return { ...task, steps: task.steps.map((step) => ({ ...step, job: withoutSecrets(step.job) })) };
   if (task.kind === 'handler') return task.secretPayload ? { ...task, payload: SECRET_MASK_BASE64 } : task;
   return task.kind === 'exec'
     ? { ...task, env: masked(task.env, task.secretEnv), stdin: task.secretStdin ? SECRET_MASK_BASE64 : task.stdin }

@@ -1,5 +1,7 @@
 import type { AccessView } from './access/access-view.js';
 import type { AttemptRef, CommandEnvelope } from './commands.js';
+import type { PartInput } from './parts/part-input.js';
+import type { PartPlace } from './parts/records.js';
 import type { CommandReply } from './replies.js';
 import type { StateChange, StateRecord } from './image.js';
 import type { JobEvent } from './events.js';
@@ -8,6 +10,7 @@ import type { GroupMembers } from './members.js';
 import type { NotificationsView } from './notifications/records.js';
 import type { Placement, PlacementWish } from './placement.js';
 import type { QueueRecord } from './queue.js';
+import type { Resources } from './resources.js';
 import type { Hold } from './state/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from './schedule.js';
 import type { NodeRecord, WorkerRecord } from './worker.js';
@@ -29,9 +32,11 @@ export interface ReadyClass {
   readonly queue: string;
   readonly task:
     | { readonly kind: 'exec' }
-    | { readonly kind: 'http' }
+    | { readonly kind: 'http' | 'workflow' }
     | { readonly kind: 'handler'; readonly handler: string };
   readonly workerLabels: Readonly<Record<string, string>>;
+  readonly resources?: Resources | undefined;
+  readonly constraints?: readonly string[] | undefined;
   first(): ReadyJob;
   /** In the order in which they are to be assigned: higher priorities first, then by job id. */
   jobs(): IterableIterator<ReadyJob>;
@@ -79,6 +84,12 @@ export interface JobsView {
   readonly workersRevision: number;
   /** Attempts of this worker that have not ended, by rising fencing token. */
   activeAttempts(workerId: string): readonly ActiveAttempt[];
+  /** The attempt of this job that has not ended. */
+  activeAttempt(jobId: JobId): ActiveAttempt | undefined;
+  /** What its worker is told of a part that has not ended. */
+  partInput(part: PartPlace): PartInput;
+  /** A part that is a job, and has not ended. */
+  livePart(parent: JobId, index: number): JobRecord | undefined;
   /** Workers that have active attempts of this queue, and how many. */
   activeInQueue(queue: string): ReadonlyMap<string, number>;
   /**
@@ -120,7 +131,7 @@ export interface ReadyPlace {
   readonly key: KeyPlace | undefined;
 }
 
-export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels'> {
+export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'> {
   readonly count: number;
   /** Of the first of them. */
   readonly highestPriority: number;
@@ -152,6 +163,8 @@ export interface ActiveAttempt extends AttemptRef {
   readonly terminated?: true;
   /** Of the schedule that submitted its job. */
   readonly firing?: Firing;
+  readonly part?: PartPlace;
+  readonly gpus?: readonly number[];
 }
 
 /** Some jobs of a filter, and below which one to go on; undefined: there are no more. */
@@ -173,6 +186,10 @@ export interface JobFilter {
   readonly schedule?: string;
   /** One of the attempts that are kept was given to this worker; empty or absent: whoever had it. */
   readonly worker?: string;
+  /** Parts of this job. Without it, and without `worker`, parts are left out. */
+  readonly parent?: string;
+  /** With `parent`: only indexes of this `partGroupOf`. */
+  readonly partGroup?: number;
   /** Submitted at this time or later. */
   readonly sinceMs?: number;
   /** Submitted before this time. */

@@ -2,6 +2,11 @@ import { assert } from '@synod/base';
 import { accessView } from './access/access-view.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from './commands.js';
+import { advanceParents } from './parts/advance-parents.js';
+import { partInput } from './parts/part-input.js';
+import type { PartInput } from './parts/part-input.js';
+import type { PartPlace } from './parts/records.js';
+import { stepsOf } from './parts/step-graph.js';
 import type { CommandReply, StoredReply } from './replies.js';
 import { COMMAND_VERSION, isCommandType } from './commands.js';
 import type { EntryContext } from './entry-context.js';
@@ -171,7 +176,8 @@ class StateMachine implements CheckedJobsStateMachine {
     if (restoredAtMs === undefined) return;
     let lostAfterMs = 0;
     for (const { spec, state: of } of state.jobs.values()) {
-      if (!FINAL_JOB_STATES.has(of)) lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs);
+      if (FINAL_JOB_STATES.has(of)) continue;
+      lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs, ...stepsOf(spec).map(({ job }) => job.lostAfterMs));
     }
     state.held.begin({ backupMs: state.timeMs, restoredAtMs, lostAfterMs });
   }
@@ -226,6 +232,19 @@ class StateMachine implements CheckedJobsStateMachine {
 
   activeAttempts(workerId: string): readonly ActiveAttempt[] {
     return this.state.workers.get(workerId)?.activeAttempts() ?? [];
+  }
+
+  activeAttempt(jobId: JobId): ActiveAttempt | undefined {
+    const job = this.state.jobs.find(jobId);
+    return job?.activeAttempt?.toActive(job);
+  }
+
+  partInput(part: PartPlace): PartInput {
+    return partInput(this.state.parents, part);
+  }
+
+  livePart(parent: JobId, index: number): JobRecord | undefined {
+    return this.state.parents.running.get(parent)?.parts.live.get(index)?.toRecord();
   }
 
   activeInQueue(queue: string): ReadonlyMap<string, number> {
@@ -303,6 +322,7 @@ class StateMachine implements CheckedJobsStateMachine {
         return this.expand(admission.reply);
       case 'new': {
         const reply = applyCommand(state, entry, envelope);
+        advanceParents(state, entry);
         admission.store(reply);
         return this.expand(reply);
       }

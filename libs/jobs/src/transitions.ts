@@ -1,11 +1,15 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from './entry-context.js';
+import { tell } from './entry-context.js';
 import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from './job.js';
 import { LOSS_BACK_OFF_LEVEL } from './feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd } from './notifications/troubles.js';
 import { onFailureSpec } from './on-failure.js';
+import { hasParts } from './parts/parents.js';
+import type { ParentEntry } from './parts/parents.js';
+import type { WorkerChoice } from './placement.js';
 import { AttemptEntry } from './state/attempt-entry.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from './state/jobs-state.js';
@@ -17,16 +21,39 @@ import type { WorkerEntry } from './state/worker-entry.js';
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const startMs = notBeforeMs(job.spec, job.submittedAtMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
-  else state.jobs.move(job, 'ready');
+  else makeReady(state, entry, job);
+}
+
+/** A parent needs no worker: it runs at once. */
+function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (!hasParts(job)) return state.jobs.move(job, 'ready');
+  const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
+  job.parts.deadlineMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
+  state.jobs.move(job, 'running');
+  state.parents.running.set(job.jobId, job);
+  state.parents.changed.add(job);
+  state.parents.partMoved(job, 'running');
+}
+
+function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts, spec } = parent;
+  if (parts.deadlineMs > 0 && parts.deadlineMs <= entry.timeMs) {
+    parts.failure = `it ran longer than ${spec.startToCloseTimeoutMs} ms`;
+    parts.close();
+  }
+  parts.resumeAtMs = 0;
+  state.jobs.touch(parent);
+  state.parents.changed.add(parent);
 }
 
 function waitUntil(state: JobsState, entry: EntryContext, job: JobEntry, reason: WaitReason, untilMs: number): void {
   state.jobs.wait(job, reason, untilMs);
-  entry.events.push({ type: 'jobWaits', jobId: job.jobId, reason, untilMs });
+  tell(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }
 
 /** The job's wait is over, or it was not started in time. Expiry goes first: a job that is due for both is too late. */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (job.state === 'running' && hasParts(job)) return fireParentTimer(state, entry, job);
   const { expiryMs } = job;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(state, entry, job, 'expired');
   assert(job.state === 'waiting' && job.waitsUntilMs <= entry.timeMs, 'J10 a timer that fires is due', () => job.jobId);
@@ -35,28 +62,42 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
 
 /** A waiting job is ready, whatever it waited for. */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  state.jobs.move(job, 'ready');
-  entry.events.push({ type: 'jobReady', jobId: job.jobId });
+  makeReady(state, entry, job);
+  tell(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 
 /** A job that had ended is ready again: its attempts go on, what was counted of its failures is forgotten. */
-export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, fromPart?: number): void {
   state.jobs.reopen(job, entry.timeMs);
-  entry.events.push({ type: 'jobReopened', jobId: job.jobId });
+  if (hasParts(job)) {
+    job.parts.reset(fromPart);
+    makeReady(state, entry, job);
+  }
+  tell(entry, job, { type: 'jobReopened', jobId: job.jobId });
 }
 
-export function assignJob(state: JobsState, entry: EntryContext, job: JobEntry, worker: WorkerEntry): void {
+export function assignJob(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  worker: WorkerEntry,
+  choice?: WorkerChoice,
+): void {
   assert(job.state === 'ready' && job.activeAttempt === undefined, 'J2 one active attempt at a time', () => job.jobId);
   const fencingToken = state.mintFencingToken();
   const attempt = job.lastAttemptNumber + 1;
   const { workerId, incarnation } = worker;
-  state.jobs.give(job, new AttemptEntry(attempt, fencingToken, workerId, incarnation, entry.timeMs));
+  const given = new AttemptEntry(attempt, fencingToken, workerId, incarnation, entry.timeMs);
+  given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
+  given.choice = choice;
+  state.jobs.give(job, given);
+  state.parents.partMoved(job, 'running');
   worker.addActive(job);
   state.activeByQueue.add(job.spec.queue, workerId);
   assert(worker.activeJobs.size <= worker.description.capacity, 'J3 capacity is never exceeded', () => workerId);
   state.queues.takeToken(state.queues.of(job), entry.timeMs);
   state.jobs.move(job, 'assigned');
-  entry.events.push({
+  tell(entry, job, {
     type: 'attemptAssigned',
     jobId: job.jobId,
     attempt,
@@ -77,8 +118,9 @@ export function startAttempt(
   attempt.state = 'running';
   attempt.startedAtMs = startedAtMs;
   state.jobs.move(job, 'running');
+  if (job.part?.quiet) return;
   const { workerId } = attempt;
-  entry.events.push({ type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
+  tell(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
 }
 
 /** The attempt ended as its worker saw it; an end `lost` goes through {@link loseAttempt}. */
@@ -114,16 +156,18 @@ function retryAfterFailure(state: JobsState, entry: EntryContext, job: JobEntry)
 }
 
 function runAgain(state: JobsState, entry: EntryContext, job: JobEntry, waitMs: number): void {
+  state.parents.partMoved(job, 'ready');
   if (waitMs === 0) state.jobs.move(job, 'ready');
   else state.jobs.wait(job, 'backOff', entry.timeMs + waitMs);
   tellRetried(entry, job);
   if (waitMs > 0) {
-    entry.events.push({ type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });
+    tell(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });
   }
 }
 
-function tellRetried(entry: EntryContext, { jobId, lostAttempts, drainedAttempts, failedAttempts }: JobEntry): void {
-  entry.events.push({ type: 'jobRetried', jobId, lostAttempts, drainedAttempts, failedAttempts });
+function tellRetried(entry: EntryContext, job: JobEntry): void {
+  const { jobId, lostAttempts, drainedAttempts, failedAttempts } = job;
+  tell(entry, job, { type: 'jobRetried', jobId, lostAttempts, drainedAttempts, failedAttempts });
 }
 
 /**
@@ -182,7 +226,7 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
   attempt.evicting = true;
   state.jobs.touch(job);
   const { attempt: number, workerId, fencingToken } = attempt;
-  entry.events.push({ type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
+  tell(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
 }
 
 /** What runs is told to end, and its end decides; a job that nothing runs is finished by the caller. */
@@ -196,9 +240,10 @@ export function requestCancel(
   job.cancelRequested = true;
   job.cancelReason = reason;
   job.terminated ||= withoutGrace;
+  if (hasParts(job)) state.parents.changed.add(job);
   state.jobs.touch(job);
   const attempt = job.activeAttempt;
-  entry.events.push({
+  tell(entry, job, {
     type: 'cancelRequested',
     jobId: job.jobId,
     attempt: attempt?.attempt,
@@ -206,6 +251,28 @@ export function requestCancel(
     fencingToken: attempt?.fencingToken,
     ...(withoutGrace ? { terminate: true } : {}),
   });
+}
+
+/** A job that waits is cancelled at once; one under way is asked to end. */
+export function cancelUnfinished(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace: boolean,
+): void {
+  if (job.state === 'waiting' || job.state === 'ready') {
+    requestCancel(state, entry, job, reason);
+    finishJob(state, entry, job, 'cancelled');
+  } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
+    requestCancel(state, entry, job, reason, withoutGrace);
+  }
+}
+
+/** A job that nothing runs fails, for a reason that no attempt tells. */
+export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
+  job.cancelReason = reason;
+  finishJob(state, entry, job, 'failed');
 }
 
 /** When nothing of a schedule is active any more, what waited for it first begins. */
@@ -218,12 +285,19 @@ function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobE
   else endWait(state, entry, next);
 }
 
-export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, final: JobState): void {
+export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, wanted: JobState): void {
   assert(job.activeAttempt === undefined, 'J4 a finished job has no active attempt', () => job.jobId);
+  if (hasParts(job)) {
+    job.parts.close();
+    state.parents.running.delete(job.jobId);
+  }
+  const final = job.part === undefined ? wanted : state.parents.partEnds(job, job.part, wanted);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
+  if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
-  entry.events.push(job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
-  noteJobEnd(state, job);
+  tell(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
+  // People hear of a workflow or an array as of one job.
+  if (job.part === undefined) noteJobEnd(state, job);
   beginNextFiring(state, entry, job);
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
@@ -252,7 +326,8 @@ function closeActiveAttempt(
   assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
   state.activeByQueue.remove(job.spec.queue, workerId);
   attempt.close(end, finishedAtMs);
-  entry.events.push({
+  if (job.leavesNoRecord) return;
+  tell(entry, job, {
     type: 'attemptFinished',
     jobId: job.jobId,
     attempt: attempt.attempt,

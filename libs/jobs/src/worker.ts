@@ -1,6 +1,7 @@
 import { added, count, flag, labels, optional, text, texts, word } from './record/cells.js';
 import { record } from './record/records.js';
 import type { ValueOf } from './record/shape.js';
+import type { Resources } from './resources.js';
 
 export const workerDescription = record({
   workerId: text,
@@ -56,6 +57,8 @@ export interface WorkerRecord extends WorkerDescription {
   readonly closedByItself: boolean;
   /** Attempts assigned to it that have not ended. */
   readonly activeAttempts: number;
+  /** What those hold; absent: nothing. */
+  readonly heldResources?: Resources;
   /** When it was lost; undefined unless it is, and for one that was lost below level 7. */
   readonly lostAtMs: number | undefined;
   /** How many of its jobs run again elsewhere since. */

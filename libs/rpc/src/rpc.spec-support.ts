@@ -29,6 +29,7 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     ...{ countJobs: none, getStats: none, getJobLines: none, resubmitJob: none },
     ...{ cancelJobs: none, retryJobs: none, changeJobs: none },
     explainJob: none,
+    planJobs: none,
     checkFence: none,
     watchEvents: none,
     getJobLogs: none,

@@ -6,3 +6,6 @@ export { simulatePlacement } from './preview/simulate-placement.js';
 export { WorkerSpeeds } from './worker-speeds.js';
 export type { SlowWorker, SpeedView } from './worker-speeds.js';
 export { DueSchedules } from './due-schedules.js';
+export { hindranceOfTurn } from './explain/of-parts.js';
+export { searchWorkers } from './explain/worker-search.js';
+export { hasDemands, SubmissionPlan } from './preview/plan-submission.js';

@@ -1,5 +1,5 @@
 import type { Ring } from '@synod/hashing';
-import type { WorkerRecord } from '@synod/jobs';
+import type { Resources, WorkerRecord } from '@synod/jobs';
 
 /** Loads and weights of all workers by their place in the sorted list, shared by all pools of one plan. */
 export interface WorkerLoads {
@@ -23,6 +23,8 @@ export interface PlanRound extends WorkerLoads {
   readonly placeOf: ReadonlyMap<string, number>;
   /** Whether the caller lets the worker have work; asked once for each worker and plan. */
   readonly accepts: (place: number) => boolean;
+  /** Whether the worker has this much beside what is held and reserved; within a plan, a no stays a no. */
+  readonly hasFree: (place: number, wanted: Resources) => boolean;
   /** Ring of all online workers. */
   readonly ring: () => Ring;
   /** By place, the active attempts and reservations of one queue. */

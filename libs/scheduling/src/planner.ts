@@ -130,6 +130,7 @@ export class Planner {
     return {
       ...{ roundNumber, workers, workersRevision, placeOf, ...loads, firstOfEquals, accepts, ring },
       queueLoads: (queue) => queueLoads.of(queue),
+      hasFree: (place, wanted) => this.reservations.hasFree(workers[place] as WorkerRecord, wanted),
     };
   }
 
@@ -149,10 +150,15 @@ export class Planner {
     return elsewhere ?? this.pools.of(round, readyClass).choose(round, placement, placed);
   }
 
-  private reserve(round: PlanRound, { queue }: ReadyClass, job: ReadyJob, place: number): ProposedAssignment {
+  private reserve(round: PlanRound, readyClass: ReadyClass, job: ReadyJob, place: number): ProposedAssignment {
+    const { queue, resources, constraints } = readyClass;
     const { workerId, incarnation: workerIncarnation } = round.workers[place] as WorkerRecord;
-    const proposed = { jobId: job.jobId, jobRevision: job.revision, workerId, workerIncarnation };
-    this.reservations.add(proposed, queue);
+    let proposed: ProposedAssignment = { jobId: job.jobId, jobRevision: job.revision, workerId, workerIncarnation };
+    if (resources !== undefined || constraints !== undefined) {
+      const { policy } = placementOf(job, this.lastView?.queuePlacement(queue));
+      proposed = { ...proposed, choice: { policy, ...this.pools.of(round, readyClass).scores(round, place) } };
+    }
+    this.reservations.add(proposed, queue, resources);
     this.queueLoads?.placed(queue, place);
     round.loads[place] = (round.loads[place] as number) + 1;
     this.firstOfEquals = place + 1 === round.workers.length ? 0 : place + 1;

@@ -1,9 +1,11 @@
 import { assert } from '@synod/base';
-import type { JobId, ProposedAssignment } from '@synod/jobs';
+import type { JobId, ProposedAssignment, Resources, WorkerRecord } from '@synod/jobs';
+import { hasResources, withResources } from '@synod/jobs';
 
 interface Reserved {
   readonly proposed: ProposedAssignment;
   readonly queue: string;
+  readonly resources: Resources | undefined;
 }
 
 /** Proposals that the log has not answered: their jobs are taken, and their workers' capacity and their queues' limits are held. */
@@ -11,6 +13,7 @@ export class Reservations {
   private readonly byJob = new Map<JobId, Reserved>();
   private readonly byWorker = new Map<string, number>();
   private readonly byQueue = new Map<string, number>();
+  private readonly resources = new Map<string, Resources>();
 
   get size(): number {
     return this.byJob.size;
@@ -20,9 +23,10 @@ export class Reservations {
     return this.byJob.has(jobId);
   }
 
-  add(proposed: ProposedAssignment, queue: string): void {
+  add(proposed: ProposedAssignment, queue: string, resources?: Resources): void {
     assert(!this.byJob.has(proposed.jobId), 'one proposal for a job at a time', () => proposed.jobId);
-    this.byJob.set(proposed.jobId, { proposed, queue });
+    this.byJob.set(proposed.jobId, { proposed, queue, resources });
+    if (resources !== undefined) this.hold(proposed.workerId, resources, 1);
     this.byWorker.set(proposed.workerId, (this.byWorker.get(proposed.workerId) ?? 0) + 1);
     this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
   }
@@ -36,6 +40,18 @@ export class Reservations {
     this.byJob.delete(settled.jobId);
     lower(this.byWorker, settled.workerId);
     lower(this.byQueue, queue);
+    if (reserved.resources !== undefined) this.hold(settled.workerId, reserved.resources, -1);
+  }
+
+  private hold(workerId: string, change: Resources, sign: 1 | -1): void {
+    const held = withResources(this.resources.get(workerId), change, sign);
+    if (held === undefined) this.resources.delete(workerId);
+    else this.resources.set(workerId, held);
+  }
+
+  /** Whether the worker has this much beside what it holds and what is proposed. */
+  hasFree({ workerId, labels, heldResources }: WorkerRecord, wanted: Resources): boolean {
+    return hasResources(labels, wanted, withResources(heldResources, this.resources.get(workerId), 1));
   }
 
   /** Jobs of this queue that are proposed. */
@@ -47,6 +63,7 @@ export class Reservations {
     this.byJob.clear();
     this.byWorker.clear();
     this.byQueue.clear();
+    this.resources.clear();
   }
 
   /** Workers of the proposals for jobs of this queue, one for each proposal. */

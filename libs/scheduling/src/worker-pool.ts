@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
-import type { Placement, WorkerNeeds } from '@synod/jobs';
+import type { Placement, WorkerChoice, WorkerNeeds } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
-import { isFree } from './plan-round.js';
+import { isFree, relativeLoad } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
 import { makeStrategy, strategyKey } from './policies/strategies.js';
 import type { PlacedJob, PlacementStrategy } from './policies/strategy.js';
@@ -13,6 +13,8 @@ interface KeptStrategy {
 
 /** Strategies kept for one kind of needs; above, those that the last plan did not use are dropped. */
 const MAX_STRATEGIES = 64;
+/** Workers whose scores are kept beside that of the chosen one. */
+const OTHERS_SCORED = 3;
 
 /**
  * The workers that can run jobs with the same needs, and the strategies that choose among them. The list is kept while no worker comes,
@@ -59,6 +61,25 @@ export class WorkerPool {
     return place;
   }
 
+  /** How the chosen worker stands among those that have room, before it is given the job. */
+  scores(round: PlanRound, chosen: number): Omit<WorkerChoice, 'policy'> {
+    const narrowed = this.narrowed(round);
+    const others = this.fitting.filter((place) => place !== chosen && isFree(narrowed, place));
+    others.sort((left, right) => relativeLoad(round, left) - relativeLoad(round, right));
+    const scores = [chosen, ...others.slice(0, OTHERS_SCORED)].map((place) => ({
+      workerId: round.workers[place]?.workerId ?? '',
+      loadPercent: Math.round(100 * relativeLoad(round, place)),
+    }));
+    return { candidates: others.length + 1, scores };
+  }
+
+  /** To policies, a worker whose resources are taken is one that isn't accepted. */
+  private narrowed(round: PlanRound): PlanRound {
+    const { resources } = this.needs;
+    if (resources === undefined) return round;
+    return { ...round, accepts: (place) => round.accepts(place) && round.hasFree(place, resources) };
+  }
+
   private strategyOf(round: PlanRound, placement: Placement): PlacementStrategy {
     const key = strategyKey(placement);
     let kept = this.strategies.get(key);
@@ -69,7 +90,7 @@ export class WorkerPool {
     }
     if (kept.roundNumber !== round.roundNumber) {
       kept.roundNumber = round.roundNumber;
-      kept.strategy.begin(round, this.fitting);
+      kept.strategy.begin(this.narrowed(round), this.fitting);
     }
     return kept.strategy;
   }

@@ -44,9 +44,12 @@ export class WorkerPools {
   }
 
   /** Takes what it needs from the class, which is a view of the state and holds until the next entry only. */
-  private withNeeds({ task, workerLabels, queue }: ReadyClass, without: readonly string[]): WorkerPool {
+  private withNeeds(
+    { task, workerLabels, queue, resources, constraints }: ReadyClass,
+    without: readonly string[],
+  ): WorkerPool {
     // No queue has an empty name: it stands for all that no token names.
-    const needs = { task, workerLabels, queue: this.namedQueues.has(queue) ? queue : '' };
+    const needs = { task, workerLabels, resources, constraints, queue: this.namedQueues.has(queue) ? queue : '' };
     const key = needsKey(needs, without);
     const known = this.byNeeds.get(key);
     if (known !== undefined) return known;
@@ -56,7 +59,18 @@ export class WorkerPools {
   }
 }
 
-function needsKey({ task, workerLabels, queue }: WorkerNeeds, without: readonly string[]): string {
+function needsKey(
+  { task, workerLabels, queue, resources, constraints }: WorkerNeeds,
+  without: readonly string[],
+): string {
   const labels = Object.entries(workerLabels).sort((left, right) => compareIds(left[0], right[0]));
-  return JSON.stringify([task.kind === 'handler' ? task.handler : '', task.kind, labels, queue, without]);
+  return JSON.stringify([
+    task.kind === 'handler' ? task.handler : '',
+    task.kind,
+    labels,
+    queue,
+    without,
+    resources,
+    constraints,
+  ]);
 }

@@ -1,6 +1,6 @@
 export { loadWire, services } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
-export { messageFields } from './message-fields.js';
+export { messageFields, messageIn } from './message-fields.js';
 export { reflectionDefinition } from './reflection.js';
 export { commentOf, messageShape, methodShape } from './schema.js';
 export type { FieldShape, MessageShape, ScalarType } from './schema.js';

@@ -19,6 +19,18 @@ export const MESSAGE_MAX_CHARACTERS = 2_000;
 /** Jobs of one SubmitJobs. */
 export const SUBMIT_MAX_JOBS = 10_000;
 
+/** Steps of a workflow, and the needs of all of them together. */
+export const STEPS_MAX = 10_000;
+export const NEEDS_MAX = 100_000;
+export const STEP_NAME_MAX_CHARACTERS = 64;
+export const ARRAY_MAX_SIZE = 1_000_000;
+/** Resources that a job asks for, and its constraints: of each. */
+export const DEMANDS_MAX = 16;
+export const GPUS_MAX = 1_024;
+
+/** As {@link NEEDS_SECRETS_LABEL}, for parts, resources and constraints: an older coordinator would run such a job once, anywhere. */
+export const NEEDS_PARTS_LABEL = '!parts';
+
 /** Labels of a job, labels asked of a worker, labels of a node: each. */
 export const LABELS_MAX = 64;
 export const LABEL_NAME_MAX_CHARACTERS = 128;
@@ -33,7 +45,7 @@ export const HANDLERS_MAX = 1_000;
 
 /** Ids of workers and nodes. */
 export const NODE_ID_MAX_CHARACTERS = 128;
-export const JOB_ID_MAX_CHARACTERS = 64;
+export const JOB_ID_MAX_CHARACTERS = 96;
 export const IDEMPOTENCY_KEY_MAX_CHARACTERS = 256;
 /** What whoever submits jobs says of where they come from. */
 export const SUBMITTER_MAX_CHARACTERS = 256;

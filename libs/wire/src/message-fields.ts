@@ -18,6 +18,13 @@ export function messageFields(message: Uint8Array): readonly Uint8Array[] {
   return fields;
 }
 
+/** The message inside one of these fields; undefined unless it is whole and has this number. */
+export function messageIn(field: Uint8Array, number: number): Uint8Array | undefined {
+  const tag = varint(field, 0);
+  const isIt = tag.value === 8 * number + LENGTH_DELIMITED && endOfField(field, 0) === field.length;
+  return isIt ? field.subarray(varint(field, tag.end).end) : undefined;
+}
+
 /** Infinity for what is no field. */
 function endOfField(bytes: Uint8Array, from: number): number {
   const tag = varint(bytes, from);

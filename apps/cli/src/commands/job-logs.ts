@@ -66,7 +66,14 @@ export async function printLogs(
   const { client } = session;
   const output =
     flags.tail === undefined ? client.logs(jobId, options) : lastLines(client, jobId, options, flags.tail, wanted);
-  for await (const chunk of output) if (wanted(chunk.stream)) await printChunk(session, chunk, stamper, about);
+  let isEmpty = true;
+  for await (const chunk of output) {
+    isEmpty = false;
+    if (wanted(chunk.stream)) await printChunk(session, chunk, stamper, about);
+  }
+  const parts = isEmpty ? (await client.get(jobId)).parts : undefined;
+  if (parts !== undefined)
+    session.note(`each part has its own output, such as: synod job logs ${jobId}.${parts.steps[0]?.name ?? 0}`);
 }
 
 async function printChunk(

@@ -3,7 +3,8 @@ import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
 import { paintState } from '../output/colours.js';
-import { originText, taskText } from '../output/job-text.js';
+import { originText, taskWithProgress } from '../output/job-text.js';
+import { jobName, stateOf } from '../output/parts-text.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
@@ -11,6 +12,7 @@ import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
 const limit = option.integer({ summary: '', min: 1, max: 100_000, unit: 'jobs' });
 
 interface JobsFlags extends WatchFlags, FilterFlags {
+  readonly parent?: string;
   readonly limit: number;
 }
 
@@ -18,6 +20,7 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
   const command = addFilterFlags(root.command('jobs'))
     .summary('list jobs, newest first')
     .description('Lists jobs, newest first: a table, or an array with --output json.')
+    .option('--parent <id>', 'the steps of this workflow, or the indexes of this array, in their order')
     .option('--limit <number>', 'most jobs to list (default 50)', checked('--limit', limit), 50);
   withExamples(command, [
     ['synod jobs --state running,assigned', 'what is being done now'],
@@ -35,6 +38,7 @@ async function list(session: CliSession, flags: JobsFlags): Promise<Job[]> {
   const jobs: Job[] = [];
   const filter = {
     ...filterOf(flags),
+    ...(flags.parent === undefined ? {} : { parent: flags.parent.trim() }),
     pageSize: Math.min(flags.limit, 1_000),
     ...(session.structured ? {} : { view: 'summary' as const }),
   };
@@ -48,10 +52,10 @@ async function list(session: CliSession, flags: JobsFlags): Promise<Job[]> {
 function columns(session: CliSession) {
   const { paint } = session;
   return [
-    { title: 'job', value: (job: Job) => job.jobId },
-    { title: 'state', value: (job: Job) => paintState(paint, job.state) },
+    { title: 'job', value: (job: Job) => jobName(job) },
+    { title: 'state', value: (job: Job) => paintState(paint, stateOf(job)) },
     { title: 'queue', value: (job: Job) => job.spec.queue ?? '', shrinks: true, dispensable: 4 },
-    { title: 'task', value: (job: Job) => taskText(job.spec), shrinks: true },
+    { title: 'task', value: (job: Job) => taskWithProgress(job), shrinks: true },
     { title: 'from', value: (job: Job) => originText(job) || '-', shrinks: true, dispensable: 0 },
     { title: 'worker', value: (job: Job) => job.attempts.at(-1)?.workerId ?? '-', shrinks: true, dispensable: 1 },
     { title: 'exit', value: exitOf, align: 'right' as const, dispensable: 3 },

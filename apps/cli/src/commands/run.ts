@@ -74,6 +74,8 @@ class JobRun {
     try {
       const { jobId } = await client.submit(spec, { signal: this.leaving.signal, ...key });
       this.jobId = jobId;
+      if (spec.array !== undefined || spec.broadcast)
+        this.session.note(`each index has its own output: synod job logs ${jobId}.0`);
       if (this.interrupts > 0) this.cancel();
       return await this.follow();
     } catch (error) {

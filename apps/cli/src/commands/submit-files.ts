@@ -1,6 +1,7 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { CliError, describeFailure, EXIT } from '../failure.js';
+import { placeInStep } from '../job-file-steps.js';
 import { parseJobFile, type JobFile } from '../job-file.js';
 import { keyOptions } from '../job-options.js';
 import { tellEnd, tellOutcome } from '../outcome.js';
@@ -28,17 +29,22 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   const key = keyOf(files, names, flags);
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
   const jobs = files.flatMap((file) => file.jobs);
-  const places = files.flatMap((file) => file.places);
-  const placeOf = (field: string) => {
-    const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
-    return String(places[Number(index)]?.field(plainName(rest)) ?? field);
-  };
+  const placeOf = placesOf(files);
   const jobIds =
     jobs.length === 0
       ? []
       : await placed(session.client.submitMany(jobs, { ...key, file: sourceText(...names) }), placeOf);
   await session.show({ jobIds }, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
   if (flags.wait === true) session.exitStatus = await waitForAll(session, jobIds);
+}
+
+/** Where a field of a submission of these files stands. */
+export function placesOf(files: readonly JobFile[]): (field: string) => string {
+  const [jobs, places] = [files.flatMap((file) => file.jobs), files.flatMap((file) => file.places)];
+  return (field) => {
+    const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
+    return String(placeInStep(jobs[Number(index)], rest) ?? places[Number(index)]?.field(plainName(rest)) ?? field);
+  };
 }
 
 /** What the command line says goes before what the file says. */
@@ -83,7 +89,7 @@ async function setUp(
         .catch((error: unknown) => session.note(`notification ${its}: ${describeFailure(error).line}`));
   }
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
-    const placeOf = (field: string) => String(place.field(plainName(field)));
+    const placeOf = (field: string) => String(placeInStep(spec.job, field) ?? place.field(plainName(field)));
     const options = { paused: paused === true, file: sourceText(name) };
     const { change } = await placed(schedules.set(scheduleId, spec, options), placeOf);
     if (paused === true) await schedules.pause(scheduleId, { reason: pauseReason ?? reason });
@@ -93,7 +99,7 @@ async function setUp(
 }
 
 /** What the client or the cluster finds wrong with a part of a file is told with its place there. */
-async function placed<Result>(asked: Promise<Result>, placeOf: (field: string) => string): Promise<Result> {
+export async function placed<Result>(asked: Promise<Result>, placeOf: (field: string) => string): Promise<Result> {
   try {
     return await asked;
   } catch (error) {

@@ -13,7 +13,7 @@ import { readStdin } from '../stdin.js';
 import { jobEnd } from '../waiting.js';
 import { submitFiles } from './submit-files.js';
 
-interface SubmitFlags extends JobFlags, HttpFlags {
+export interface SubmitFlags extends JobFlags, HttpFlags {
   readonly handler?: string;
   readonly payload?: string;
   readonly payloadFile?: string;
@@ -67,7 +67,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
 }
 
 /** The files whose jobs are to be submitted; undefined when the words are a command. */
-function filesOf(words: readonly string[], { file, handler }: SubmitFlags): readonly string[] | undefined {
+export function filesOf(words: readonly string[], { file, handler }: SubmitFlags): readonly string[] | undefined {
   const [first = ''] = words;
   if (file === undefined && handler === undefined && !FILE_NAME.test(first)) refuseDataFile(words);
   if (file === undefined && (handler !== undefined || !FILE_NAME.test(first))) return undefined;
@@ -77,7 +77,7 @@ function filesOf(words: readonly string[], { file, handler }: SubmitFlags): read
   throw new UsageError({ code: 'invalidCombination', option: stray }, `${what}: submit files and commands apart`);
 }
 
-async function specOf(session: CliSession, words: readonly string[], flags: SubmitFlags): Promise<JobSpec> {
+export async function specOf(session: CliSession, words: readonly string[], flags: SubmitFlags): Promise<JobSpec> {
   const { handler, payload, payloadFile } = flags;
   if (flags.http !== undefined && handler !== undefined) throw conflict('--http', 'and --handler exclude each other');
   const request = await httpSpec(session, words, flags);

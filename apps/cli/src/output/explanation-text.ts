@@ -16,5 +16,22 @@ export function explanationText(explanation: Explanation): string {
     if (untilMs !== undefined) what.push(`until ${localTime(untilMs)}`);
     return what.length === 0 ? `  -> ${remedy}\n` : `  ${what.join(', ')}\n    -> ${remedy}\n`;
   });
-  return `${standingText(explanation)}\n${lines.join('')}`;
+  return `${standingText(explanation)}\n${lines.join('')}${rejectionsText(explanation)}${choiceText(explanation)}`;
+}
+
+function rejectionsText({ workers }: Explanation): string {
+  if (workers === undefined || workers.rejections.length === 0) return '';
+  const lines = workers.rejections.map(
+    ({ need, workers: count, workerIds }) =>
+      `  ${need} rejects ${count}: ${workerIds.join(', ')}${count > workerIds.length ? ', …' : ''}\n`,
+  );
+  return `${workers.fitting} of ${workers.online} online workers fit\n${lines.join('')}`;
+}
+
+function choiceText({ choice }: Explanation): string {
+  if (choice === undefined) return '';
+  const lines = choice.scores.map(
+    ({ workerId, loadPercent }, at) => `  ${workerId}: ${loadPercent}%${at === 0 ? ' (chosen)' : ''}\n`,
+  );
+  return `${choice.policy} chose among ${choice.candidates} with room; scores, as load with the job:\n${lines.join('')}`;
 }

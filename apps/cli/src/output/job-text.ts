@@ -2,15 +2,22 @@ import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec } from '@synod/client';
 import { paintState, type Paint } from './colours.js';
 import { lastWords } from './last-words.js';
+import { partLines, stateOf } from './parts-text.js';
 import { printable } from './printable.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
 /** A task in one line: the command as it would be typed, the request, or the handler's name. */
 export function taskText(spec: JobSpec): string {
+  if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
   if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
   return importedCommand(spec) ?? [spec.exec.command, ...(spec.exec.args ?? [])].map(shellWord).join(' ');
+}
+
+/** The same; of a workflow or an array, with how many of its parts have gone well. */
+export function taskWithProgress({ spec, parts }: Job): string {
+  return (parts === undefined ? '' : `[${parts.succeeded + parts.skipped}/${parts.size}] `) + taskText(spec);
 }
 
 /** The line of a crontab as it was written: an import runs it by a shell of its own, as cron does. */
@@ -36,10 +43,12 @@ export function jobText(job: Job, paint: Paint): string {
     ['job', job.jobId],
     [
       'state',
-      paintState(paint, job.state) + (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : ''),
+      paintState(paint, stateOf(job)) +
+        (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : ''),
     ],
     ['task', taskText(spec)],
     ...secretLines(spec),
+    ...partLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -57,7 +66,7 @@ export function jobText(job: Job, paint: Paint): string {
   }
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
-  if (job.cancelReason !== '') lines.push(['cancelled', job.cancelReason]);
+  if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
   const text = lines.map(([name, value]) => `${`${name}:`.padEnd(11)} ${value}\n`).join('');
   return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + lastWordsText(job);
 }

@@ -1,11 +1,12 @@
 import type { JobSpec } from '@synod/client';
 
 /** What is marked as secret in a job: names of variables and headers, `stdin`, `body`, `payload`. */
-export function hiddenParts({ exec, http, handler, onFailure }: JobSpec): readonly string[] {
+export function hiddenParts({ exec, http, handler, workflow, onFailure }: JobSpec): readonly string[] {
   const contents = { stdin: exec?.secretStdin, body: http?.secretBody, payload: handler?.secretPayload };
   return [
     ...(exec?.secretEnv ?? http?.secretHeaders ?? []),
     ...Object.entries(contents).flatMap(([name, isSecret]) => (isSecret ? [name] : [])),
+    ...(workflow?.steps ?? []).flatMap(({ name, job }) => hiddenParts(job).map((part) => `${part} of ${name}`)),
     ...(onFailure === undefined ? [] : hiddenParts(onFailure).map((part) => `${part} on failure`)),
   ];
 }

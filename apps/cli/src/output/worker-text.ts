@@ -1,4 +1,5 @@
 import type { Worker } from '@synod/client';
+import { resourcesText } from '../demand-options.js';
 import { paintState, type Paint } from './colours.js';
 import { counted } from './counted.js';
 import { duration, localTime } from './times.js';
@@ -31,6 +32,8 @@ export function workerText(worker: Worker, paint: Paint): string {
     ['registered', `${localTime(worker.registeredAtMs)}, incarnation ${worker.incarnation}`],
     ['heard', heard(worker)],
   ];
+  const offered = resourcesText(worker.resources);
+  if (offered !== '') lines.push(['resources', offered], ['reserved', resourcesText(worker.heldResources) || '-']);
   if (worker.lostAtMs !== undefined)
     lines.push(['lost', `${localTime(worker.lostAtMs)}; ${counted(worker.movedJobs, 'job', 'jobs')} moved`]);
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');

@@ -1,6 +1,6 @@
 import { CommandRefusedError } from '@synod/contracts';
-import { coversQueue } from '@synod/jobs';
-import type { CommandCaller, JobId, JobRecord, TokenRecord } from '@synod/jobs';
+import { coversQueue, queuesOfSpec } from '@synod/jobs';
+import type { CommandCaller, JobId, JobRecord, JobSpec, TokenRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 
 /** Whom the gate has found behind a call. */
@@ -42,13 +42,23 @@ export function checkQueue(call: CallContext, queue: string): void {
   if (!maySee(call, queue)) throw new CommandRefusedError({ code: 'wrongQueue', queue });
 }
 
+/** A workflow shows its steps: it takes the queues of all of them. */
+export function maySeeSpec(call: CallContext, spec: JobSpec): boolean {
+  return queuesOf(call).length === 0 || queuesOfSpec(spec).every((queue) => maySee(call, queue));
+}
+
+/** Throws `wrongQueue` unless {@link maySeeSpec}. */
+export function checkSpec(call: CallContext, spec: JobSpec): void {
+  if (queuesOf(call).length > 0) for (const queue of queuesOfSpec(spec)) checkQueue(call, queue);
+}
+
 type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;
 
 /** Finds jobs for this caller: rejects with `wrongQueue` for one of a queue that it may not see. */
 export function findJobFor(call: CallContext, findJob: FindJob): FindJob {
   return async (jobId) => {
     const job = await findJob(jobId);
-    if (job !== undefined) checkQueue(call, job.spec.queue);
+    if (job !== undefined) checkSpec(call, job.spec);
     return job;
   };
 }

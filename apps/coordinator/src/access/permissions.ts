@@ -61,6 +61,7 @@ const PERMISSIONS: Readonly<
   getJobLines: READ,
   getJob: READ,
   explainJob: READ,
+  planJobs: READ,
   watchEvents: READ,
   listJobs: { ...READ, ...RELAYED },
   getJobLogs: { ...READ, ...RELAYED },

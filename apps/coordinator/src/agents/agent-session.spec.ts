@@ -1,5 +1,5 @@
 import { encodeCommand } from '@synod/contracts';
-import type { Command } from '@synod/jobs';
+import type { ActiveAttempt, Command } from '@synod/jobs';
 import type { WireSessionRequest } from '@synod/wire';
 import { anEnd, aSpec, aWorker, settled, watched } from '../testing/basics.spec-support.js';
 import { assignmentMessages, reportParts } from './session-messages.js';
@@ -461,14 +461,17 @@ describe('session messages', () => {
     },
   });
 
+  const messagesOf = (attempts: readonly ActiveAttempt[]) =>
+    assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) });
+
   it('a thousand small assignments are one message', () => {
-    expect(assignmentMessages(Array.from({ length: 1_000 }, () => attempt('')))).toHaveLength(1);
+    expect(messagesOf(Array.from({ length: 1_000 }, () => attempt('')))).toHaveLength(1);
   });
 
   it('a hundred large ones are as many as the transport needs, none lost, in order', () => {
     const payload = Buffer.alloc(256 * 1024).toString('base64');
     const attempts = Array.from({ length: 100 }, (_none, index) => ({ ...attempt(payload), attempt: index + 1 }));
-    const messages = assignmentMessages(attempts);
+    const messages = messagesOf(attempts);
     const sizes = messages.map(({ assignments }) => assignments?.assignments?.length ?? 0);
     expect(Math.max(...sizes) * 256 * 1024).toBeLessThan(8 * 1024 * 1024);
     const order = messages.flatMap(({ assignments }) => assignments?.assignments?.map(({ attempt: of }) => of) ?? []);

@@ -95,7 +95,7 @@ export class AgentSession {
   }
 
   assign(attempts: readonly ActiveAttempt[]): void {
-    for (const message of assignmentMessages(attempts)) this.write(message);
+    for (const message of assignmentMessages(attempts, this.modules.view)) this.write(message);
   }
 
   /** Those that are terminated end without grace. */

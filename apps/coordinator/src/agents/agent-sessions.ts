@@ -1,7 +1,6 @@
 import type { ActiveAttempt, AppliedEntry, AttemptRef, JobEvent, JobsView } from '@synod/jobs';
 import { RequestRefusedError } from '@synod/contracts';
 import { rpcError, unavailable } from '@synod/rpc';
-import { activeAttemptOf } from '../state/job-lookup.js';
 import type { AgentSession, CancelledAttempt } from './agent-session.js';
 
 export interface AgentSessionsModules {
@@ -129,7 +128,7 @@ export class AgentSessions {
   private assigned(event: Extract<JobEvent, { type: 'attemptAssigned' }>, messages: Messages): void {
     const session = this.sessions.get(event.workerId);
     if (session?.worker?.incarnation !== event.workerIncarnation) return;
-    const attempt = activeAttemptOf(this.modules.view, event.jobId);
+    const attempt = this.modules.view.activeAttempt(event.jobId);
     if (attempt?.fencingToken.counter === event.fencingToken.counter) add(messages.assigned, session, attempt);
   }
 

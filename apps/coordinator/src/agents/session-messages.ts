@@ -1,5 +1,6 @@
 import { assignmentToWire, specBytesBound } from '@synod/contracts';
-import type { ActiveAttempt, AttemptReport } from '@synod/jobs';
+import type { AssignedAttempt } from '@synod/contracts';
+import type { ActiveAttempt, AttemptReport, JobSpec, JobsView, PartInput } from '@synod/jobs';
 import type { WireSessionResponseInput } from '@synod/wire';
 
 /** Assignments of one message, in bytes at most: a quarter of what the transport carries. */
@@ -12,10 +13,32 @@ const REPORT_FRAME_BYTES = 400;
 const ESCAPED_BYTES = 6;
 
 /** These assignments in as few messages as the transport allows, in order. */
-export function assignmentMessages(attempts: readonly ActiveAttempt[]): WireSessionResponseInput[] {
-  return inParts(attempts, MAX_ASSIGNMENT_BYTES, ({ spec }) => specBytesBound(spec)).map((part) => ({
-    assignments: { assignments: part.map((attempt) => assignmentToWire(attempt)) },
+export function assignmentMessages(
+  attempts: readonly ActiveAttempt[],
+  view: Pick<JobsView, 'partInput'>,
+): WireSessionResponseInput[] {
+  const told = attempts.map((active): AssignedAttempt => {
+    const { jobId, attempt, fencingToken, spec, part, gpus } = active;
+    return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
+  });
+  // Items of one step share their results. A message that begins among them has those once more than is counted.
+  let last: { readonly spec: JobSpec; readonly input: PartInput | undefined; readonly bytes: number } | undefined;
+  const bytesOf = ({ spec, input }: AssignedAttempt): number => {
+    const isNew = last?.spec !== spec || last.input?.parent !== input?.parent || last.input?.step !== input?.step;
+    if (last === undefined || isNew) last = { spec, input, bytes: specBytesBound(spec) };
+    return last.bytes + ESCAPED_BYTES * ((input?.item?.length ?? 0) + (isNew ? unitsOf(input?.results) : 0));
+  };
+  return inParts(told, MAX_ASSIGNMENT_BYTES, bytesOf).map((some) => ({
+    assignments: {
+      assignments: some.map((attempt, at) => assignmentToWire(attempt, at === 0 ? undefined : some[at - 1])),
+    },
   }));
+}
+
+function unitsOf(results: PartInput['results']): number {
+  let units = 0;
+  for (const name in results) units += name.length + (results[name]?.length ?? 0);
+  return units;
 }
 
 /** These reports in parts of which each fits a command, in order. */

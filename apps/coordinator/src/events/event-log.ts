@@ -47,9 +47,11 @@ export class EventLog {
   /** Called with every applied entry, in order. */
   append(applied: AppliedEntry): void {
     this.lastSlot = applied.slot;
-    if (applied.events.length === 0) return;
-    this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: applied.events.map(withoutOutput) });
-    this.kept += applied.events.length;
+    // The assignment of a quiet part is for its worker alone.
+    const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
+    if (events.length === 0) return;
+    this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
+    this.kept += events.length;
     while (this.kept > this.maxEvents && this.head < this.blocks.length - 1) this.dropOldest();
     if (this.readers.size > 0) for (const wake of [...this.readers]) wake();
   }

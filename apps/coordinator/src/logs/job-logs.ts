@@ -56,7 +56,7 @@ export class JobLogs {
       const attempt = job.attempts.find((candidate) => candidate.attempt === wanted);
       if (attempt !== undefined) {
         const tail = {
-          jobId,
+          jobId: job.jobId,
           attempt: wanted,
           ...{ follow, lossless, ...(endsOnly && { endsOnly }) },
           stdoutPosition: position.stdout,

@@ -50,6 +50,11 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
 /** For a new job like this one, which starts at once. */
 export function specToResubmit(job: JobRecord): JobSpec {
   checkSecretsKept(job);
+  if (job.part !== undefined)
+    throw failedPrecondition(
+      'JOB_STATE_UNFIT',
+      `Job ${job.jobId} is a part of ${job.part.parent}, and would run without its input: retry it, or resubmit the whole.`,
+    );
   const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
   return spec;
 }

@@ -2,11 +2,12 @@ import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts'
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { Handlers } from '@synod/rpc';
-import { explainJob } from '@synod/scheduling';
+import { explainJob, hindranceOfTurn, searchWorkers } from '@synod/scheduling';
 import type { Hindrance } from '@synod/scheduling';
-import { LOST_AFTER_DEFAULT_MS, type services } from '@synod/wire';
+import { LOST_AFTER_DEFAULT_MS, type services, WORDS } from '@synod/wire';
 import { findJobFor } from '../access/caller.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
+import { isPartName } from '../parts/change-parts.js';
 import { patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -34,14 +35,20 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
     await reads.pass(patienceMs(call.remainingMs));
     const job = await findJobFor(call, findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+    if (job.part !== undefined && job.state === 'waiting' && isPartName(job.jobId)) {
+      const hindrance = hindranceOfTurn(view, job.part);
+      return { state: jobStates.toWire.waiting, summary: hindrance.message, hindrances: [hindranceToWire(hindrance)] };
+    }
     const heard = await heardWorkers.ask();
-    const explained = explainJob(view, jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
+    const explained = explainJob(view, job.jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
     if (explained !== undefined) {
       const { state, jobsBefore, summary, hindrances } = explained;
       return {
         state: jobStates.toWire[state],
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
         ...{ summary, hindrances: hindrances.map(hindranceToWire) },
+        ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
+        ...choiceToWire(job),
       };
     }
     return retiredToWire(jobId, await findJob(jobId));
@@ -50,7 +57,13 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
 
 function retiredToWire(jobId: string, job: JobRecord | undefined) {
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-  return { state: jobStates.toWire[job.state], summary: 'it has ended', hindrances: [] };
+  const why = job.part === undefined || job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
+  return { state: jobStates.toWire[job.state], summary: `it has ended${why}`, hindrances: [], ...choiceToWire(job) };
+}
+
+function choiceToWire({ attempts }: JobRecord) {
+  const choice = attempts.at(-1)?.choice;
+  return choice && { choice: { ...choice, policy: WORDS.PlacementPolicy[choice.policy] } };
 }
 
 function hindranceToWire({ code, message, remedy, untilMs }: Hindrance) {

@@ -1,6 +1,4 @@
 import {
-  cancelJobFromWire,
-  changeJobFromWire,
   jobIdFromWire,
   jobLinesFromWire,
   jobLogsFromWire,
@@ -8,17 +6,19 @@ import {
   listJobsFromWire,
   RequestRefusedError,
   resubmitJobFromWire,
-  retryJobFromWire,
   submitJobFromWire,
   watchEventsFromWire,
 } from '@synod/contracts';
+import type { ListJobsQuery } from '@synod/contracts';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
 import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, serverStream, toRpcError, unary } from '@synod/rpc';
 import { writeWithBackpressure } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
+import { hasDemands } from '@synod/scheduling';
 import type {
   services,
   StatusDescription,
+  WireJobSpecInput,
   WireListJobsRequest,
   WireListJobsResponseInput,
   WireSubmission,
@@ -26,9 +26,11 @@ import type {
   WireSubmitStreamRequest,
   WireSubmitStreamResponseInput,
 } from '@synod/wire';
-import { checkQueue, findJobFor, maySee, queuesOf } from '../access/caller.js';
+import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../access/caller.js';
 import { visibleEvents } from '../access/visible-events.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
+import { listParts } from '../parts/list-parts.js';
+import { untilEnded } from '../parts/until-ended.js';
 import type { History } from '../state/history.js';
 import type { EventWatch } from '../events/event-watch.js';
 import type { JobChanges } from '../events/job-changes.js';
@@ -39,12 +41,15 @@ import { bulkHandlers } from './bulk-actions.js';
 import { checkAttempt } from './check-attempt.js';
 import { checkFenceHandler } from './check-fence.js';
 import { explainJobHandler, queueDefaults } from './explain-job.js';
+import { changeHandlers } from './job-changes.js';
 import { listJobs } from './list-jobs.js';
-import { cancelJob, changeJob, changingFor, retryJob, specToResubmit } from './ended-jobs.js';
+import { specToResubmit } from './ended-jobs.js';
 import { figureHandlers } from './job-figures.js';
 import type { FigureModules } from './job-figures.js';
+import type { JobsPage } from './list-jobs.js';
 import { historyIncomplete } from './matching-jobs.js';
-import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import { checkHoldable, planJobsHandler } from './plan-jobs.js';
+import { checkStepsInSlices, readEncodedSubmission, readSubmission } from './read-submission.js';
 import { isRelayed, relayedMetadata } from './relayed.js';
 import { expectReply, patienceMs, readableBy } from './service-context.js';
 
@@ -53,6 +58,8 @@ export interface JobServiceModules extends FigureModules {
   readonly eventWatch: EventWatch;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
+  /** Without what only a task store has. */
+  readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
   readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
   /** Told of a submission that fails while its stream goes on. */
@@ -73,7 +80,13 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
     ...bulkHandlers(modules),
     ...outputHandlers(modules),
     submitJob: unary(async (request, call) => {
-      const { jobIds, replayed } = await submit(modules, submitJobFromWire(request, queueDefaults(modules.view)), call);
+      if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
+      const { jobIds, replayed } = await submit(
+        modules,
+        submitJobFromWire(request, queueDefaults(modules.view)),
+        call,
+        () => 'spec',
+      );
       return { jobId: jobIds[0] ?? '', replayed };
     }),
     submitJobs: encodedUnary(async (request, call) =>
@@ -90,7 +103,7 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
     getJob: unary(async (request, call) => {
       const jobId = jobIdFromWire(request);
       await modules.reads.pass(patienceMs(call.remainingMs));
-      if (request.waitMs > 0) await modules.jobChanges.ended(jobId, modules.view, call.signal, request.waitMs);
+      if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
       return { job: jobToWire(await knownJob(modules, jobId, call)) };
     }),
     resubmitJob: unary(async (request, call) => {
@@ -101,16 +114,9 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       return { jobId: jobIds[0] ?? '', replayed };
     }),
     listJobs: unary((request, call) => listVisible(modules, request, call)),
-    cancelJob: unary(async (request, call) => ({
-      alreadyFinal: await cancelJob(changingFor(modules, call), cancelJobFromWire(request)),
-    })),
-    retryJob: unary(async (request, call) => ({
-      revision: await retryJob(changingFor(modules, call), retryJobFromWire(request)),
-    })),
-    changeJob: unary(async (request, call) => ({
-      revision: await changeJob(changingFor(modules, call), changeJobFromWire(request)),
-    })),
+    ...changeHandlers(modules),
     explainJob: explainJobHandler(modules),
+    planJobs: planJobsHandler(modules),
     watchEvents: serverStream(async (request, stream, call) => {
       const query = watchEventsFromWire(request);
       // A watch from now must stand behind everything that was acknowledged before it was asked for.
@@ -166,9 +172,19 @@ async function listVisible(
   const others = modules.relayedElsewhere();
   const { jobs = [], nextPageToken } =
     others === undefined
-      ? await listJobs(modules, query).then((page) => ({ ...page, jobs: page.jobs.map(jobToWire) }))
+      ? await pageOf(modules, query, call).then((page) => ({ ...page, jobs: page.jobs.map(jobToWire) }))
       : await listElsewhere(others, request, call);
-  return { jobs: jobs.filter(({ spec }) => maySee(call, spec?.queue ?? '')), nextPageToken };
+  const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
+    maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
+  return { jobs: jobs.filter(({ spec }) => isVisible(spec)), nextPageToken };
+}
+
+async function pageOf(modules: JobServiceModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
+  const { parent: jobId } = query.filter;
+  if (jobId === undefined) return listJobs(modules, query, ({ spec }) => maySeeSpec(call, spec));
+  const parent = await findJobFor(call, modules.findJob)(jobId);
+  if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return listParts({ ...modules, history: modules.ownHistory }, parent, query);
 }
 
 /** A list that would be short here, as another member gives it; one that misses records itself refuses a relayed call. */
@@ -194,8 +210,13 @@ async function submit(
   modules: JobServiceModules,
   submission: SubmitJobs,
   call: CallContext,
+  fieldOf = (index: number) => `specs[${index}]`,
 ): Promise<{ jobIds: string[]; replayed: boolean }> {
   const options = { sheddable: true, timeoutMs: patienceMs(call.remainingMs) };
+  if (submission.specs.some(hasDemands)) {
+    await modules.reads.pass(options.timeoutMs);
+    await checkHoldable(modules.view, submission.specs, fieldOf);
+  }
   const reply = await modules.propose(readableBy(modules.view, submission), options, call);
   const { jobIds, replayed } = expectReply(reply, 'jobsSubmitted');
   return { jobIds: [...jobIds], replayed };

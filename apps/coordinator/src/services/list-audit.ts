@@ -4,7 +4,7 @@ import type { AuditRecord } from '@synod/jobs';
 import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireListAuditRequest, WireListAuditResponseInput } from '@synod/wire';
-import { callerOf, checkQueue, maySee } from '../access/caller.js';
+import { callerOf, checkSpec, maySeeSpec } from '../access/caller.js';
 import { timingOfRecord } from './schedule-timing.js';
 import { patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
@@ -21,7 +21,7 @@ export async function listAudit(
   await modules.reads.pass(patienceMs(call.remainingMs));
   await checkReader(modules, query, call);
   const isVisible = ({ formerSchedule }: AuditRecord) =>
-    formerSchedule === undefined || maySee(call, formerSchedule.job.queue);
+    formerSchedule === undefined || maySeeSpec(call, formerSchedule.job);
   const found = modules.view.access.audit((record) => matches(record, query) && isVisible(record), query.limit + 1);
   const page: AuditRecord[] = [];
   let bytes = 0;
@@ -51,7 +51,7 @@ async function checkReader(
   if (token === undefined || (token.queues.length === 0 && ['operator', 'admin'].includes(token.role))) return;
   const job = subject === 'job' && target !== '' ? (await findJob(target))?.spec : undefined;
   const spec = subject === 'schedule' ? view.schedule(target)?.spec.job : job;
-  if (spec !== undefined) return checkQueue(call, spec.queue);
+  if (spec !== undefined) return checkSpec(call, spec);
   throw rpcError(
     'PERMISSION_DENIED',
     'WRONG_ROLE',

@@ -20,7 +20,11 @@ export interface JobsPage {
 }
 
 /** A page of the jobs of the active state and of history as one list, newest first. It may be short and not the last. */
-export async function listJobs(modules: ListJobsModules, query: ListJobsQuery): Promise<JobsPage> {
+export async function listJobs(
+  modules: ListJobsModules,
+  query: ListJobsQuery,
+  isVisible: (job: JobRecord) => boolean = () => true,
+): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
   // Asked for first: a job that retires meanwhile is in both, and not in neither.
   const active = await activeJobs(modules.view, query);
@@ -31,7 +35,9 @@ export async function listJobs(modules: ListJobsModules, query: ListJobsQuery): 
   const all = summary ? found.map(summaryOf) : found;
   const jobs = all.slice(0, fitting(all, limit));
   const isCut = jobs.length === limit || jobs.length < all.length;
-  return { jobs, nextPageToken: pageTokenToWire(isCut ? jobs.at(-1)?.jobId : seenThrough) };
+  // By the whole record: a summary has lost the steps, and their queues.
+  const visible = jobs.filter((_, at) => isVisible(found[at] as JobRecord));
+  return { jobs: visible, nextPageToken: pageTokenToWire(isCut ? jobs.at(-1)?.jobId : seenThrough) };
 }
 
 /** Labels and what waits are in no index: a million jobs are looked at in slices. */
@@ -53,7 +59,7 @@ function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): re
 }
 
 /** How many of these make a page: one at least. */
-function fitting(jobs: readonly JobRecord[], limit: number): number {
+export function fitting(jobs: readonly JobRecord[], limit: number): number {
   let bytes = 0;
   for (const [index, job] of jobs.entries()) {
     bytes += specBytesBound(job.spec) + job.attempts.reduce((sum, attempt) => sum + attemptBytes(attempt), 0);

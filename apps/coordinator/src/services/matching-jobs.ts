@@ -3,7 +3,7 @@ import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import { checkQueue, maySee } from '../access/caller.js';
+import { checkQueue, maySeeSpec } from '../access/caller.js';
 import type { History } from '../state/history.js';
 
 export interface MatchingModules {
@@ -23,7 +23,7 @@ export async function* matchingJobs(
   if (filter.queue !== '') checkQueue(call, filter.queue);
   const needsHistory = filter.states.length === 0 || filter.states.some((state) => FINAL_JOB_STATES.has(state));
   if (needsHistory && ownHistory.missing !== undefined) throw historyIncomplete();
-  const isVisible = ({ spec }: JobRecord): boolean => maySee(call, spec.queue);
+  const isVisible = ({ spec }: JobRecord): boolean => maySeeSpec(call, spec);
   // They may end, and be in history, by the time that it is read.
   const seen = new Set<JobId>();
   let before: JobId | undefined;

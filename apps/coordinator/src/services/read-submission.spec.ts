@@ -57,3 +57,19 @@ describe('a submission', () => {
     for (const { result } of (await readBothWays(specs)).results) expect(result).toContain(message);
   });
 });
+
+it('a large workflow is read in slices, as the same that it is at once', async () => {
+  const { serialize, deserialize } = loadWire().messages.SubmitJobsRequest;
+  const steps = Array.from({ length: 1_000 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: `c${at}` } } }));
+  const bytes = serialize({ specs: [{ queue: 'q', priority: 3, workflow: { steps } }], idempotencyKey: 'k' });
+  let turns = 0;
+  let next = setImmediate(function count() {
+    turns += 1;
+    next = setImmediate(count);
+  });
+  const command = await readEncodedSubmission(bytes, () => ({ lostAfterMs: 10_000 })).finally(() =>
+    clearImmediate(next),
+  );
+  expect(command).toEqual(submitJobsFromWire(deserialize(bytes)));
+  expect(turns).toBeGreaterThan(30);
+});

@@ -18,7 +18,7 @@ import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext, Handlers } from '@synod/rpc';
 import type { services, WireScheduleInput } from '@synod/wire';
-import { checkQueue, maySee } from '../access/caller.js';
+import { checkSpec, maySeeSpec } from '../access/caller.js';
 import { ScheduleTimes } from '../state/schedule-times.js';
 import { calendar } from './calendar.js';
 import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
@@ -55,7 +55,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       const scheduleId = scheduleIdFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
       const record = known(modules, scheduleId);
-      checkQueue(call, record.spec.job.queue);
+      checkSpec(call, record.spec.job);
       return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
     }),
     listSchedules: unary(async (request, call) => {
@@ -64,7 +64,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       const page = view.listSchedules(afterScheduleId, limit + 1);
       const records = page.slice(0, limit);
       const nextPageToken = page.length > limit ? (records.at(-1)?.scheduleId ?? '') : '';
-      const visible = records.filter(({ spec }) => maySee(call, spec.job.queue));
+      const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
       return { schedules: await allShown(modules, visible), nextPageToken };
     }),
     deleteSchedule: unary(async (request, call) => {
@@ -87,7 +87,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
     backfillSchedule: unary(async (request, call) => {
       const query = backfillScheduleFromWire(request, modules.wallMs());
       await reads.pass(patienceMs(call.remainingMs));
-      checkQueue(call, known(modules, query.scheduleId).spec.job.queue);
+      checkSpec(call, known(modules, query.scheduleId).spec.job);
       return backfill(modules, query, (command) => propose(command, call));
     }),
     getCalendar: unary(async (request, call) => {
@@ -98,7 +98,7 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
     previewSchedule: unary(async (request, call) => {
       const query = previewScheduleFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
-      if ('scheduleId' in query.of) checkQueue(call, known(modules, query.of.scheduleId).spec.job.queue);
+      if ('scheduleId' in query.of) checkSpec(call, known(modules, query.of.scheduleId).spec.job);
       return { nominalMs: preview(modules, query) };
     }),
   };

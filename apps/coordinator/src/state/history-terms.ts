@@ -1,10 +1,11 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
+import { partGroupOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // By what finished jobs are looked for. A term is the hash of a field and its value, so some share one: who searches looks at what is found. Few
 // terms keep a write small in which each job has labels of its own.
 
-const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label'] as const;
+const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup'] as const;
 const TERMS_PER_FIELD = 1_024;
 
 function termOf(field: (typeof FIELDS)[number], value: string): number {
@@ -16,7 +17,7 @@ function termOf(field: (typeof FIELDS)[number], value: string): number {
 /** The terms of these jobs, each with the numbers of those that have it. */
 export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, readonly number[]> {
   const terms = new Map<number, number[]>();
-  for (const [number, { state, spec, firing, attempts }] of records.entries()) {
+  for (const [number, { state, spec, firing, attempts, part }] of records.entries()) {
     const add = (field: (typeof FIELDS)[number], value: string): void => {
       const term = termOf(field, value);
       const numbers = terms.get(term);
@@ -25,6 +26,7 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     };
     add('state', state);
     add('queue', spec.queue);
+    if (part !== undefined) add('partGroup', `${part.parent} ${partGroupOf(part.index)}`);
     if (firing !== undefined) add('schedule', firing.scheduleId);
     for (const { workerId } of attempts) add('worker', workerId);
     for (const label in spec.labels) add('label', labelText(label, spec.labels[label]));
@@ -33,8 +35,10 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
 }
 
 /** What all jobs of a filter have; empty when it wants any. */
-export function termsOfFilter({ states, queue, schedule = '', worker = '', labels = {} }: JobFilter): JobTerms {
+export function termsOfFilter(filter: JobFilter): JobTerms {
+  const { states, queue, schedule = '', worker = '', labels = {}, parent, partGroup } = filter;
   const terms = Object.entries(labels).map(([name, value]) => [termOf('label', labelText(name, value))]);
+  if (partGroup !== undefined) terms.push([termOf('partGroup', `${parent} ${partGroup}`)]);
   if (schedule !== '') terms.push([termOf('schedule', schedule)]);
   if (worker !== '') terms.push([termOf('worker', worker)]);
   if (queue !== '') terms.push([termOf('queue', queue)]);

@@ -12,6 +12,7 @@ import { addCoordinatorMetrics, plannerMetrics } from '../metrics/coordinator-me
 import { MemberKeeper } from '../members/member-keeper.js';
 import type { NotifySettings } from '../notify/notify-options.js';
 import { advertisedHttp } from '../options.js';
+import { findingParts } from '../parts/part-reader.js';
 import { DiskWatch } from '../replica/disk-watch.js';
 import { whyNoLeader } from '../replica/fitness.js';
 import type { TrimOptions } from '../replica/trim-policy.js';
@@ -291,10 +292,11 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
     events.skipTo(slot);
   });
   const outside = buildOutsideStores({ ...modules, replication, findJob: catchUp.findJob });
+  const findJob = findingParts({ view: replication.state.view, history, findJob: outside.findJob });
   const jobLogsOf: Transport['jobLogs'] = (...call) => transport.jobLogs(...call);
   const agents = buildAgents({
     ...time,
-    ...{ nodeId, incarnation: log.incarnation, replication, findJob: outside.findJob, jobLogsOf },
+    ...{ nodeId, incarnation: log.incarnation, replication, findJob, jobLogsOf },
     planned: plannerMetrics(metrics),
     logArchive,
     otherIds: () => roster.others.map(({ id }) => id),
@@ -306,7 +308,7 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
   const serverModules: ServerModules = {
     ...modules,
     ...{ log, history, roster, keeper, replication, agents, catchUp, snapshots: durable.snapshots },
-    ...{ disk, events, transport, nodeStore, findJob: outside.findJob, metrics, backups, outside, access, outcomes },
+    ...{ disk, events, transport, nodeStore, findJob, metrics, backups, outside, access, outcomes },
     nodesRenewed: (renewals) => nodeStore.heard(renewals),
   };
   const door = buildClientDoor(serverModules);

@@ -13,6 +13,7 @@ import type {
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import { Violation } from '../consensus/violation.js';
 import { Digest } from '../digest.js';
+import { PartsChecker } from '../workflows/parts-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
 import type { JobProcess } from './process-table.js';
 import { QueueChecker } from './queue-checker.js';
@@ -76,10 +77,12 @@ export class SchedulerChecker {
   private readonly served: { readonly ballot: Ballot; readonly atMs: number }[] = [];
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
+  private readonly parts: PartsChecker;
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {
     this.schedules = new ScheduleChecker(view.event);
+    this.parts = new PartsChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
     this.queues = new QueueChecker({
       expect: (condition, invariant, detail) => this.expect(condition, invariant, detail),
       event: view.event,
@@ -187,6 +190,7 @@ export class SchedulerChecker {
     this.count(workerId, 1);
     if (mode === 'oneLiveHolder') this.checkHolders(jobId, others);
     this.checkCapacity(workerId);
+    this.parts.processStarted(process);
   }
 
   processEnded(process: JobProcess): void {
@@ -256,6 +260,7 @@ export class SchedulerChecker {
       }
     });
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
+    this.parts.learn(events, specs);
     this.queues.learn(applied, envelopes, specs);
     const assigned = new Set<string>();
     for (const event of events) {
@@ -379,7 +384,7 @@ export class SchedulerChecker {
     this.expect(!FINAL_JOB_STATES.has(job.state as never), 'a job ends once', at);
     this.setState(job, state);
     if (state === 'cancelled') this.expect(job.cancelRequested, 'a job is cancelled because somebody asked', at);
-    if (state !== 'failed') return;
+    if (state !== 'failed' || this.parts.mayFailWithoutProcess(jobId)) return;
     const mayLose = spec.mode === 'atMostOnce' ? 1 : spec.maxLostAttempts;
     const exitedBadly = processes.some(({ end }) => end !== undefined && end.code !== 0);
     const mayTimeOut = spec.startToCloseTimeoutMs > 0;

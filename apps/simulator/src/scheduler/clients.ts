@@ -7,6 +7,7 @@ import { toRpcError } from '@synod/rpc';
 import { SeededRandom } from '@synod/testkit';
 import type { VirtualClock } from '@synod/testkit';
 import { LatencyHistogram } from '../campaign/latency.js';
+import { runWorkflowClients } from '../workflows/workflow-clients.js';
 import { unaryCall } from './calls.js';
 import type { MethodCodec } from './calls.js';
 import type { SchedulerChecker } from './checker.js';
@@ -85,6 +86,16 @@ export class SchedulerClients {
     this.operators.start();
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());
+    const { plan, random, checker } = this.modules;
+    if (plan.workflowSteps === undefined) return;
+    this.go(
+      runWorkflowClients(plan.workflowSteps, {
+        ...{ random: random.fork(), acknowledged: this.acknowledged, isStopped: () => this.stopped },
+        call: (method, request) => this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, REFUSALS),
+        wait: (delayMs) => this.wait(delayMs),
+        stateOf: (jobId) => checker.jobs.get(jobId)?.state,
+      }),
+    );
   }
 
   stop(): void {

@@ -136,7 +136,8 @@ export class GuardProcess {
                   time.after(LOCAL_MS, () => this.process.enter(() => listener(code, signal)));
                 }),
             };
-            resolve({ kind: 'launched', pid, child });
+            const takeResult = () => ({ result: Buffer.from(order.args[3] ?? '').toString('base64') });
+            resolve({ kind: 'launched', pid, child, takeResult });
           });
         }),
       identity: (pid) => `pid-${pid}`,

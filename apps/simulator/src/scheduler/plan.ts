@@ -56,6 +56,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly manyWorkers: number;
   /** In the world of that name. */
   readonly rollingRestart?: RollingRestartPlan;
+  /** In the world of workflows: the size of the large one. */
+  readonly workflowSteps?: number;
 }
 
 /** Whole, as the log has it; 0: no limit. */

@@ -10,6 +10,7 @@ export interface JobProcess {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly startedAtMs: number;
+  readonly given?: Pick<StartOrder, 'env' | 'results'>;
   /** Undefined while it lives. */
   end: { readonly atMs: number; readonly code: number | null; readonly signal: NodeJS.Signals | null } | undefined;
 }
@@ -57,7 +58,16 @@ export class ProcessTable {
     const pid = this.nextPid++;
     const { jobId, attempt, fencingToken } = order;
     const startedAtMs = this.time.nowMs;
-    const process = { pid, workerId: this.workerId, jobId, attempt, fencingToken, startedAtMs, end: undefined };
+    const process = {
+      pid,
+      workerId: this.workerId,
+      jobId,
+      attempt,
+      fencingToken,
+      startedAtMs,
+      given: order,
+      end: undefined,
+    };
     const entry: Entry = {
       ...{ process, exits: new EventEmitter(), code: Number(code), ignoresTerm: term === 'ignore' },
       ...{ remainingMs: Number(durationMs), resumedAtMs: startedAtMs, cancel: () => undefined },

@@ -12,6 +12,7 @@ import { ballotFromWire } from '@synod/contracts';
 import { CoordinatorAddresses, FollowedCluster, Heartbeats, WorkerSession } from '@synod/rpc';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireHeartbeatRequestInput, WireHeartbeatResponse } from '@synod/wire';
+import { OFFERED } from '../workflows/shapes.js';
 import { ClientCall } from './calls.js';
 import { METHODS } from './methods.js';
 import { GuardProcess } from './guard-process.js';
@@ -141,6 +142,7 @@ export class WorkerMachine {
         { ...worker, ...this.facts, version: 'simulated', host: this.workerId },
         {
           ...{ agent, heartbeats, log: logger, onWelcome: () => undefined },
+          ...{ runsParts: () => true, host: { resources: OFFERED, gpuNames: [], canLimit: false } },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),
         },

@@ -1,7 +1,8 @@
-import type { AttemptRef, JobSpec } from '@synod/jobs';
+import type { AttemptRef } from '@synod/jobs';
 import { workerLeaseMs } from '@synod/rpc';
 import { attemptKey } from '../shared/data-directory.js';
 import type { AttemptEnding, AttemptProcess, StopOrder } from '../shared/guard-protocol.js';
+import type { AssignedSpec } from './assigned-spec.js';
 
 /**
  * An attempt that this agent is answerable for.
@@ -22,7 +23,7 @@ export interface HeldAttempt {
   readonly atMostOnce: boolean;
   phase: Phase;
   /** What to run; only until the guard has it. */
-  spec: JobSpec | undefined;
+  spec: AssignedSpec | undefined;
   /** Process as the guard started it. */
   process: AttemptProcess | null;
   /** No longer current: it is ended, and nobody wants to hear of it. */
@@ -31,7 +32,7 @@ export interface HeldAttempt {
   stop: StopOrder | undefined;
 }
 
-export function leaseOf(spec: JobSpec): number {
+export function leaseOf(spec: AssignedSpec): number {
   return spec.mode === 'atLeastOnce' ? 0 : workerLeaseMs(spec.lostAfterMs);
 }
 
@@ -39,7 +40,7 @@ export function heldAttempt(
   ref: AttemptRef,
   leaseMs: number,
   phase: Phase,
-  spec?: JobSpec,
+  spec?: AssignedSpec,
   atMostOnce = spec?.mode === 'atMostOnce',
 ): HeldAttempt {
   return {

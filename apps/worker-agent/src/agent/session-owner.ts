@@ -4,6 +4,8 @@ import type { AttemptRef } from '@synod/jobs';
 import { toRpcError, type Heartbeats, type LogPusher, type SessionOwner } from '@synod/rpc';
 import type { WireAssignment, WireAttemptRef, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
 import { messageOf } from '../shared/platform.js';
+import { assignedSpec } from './assigned-spec.js';
+import type { HostResources } from './host-resources.js';
 import type { Assignment, WorkerAgent } from './worker-agent.js';
 
 /** What this worker says of itself in each Hello. */
@@ -22,6 +24,10 @@ export interface SessionOwnerModules {
   readonly log: Logger;
   /** Whether its guard makes requests; asked with each Hello. Without it: no. */
   readonly runsHttp?: () => boolean;
+  /** Likewise, whether it hands results from step to step. */
+  readonly runsParts?: () => boolean;
+  /** Without it: the host offers no resources. */
+  readonly host?: HostResources;
   /** A session stands, and heartbeats have begun. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
@@ -40,7 +46,13 @@ export class AgentSessionOwner implements SessionOwner {
 
   hello(): WireHelloInput {
     const { labels, ...facts } = this.facts;
-    const abilities = { runsExec: true, runsHttp: this.modules.runsHttp?.() ?? false, handlers: [] };
+    const abilities = {
+      runsExec: true,
+      runsHttp: this.modules.runsHttp?.() ?? false,
+      handlers: [],
+      runsParts: this.modules.runsParts?.() ?? false,
+      resources: this.modules.host?.resources,
+    };
     return { ...facts, ...abilities, labels: { ...labels }, held: this.modules.agent.held().map(attemptRefToWire) };
   }
 
@@ -80,7 +92,10 @@ export class AgentSessionOwner implements SessionOwner {
   #assignment(wire: WireAssignment): Assignment {
     const ref = attemptRefFromWire(wire);
     try {
-      return { ref, spec: wire.spec === null ? undefined : jobSpecFromWire(wire.spec) };
+      return {
+        ref,
+        spec: wire.spec === null ? undefined : assignedSpec(jobSpecFromWire(wire.spec), wire, this.modules.host),
+      };
     } catch (error) {
       this.modules.log.error({ jobId: ref.jobId, error: messageOf(error) }, 'a job was not understood');
       return { ref, spec: undefined };

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { assert } from '@synod/base';
 import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
-import type { AttemptRef, ExecTask, FencingToken, HttpTask, JobSpec } from '@synod/jobs';
+import type { AttemptRef, ExecTask, FencingToken, HttpTask } from '@synod/jobs';
 import { namesSecrets, secretValues } from '@synod/jobs';
 import type { HttpRules, RequestOrder, StartOrder } from '../shared/guard-protocol.js';
+import type { AssignedSpec } from './assigned-spec.js';
 import type { HeldAttempt } from './held-attempt.js';
 
 /** The token as jobs see it: one number of 64 bits. */
@@ -33,7 +34,8 @@ export interface WorkerRules {
 export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };
 
 /** Why this host doesn't run the job; undefined: it does. */
-export function refusalOf({ task }: JobSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
+export function refusalOf({ task }: AssignedSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
+  if (task.kind === 'workflow') return 'a workflow is run by its steps';
   if (task.kind === 'handler') return 'this worker calls no handlers';
   if (namesSecrets(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
   if (task.kind === 'http' || allowUsers === undefined || ['', jobUser, ...allowUsers].includes(task.user))
@@ -41,9 +43,9 @@ export function refusalOf({ task }: JobSpec, { secrets, jobUser, allowUsers }: W
   return `this host runs no jobs as '${task.user}'; its --allow-users are: ${allowUsers.join(', ')}`;
 }
 
-export function startOrder(held: HeldAttempt, spec: JobSpec, workerId: string, rules: WorkerRules): StartOrder {
+export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: string, rules: WorkerRules): StartOrder {
   const { task } = spec;
-  assert(task.kind !== 'handler', 'only commands and requests are given to the guard');
+  assert(task.kind === 'exec' || task.kind === 'http', 'only commands and requests are given to the guard');
   const process = task.kind === 'exec' ? task : NO_PROCESS;
   return {
     key: held.key,
@@ -65,6 +67,7 @@ export function startOrder(held: HeldAttempt, spec: JobSpec, workerId: string, r
     ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
     ...secretsOf(task, rules),
+    ...(spec.results === undefined ? {} : { results: spec.results }),
     ...(task.kind === 'http' ? { request: requestOf(task, rules.http) } : {}),
   };
 }

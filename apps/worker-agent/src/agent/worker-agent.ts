@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
-import type { AttemptRef, AttemptReport, FencingToken, JobSpec } from '@synod/jobs';
+import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
 import { namesSecrets } from '@synod/jobs';
 import { ReportOutbox, WorkerLease } from '@synod/rpc';
 import type {
@@ -12,6 +12,7 @@ import type {
   StopOrder,
 } from '../shared/guard-protocol.js';
 import { endReport, startReport } from '../shared/attempt-report.js';
+import type { AssignedSpec } from './assigned-spec.js';
 import type { AttemptFiles } from './attempt-files.js';
 import { endingWithoutGuard, heldAttempt, leaseOf, type HeldAttempt } from './held-attempt.js';
 import { HeldAttempts } from './held-attempts.js';
@@ -58,7 +59,7 @@ export interface WorkerAgentModules {
 export interface Assignment {
   readonly ref: AttemptRef;
   /** Undefined: this agent is too old to understand it. */
-  readonly spec: JobSpec | undefined;
+  readonly spec: AssignedSpec | undefined;
 }
 
 /** An attempt is started only if its lease lasts this long at least, or it would be killed as soon as it runs. */
@@ -299,7 +300,7 @@ export class WorkerAgent {
   }
 
   /** A guard outlives upgrades of its agent, and may not know what the job asks for. */
-  #lacks({ task }: JobSpec): boolean {
+  #lacks({ task }: AssignedSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
@@ -350,7 +351,7 @@ export class WorkerAgent {
     return this.#lease.heardAtMs + leaseMs >= nowMs + MIN_LEASE_LEFT_MS;
   }
 
-  #order(held: HeldAttempt, spec: JobSpec): void {
+  #order(held: HeldAttempt, spec: AssignedSpec): void {
     held.phase = 'ordered';
     this.#waiting.delete(held);
     held.spec = undefined;

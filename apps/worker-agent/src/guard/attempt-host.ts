@@ -9,6 +9,7 @@ import type { Cgroups, Containment } from './cgroups.js';
 import type { FifoPool } from './fifo-pool.js';
 import { launch, type Launched, type LaunchRefused } from './launch.js';
 import { keepOutput, type OutputLimits } from './output-file.js';
+import type { LeftResult } from './result-files.js';
 
 /** Signals to process groups, and who of an attempt lives. Zombies don't. */
 export interface ProcessSignals {
@@ -28,6 +29,8 @@ export interface StartedProcess {
   readonly contained?: Containment | undefined;
   /** To be called when its processes have gone. Never throws. */
   readonly tidy?: (() => void) | undefined;
+  /** Likewise, before `tidy`. */
+  readonly takeResult?: () => LeftResult;
   readonly child: {
     once(event: 'exit', listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
   };

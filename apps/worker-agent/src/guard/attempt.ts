@@ -14,6 +14,7 @@ import { AttemptProcesses } from './attempt-processes.js';
 import type { Containment } from './cgroups.js';
 import type { AttemptListener, GuardedWork } from './guarded-work.js';
 import type { LaunchRefused } from './launch.js';
+import type { LeftResult } from './result-files.js';
 
 export interface AttemptModules {
   readonly clock: Clock;
@@ -37,6 +38,14 @@ interface Exit {
 /** Whether this may have been the service manager's doing, and more is to be heard of it. `unitStops`: the guard knows that it stops all. */
 function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
   return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
+}
+
+/** A command whose result can't be taken has not succeeded: steps behind it would run without it. */
+function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
+  if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
+  return ending.outcome === 'succeeded'
+    ? { ...ending, outcome: 'failed', exitCode: null, message: left.problem }
+    : ending;
 }
 
 /**
@@ -154,12 +163,13 @@ export class GuardedAttempt implements GuardedWork {
     await processes.gone;
     if (processes.everybody) await launched.contained?.end();
     else launched.contained?.release();
+    const left = launched.takeResult?.() ?? { result: '' };
     launched.tidy?.();
     for (const output of outputs) output.finish();
     await Promise.all(outputs.map((output) => output.closed));
     const finishedAtMs = this.modules.clock.wallMs();
     await this.#explanation(how);
-    return this.#ended(how, finishedAtMs);
+    return withResult(this.#ended(how, finishedAtMs), left);
   }
 
   /**

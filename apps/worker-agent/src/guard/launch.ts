@@ -1,14 +1,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { chownSync, closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Logger } from '@synod/base';
 import type { AttemptDirectory } from '../shared/data-directory.js';
 import type { StartOrder } from '../shared/guard-protocol.js';
 import { errnoOf, messageOf } from '../shared/platform.js';
 import { familyVariable } from '../shared/process-family.js';
-import { lendWorkDirectory, takeBackWorkDirectory } from '../shared/work-directory.js';
+import { HANDED_DIRECTORY, lendWorkDirectory, takeBackWorkDirectory } from '../shared/work-directory.js';
 import type { FifoPool, PipeEnds } from './fifo-pool.js';
 import type { Cgroups, Containment } from './cgroups.js';
 import { cgroupLimits } from './cgroups.js';
@@ -16,6 +16,8 @@ import { commandLine, type CommandLine, type Setting } from './command-line.js';
 import { confined, type Invocation } from './confinement.js';
 import { isShortage } from './errors.js';
 import { findExecutable, isAllowed, missingInterpreter } from './executable.js';
+import { ResultFiles } from './result-files.js';
+import type { LeftResult } from './result-files.js';
 import { readSecrets } from './secrets.js';
 import { findUser, type HostUser } from './user.js';
 
@@ -30,6 +32,7 @@ export interface Launched {
   /** Values that its output must not show. */
   readonly hidden: readonly Buffer[];
   readonly tidy: (() => void) | undefined;
+  readonly takeResult: () => LeftResult;
 }
 
 /** A command that could not be started: with the exit status that a shell would give, or `lost` when the host is to blame. */
@@ -68,10 +71,12 @@ export async function launch(
     const user = order.user === '' ? undefined : await findUser(order.user);
     // Only root becomes another; anybody else is asked for as himself only.
     const becomes = process.getuid?.() === 0 ? user : undefined;
-    const cwd = makeDirectories(order, files, becomes);
+    const work = makeDirectories(order, files, becomes);
+    const results = await resultFiles(order, work, files, becomes);
+    const cwd = order.cwd || work;
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
-    const env = attemptEnvironment(process.env, order, user, files);
+    const env = { ...attemptEnvironment(process.env, order, user, files), ...results.variables };
     const forbidden = refuseCommand(order, env, cwd);
     if (forbidden !== undefined) return forbidden;
     const group = cgroups?.create(order.key, order.limits);
@@ -98,7 +103,8 @@ export async function launch(
     const stdout = outputs[0]?.reader ?? (child.stdout as Readable);
     const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
     const tidy = becomes && (() => takeBackWorkDirectory(files));
-    launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy };
+    const takeResult = () => results.take(hidden);
+    launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy, takeResult };
     return launched;
   } catch (error) {
     return refusedBy(error, given.command);
@@ -205,14 +211,25 @@ function attemptEnvironment(
   };
 }
 
-/** Gives the working directory. */
-function makeDirectories(
-  { cwd, workDirectory }: StartOrder,
+/** They lie beside the attempt's own working directory, where another user can reach them too. */
+async function resultFiles(
+  { results }: StartOrder,
+  work: string,
   files: AttemptDirectory,
   user: HostUser | undefined,
-): string {
+): Promise<ResultFiles> {
+  const owner = work === files.work ? undefined : user;
+  const directory = owner === undefined ? files.root : join(dirname(work), HANDED_DIRECTORY);
+  if (owner !== undefined) mkdirSync(directory, { mode: 0o700 });
+  const made = new ResultFiles(directory, owner);
+  if (results !== undefined) await made.provide(results);
+  if (owner !== undefined) chownSync(directory, owner.uid, owner.gid);
+  return made;
+}
+
+/** Gives the attempt's own working directory. */
+function makeDirectories({ workDirectory }: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
-  if (cwd !== '') return cwd;
   if (user === undefined || user.uid === 0) return files.work;
   try {
     return lendWorkDirectory(files, user, workDirectory);

@@ -10,7 +10,7 @@ export const GUARD_PROTOCOL_VERSION = 1;
 export const MAX_LINE_BYTES = 16 * 1024 * 1024;
 
 /** What a guard of this release can do beyond its protocol's first version; said in `welcome`. */
-export const GUARD_FEATURES = ['http', 'limits', 'secrets'] as const;
+export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
 /** Where requests may lead. */
@@ -72,6 +72,8 @@ export interface StartOrder {
   readonly secretFiles?: Readonly<Record<string, string>>;
   /** Base64: values that are masked in its output or its answer, as those of the files are. */
   readonly hidden?: readonly string[];
+  /** Of a step: results of earlier ones, by name; only for guards with the feature `results`. */
+  readonly results?: Readonly<Record<string, string>>;
   /** Instead of a process; only for guards with the feature `http`. */
   readonly request?: RequestOrder;
 }
@@ -97,7 +99,7 @@ export interface AttemptEnding {
   /** Unix milliseconds; null when it never ran. */
   readonly startedAtMs: number | null;
   readonly finishedAtMs: number;
-  /** Base64; of a request that was answered. */
+  /** Base64; of a request that was answered, or what a command left in `$SYNOD_RESULT`. */
   readonly result?: string;
   /** There when the host is to blame for a loss. */
   readonly errorType?: HostFault;

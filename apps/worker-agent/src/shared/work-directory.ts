@@ -3,6 +3,7 @@ import {
   chmodSync,
   chownSync,
   constants,
+  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -20,6 +21,8 @@ import type { AttemptDirectory } from './data-directory.js';
 // directory of the agent's that a link in the attempt's directory leads to.
 
 const LINK = 'outside';
+/** Beside `work`: where results are handed over. */
+export const HANDED_DIRECTORY = 'handed';
 /** On a disk, where /tmp is often in memory. */
 const USUAL_PARENT = '/var/tmp';
 
@@ -45,6 +48,8 @@ export function takeBackWorkDirectory(files: AttemptDirectory): void {
   try {
     chmodSync(outside, 0o700);
     renameSync(join(outside, 'work'), files.work);
+    const handed = join(outside, HANDED_DIRECTORY);
+    if (existsSync(handed)) renameSync(handed, join(files.root, HANDED_DIRECTORY));
     rmdirSync(outside);
     unlinkSync(join(files.root, LINK));
   } catch {

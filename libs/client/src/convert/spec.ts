@@ -1,6 +1,7 @@
-import { NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
+import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
+import type { StepSpec, WorkflowTaskSpec } from '../workflow-types.js';
 import { checked, invalid, required, within } from './checks.js';
 
 /** A spec as it travels. @throws SynodClientError `invalidArgument` */
@@ -19,9 +20,29 @@ export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
 export function givenSpec(spec: JobSpec): GivenJobSpec {
   const given = checked('JobSpec', inWordsOfSchema(required(spec, 'spec')));
   const tasks =
-    Number(given.exec !== undefined) + Number(given.handler !== undefined) + Number(given.http !== undefined);
-  if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http` and `handler`');
-  return usesSecrets(given) ? { ...given, workerLabels: { ...given.workerLabels, [NEEDS_SECRETS_LABEL]: '' } } : given;
+    Number(given.exec !== undefined) +
+    Number(given.handler !== undefined) +
+    Number(given.http !== undefined) +
+    Number(given.workflow !== undefined);
+  if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http`, `handler` and `workflow`');
+  const needed = usesParts(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
+  return needed === undefined ? given : { ...given, workerLabels: { ...given.workerLabels, [needed]: '' } };
+}
+
+function usesParts({ workflow, array, broadcast, resources, constraints }: GivenJobSpec): boolean {
+  if ((workflow ?? array) !== undefined || broadcast === true) return true;
+  return (resources !== undefined && Object.keys(resources).length > 0) || (constraints?.length ?? 0) > 0;
+}
+
+function givenWorkflow(workflow: WorkflowTaskSpec): GivenJobSpec['workflow'] {
+  const { steps } = required(workflow, 'workflow');
+  if (!Array.isArray(steps)) throw invalid('workflow.steps', 'must be a list');
+  const given = steps.map((step: StepSpec, index) => {
+    const field = `workflow.steps[${index}]`;
+    if (required(step, field).items?.length === 0) throw invalid(`${field}.items`, 'is empty: leave the step out');
+    return { ...step, job: within(`${field}.job`, () => givenSpec(step.job)) };
+  });
+  return { ...workflow, steps: given };
 }
 
 function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
@@ -33,10 +54,13 @@ function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
 
 /** What only this library knows: JSON as a payload, and a placement that follows from its key. Most specs have none of it, and no copy. */
 function inWordsOfSchema(spec: JobSpec): GivenJobSpec {
-  const { handler, onFailure, placement, placementKey } = spec;
+  const { handler, onFailure, placement, placementKey, array, workflow } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
-  if (handler?.json === undefined && onFailure === undefined && !isKeyed) return spec;
-  const given: Writable<GivenJobSpec> = { ...spec };
+  if (handler?.json === undefined && (onFailure ?? array ?? workflow) === undefined && !isKeyed)
+    return spec as GivenJobSpec;
+  const given: Writable<GivenJobSpec> = { ...(spec as GivenJobSpec) };
+  if (typeof array === 'number') given.array = { size: array };
+  if (workflow !== undefined) given.workflow = givenWorkflow(workflow);
   if (isKeyed) given.placement = 'consistentHash';
   if (handler !== undefined) given.handler = withPayload(handler);
   if (onFailure !== undefined) given.onFailure = within('onFailure', () => givenSpec(onFailure));
@@ -65,8 +89,12 @@ export function specFromWire(wire: WireJobSpec): JobSpec {
 }
 
 /** Exactly one task: of a kind that this library doesn't know, a command without a name. */
-export function withTask({ exec, handler, http, onFailure, ...rest }: ReadJobSpec): JobSpec {
+export function withTask({ exec, handler, http, workflow, onFailure, ...rest }: ReadJobSpec): JobSpec {
   const options = onFailure === undefined ? rest : { ...rest, onFailure: withTask(onFailure) };
+  if (workflow !== undefined) {
+    const steps = workflow.steps.map((step) => ({ ...step, job: withTask(step.job ?? { queue: '' }) }) as StepSpec);
+    return { ...options, workflow: { steps } };
+  }
   if (handler !== undefined) return { ...options, handler };
   if (http !== undefined) return { ...options, http };
   return { ...options, exec: exec ?? { command: '', args: [] } };

@@ -1,5 +1,6 @@
 import type { LogReading } from '@synod/rpc';
 import {
+  NEEDS_PARTS_LABEL,
   NEEDS_SECRETS_LABEL,
   readGetJobLogsResponse,
   services,
@@ -58,6 +59,9 @@ export class TestJobs {
       const { SubmitJob } = methods();
       const { spec } = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given }));
       delete spec?.workerLabels[NEEDS_SECRETS_LABEL];
+      delete spec?.workerLabels[NEEDS_PARTS_LABEL];
+      if (spec?.workflow || spec?.array || spec?.broadcast)
+        throw clientError('unimplemented', 'a TestClient runs no workflows, arrays or broadcasts: use synod dev');
       return this.add(spec as WireJobSpec);
     });
     if (key !== undefined) this.keys.set(key, jobIds);
@@ -147,7 +151,7 @@ export class TestJobs {
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
     this.stopSweep ??= systemTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
-    this.runner.assign({ jobId, attempt, fencingToken, spec });
+    this.runner.assign({ jobId, attempt, fencingToken, spec, part: null, gpus: [] });
   }
 
   private reported({ jobId = '', fencingToken, startedAtMs, finishedAtMs, end }: WireAttemptReportInput): void {

@@ -2,6 +2,7 @@ import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, type WireAssignment } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
+import { resultValue } from '../job-result.js';
 import { progressLine } from '../progress-line.js';
 import type { JobSpec } from '../types.js';
 import { AttemptLog } from './attempt-log.js';
@@ -26,6 +27,15 @@ export interface HandlerContext {
   readonly fencingToken: string;
   readonly payload: Uint8Array;
   readonly spec: JobSpec;
+  /** In a workflow: results of earlier steps that succeeded, by name; JSON as its value, other text as it is. */
+  readonly results: Readonly<Record<string, unknown>>;
+  /** In an array, a `forEach` or a broadcast: which one it is, from 0, and of how many. */
+  readonly arrayIndex: number | undefined;
+  readonly arraySize: number | undefined;
+  /** In a `forEach`: a text as it is, anything else as JSON. */
+  readonly item: string | undefined;
+  /** Which of the worker's GPUs it has, from 0. */
+  readonly gpus: readonly number[];
   /** Aborts when the job is cancelled, times out, may run elsewhere, or the worker stops. The result is then of no effect. */
   readonly signal: AbortSignal;
   /**
@@ -57,6 +67,7 @@ export class HeldAttempt implements HandlerContext {
   readonly startedAtMs: number;
   readonly startedMonotonicMs: number;
   private controller: AbortController | undefined;
+  private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
 
   constructor(
@@ -83,6 +94,29 @@ export class HeldAttempt implements HandlerContext {
   get spec(): JobSpec {
     if (this.assignment.spec === null) return { handler: { handler: '' } };
     return specFromWire(this.assignment.spec);
+  }
+
+  get results(): HandlerContext['results'] {
+    this.earlier ??= Object.fromEntries(
+      Object.entries(this.assignment.part?.results ?? {}).map(([name, text]) => [name, resultValue(text)]),
+    );
+    return this.earlier;
+  }
+
+  get arrayIndex(): number | undefined {
+    return this.arraySize === undefined ? undefined : this.assignment.part?.index;
+  }
+
+  get arraySize(): number | undefined {
+    return this.assignment.part?.size || undefined;
+  }
+
+  get item(): string | undefined {
+    return this.assignment.part?.item;
+  }
+
+  get gpus(): readonly number[] {
+    return this.assignment.gpus;
   }
 
   get signal(): AbortSignal {

@@ -11,6 +11,7 @@ function context(payload: string | Uint8Array): HandlerContext {
     payload: typeof payload === 'string' ? Buffer.from(payload) : payload,
     spec: { handler: { handler: 'work' } },
     signal: new AbortController().signal,
+    ...{ results: {}, arrayIndex: undefined, arraySize: undefined, item: undefined, gpus: [] },
     log: () => undefined,
     progress: () => undefined,
   };

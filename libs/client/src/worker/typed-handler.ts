@@ -75,6 +75,26 @@ class CheckedContext<Payload> implements TypedContext<Payload> {
     return this.context.spec;
   }
 
+  get results(): HandlerContext['results'] {
+    return this.context.results;
+  }
+
+  get arrayIndex(): HandlerContext['arrayIndex'] {
+    return this.context.arrayIndex;
+  }
+
+  get arraySize(): HandlerContext['arraySize'] {
+    return this.context.arraySize;
+  }
+
+  get item(): HandlerContext['item'] {
+    return this.context.item;
+  }
+
+  get gpus(): HandlerContext['gpus'] {
+    return this.context.gpus;
+  }
+
   get signal(): AbortSignal {
     return this.context.signal;
   }

@@ -19,6 +19,7 @@ import { toClientError } from '../faults.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
+import type { Resources } from '../workflow-types.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
 import { AttemptRunner, type Handler } from './runner.js';
 
@@ -38,6 +39,8 @@ export interface SynodWorkerOptions {
   /** Attempts at the same time, 1 to 10,000; default 10. */
   readonly capacity?: number;
   readonly labels?: Readonly<Record<string, string>>;
+  /** What jobs can reserve here; default: nothing. */
+  readonly resources?: Resources;
   readonly handlers: WorkerHandlers;
   /** Told when a session breaks; the worker reconnects by itself. */
   readonly onDisconnected?: (error: SynodClientError) => void;
@@ -170,6 +173,8 @@ export class SynodWorker {
       labels: this.options.labels ?? {},
       capacity: this.capacity,
       runsExec: false,
+      runsParts: true,
+      resources: this.options.resources,
       handlers: this.phase === 'draining' ? [] : [...this.handlers.keys()].sort(),
       version: VERSION,
       host: hostname(),

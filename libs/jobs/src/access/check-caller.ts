@@ -1,5 +1,6 @@
 import type { Command } from '../commands.js';
 import type { JobSpec } from '../job.js';
+import { stepsOf } from '../parts/step-graph.js';
 import type { CommandRefusal } from '../replies.js';
 import type { JobsState } from '../state/jobs-state.js';
 import { deedOf } from './audit.js';
@@ -53,5 +54,6 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
     'scheduleId' in command ? state.schedules.get(command.scheduleId)?.job : undefined,
   ];
   const named = 'queue' in command ? command.queue : undefined;
-  return [named, ...specs.flatMap((spec) => [spec?.queue, spec?.onFailure?.queue])];
+  const ofSteps = specs.flatMap((spec) => (spec === undefined ? [] : stepsOf(spec))).map(({ job }) => job.queue);
+  return [named, ...ofSteps, ...specs.flatMap((spec) => [spec?.queue, spec?.onFailure?.queue])];
 }

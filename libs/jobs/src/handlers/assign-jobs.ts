@@ -1,6 +1,7 @@
 import type { AssignJobs, ProposedAssignment } from '../commands.js';
 import type { AssignmentRefusal, StoredReply } from '../replies.js';
 import type { EntryContext } from '../entry-context.js';
+import { hasResources } from '../resources.js';
 import type { JobsState } from '../state/jobs-state.js';
 import { assignJob } from '../transitions.js';
 import { workerFits } from '../worker-fit.js';
@@ -27,6 +28,7 @@ function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignm
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
   if (!workerFits(worker.description, job.spec)) return 'workerUnfit';
   if (worker.activeJobs.size >= worker.description.capacity) return 'workerFull';
-  assignJob(state, entry, job, worker);
+  if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
+  assignJob(state, entry, job, worker, proposed.choice);
   return undefined;
 }

@@ -1,9 +1,12 @@
 import { unreachable } from '@synod/base';
 import type { CancelJob } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
+import { hasParts } from '../parts/parents.js';
+import { hasEnded } from '../parts/part-states.js';
+import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { StoredReply } from '../replies.js';
-import { finishJob, requestCancel } from '../transitions.js';
+import { cancelUnfinished, finishJob, requestCancel } from '../transitions.js';
 
 /** A job that waits is cancelled at once; one under way is asked to end, and its attempt's end decides. */
 export function cancelJob(state: JobsState, entry: EntryContext, command: CancelJob): StoredReply {
@@ -14,6 +17,7 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   if (ifRevision !== undefined && ifRevision !== job.revision) {
     return { type: 'refused', refusal: { code: 'revisionMismatch', revision: job.revision } };
   }
+  if (command.part !== undefined) return cancelPart(state, entry, job, command.part, command.reason);
   switch (job.state) {
     case 'succeeded':
     case 'failed':
@@ -33,4 +37,26 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
       unreachable(job.state);
   }
   return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: false };
+}
+
+function cancelPart(
+  state: JobsState,
+  entry: EntryContext,
+  parent: JobEntry,
+  index: number,
+  reason: string,
+): StoredReply {
+  const jobId = `${parent.jobId}.${index}`;
+  if (!hasParts(parent) || index >= parent.parts.states.size)
+    return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const { parts } = parent;
+  const alreadyFinal = hasEnded(parts.states.get(index));
+  const live = parts.live.get(index);
+  if (live !== undefined) cancelUnfinished(state, entry, live, reason, false);
+  else if (!alreadyFinal) {
+    parts.end(index, 'cancelled', reason);
+    state.jobs.touch(parent);
+    state.parents.changed.add(parent);
+  }
+  return { type: 'jobCancelled', jobId, alreadyFinal };
 }

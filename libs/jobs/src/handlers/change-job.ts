@@ -1,5 +1,6 @@
 import type { ChangeJob, RetryJob } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
+import { tell } from '../entry-context.js';
 import { FINAL_JOB_STATES } from '../job.js';
 import type { JobId, JobRecord, JobSpec } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
@@ -14,11 +15,12 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
     return runAgain(state, entry, command, ended);
   const job = findJob(state, command);
   if ('type' in job) return job;
+  if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (job.state === 'waiting') {
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
     if (!hasRoom(state)) return tooManyJobs(state);
-    reopenJob(state, entry, job);
+    reopenJob(state, entry, job, command.part);
   } else {
     return unfit(job);
   }
@@ -30,10 +32,11 @@ function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ende
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
   if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
+  if (!mayRunAgain(ended, command)) return unfit(ended);
   if (!hasRoom(state)) return tooManyJobs(state);
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
-  reopenJob(state, entry, job);
+  reopenJob(state, entry, job, command.part);
   return changed(job);
 }
 
@@ -47,7 +50,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   if (next === spec) return changed(job);
   state.jobs.respecify(job, state.specs.share(next));
   const { jobId, priority } = job;
-  entry.events.push({ type: 'jobChanged', jobId, priority, queue: next.queue });
+  tell(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
   return changed(job);
 }
 
@@ -80,7 +83,13 @@ function revisionMismatch(revision: number): StoredReply {
   return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
 }
 
-function unfit({ jobId, state }: JobEntry): StoredReply {
+/** A part that has ended runs again through its parent alone, when that has ended too. */
+function mayRunAgain({ part, parts, state }: JobRecord, command: RetryJob): boolean {
+  if (!FINAL_JOB_STATES.has(state)) return command.part === undefined;
+  return part === undefined && (command.part === undefined || command.part < (parts?.size ?? 0));
+}
+
+function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredReply {
   return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId, state } };
 }
 

@@ -1,6 +1,7 @@
 import type { CloseWorker } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
 import { noteWorkerLost } from '../notifications/troubles.js';
+import { failBroadcastsTo } from '../parts/make-parts.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { StoredReply } from '../replies.js';
@@ -26,6 +27,7 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   const neverBegun = (attempt: AttemptEntry): boolean => cause === 'left' && attempt.startedAtMs === undefined;
   const jobs = [...worker.activeJobs];
   loseAttemptsOf(state, entry, worker, MESSAGES[cause](workerId), () => true, drained, neverBegun);
+  failBroadcastsTo(state, entry, workerId);
   const gone = cause === 'left' ? 'left' : 'lost';
   if (gone === 'lost') {
     noteLoss(state, entry, worker, jobs);

@@ -47,7 +47,7 @@ export function redriveQueue(state: JobsState, entry: EntryContext, { queue, lim
   const found: JobEntry[] = [];
   let more = false;
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
-    if (job.spec.queue !== queue) continue;
+    if (job.spec.queue !== queue || job.part !== undefined) continue;
     if (found.length >= room) {
       more = true;
       break;
@@ -97,7 +97,7 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
 export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
   for (const job of state.jobs.values()) {
     const { spec } = job;
-    if (spec.limitKey === undefined || spec.queue !== queue) continue;
+    if (spec.limitKey === undefined || spec.queue !== queue || job.parts !== undefined) continue;
     if (job.state === 'ready' || job.state === 'assigned' || job.state === 'running') yield job;
   }
 }

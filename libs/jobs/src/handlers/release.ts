@@ -1,6 +1,8 @@
 import type { CommandType, Release } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
 import { FINAL_JOB_STATES } from '../job.js';
+import { hasParts } from '../parts/parents.js';
+import type { ParentEntry } from '../parts/parents.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { StoredReply } from '../replies.js';
 import { finishJob } from '../transitions.js';
@@ -29,6 +31,10 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
+    if (hasParts(job) && job.parts.states.size > 0) {
+      failedJobs += failWaitingParts(state, job);
+      continue;
+    }
     if (job.spec.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
     job.cancelReason = RESTORED;
     finishJob(state, entry, job, 'failed');
@@ -42,6 +48,20 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
     schedules += 1;
   }
   return { type: 'released', failedJobs, schedules };
+}
+
+/** Parts that were no jobs yet may have started since, too. Gives how many fail. */
+function failWaitingParts(state: JobsState, parent: ParentEntry): number {
+  const { parts, spec } = parent;
+  const before = parts.states.counts.failed;
+  if (spec.mode === 'atMostOnce') parts.states.replace('waiting', 'failed');
+  for (const [index, { job }] of parts.steps.entries()) {
+    if (job.mode === 'atMostOnce' && parts.states.get(index) === 'waiting') parts.end(index, 'failed', RESTORED);
+  }
+  if (parts.states.counts.failed === before) return 0;
+  state.jobs.touch(parent);
+  state.parents.changed.add(parent);
+  return parts.states.counts.failed - before;
 }
 
 const RESTORED = 'restored: it may have started after the backup was made, and mode atMostOnce forbids to run it again';

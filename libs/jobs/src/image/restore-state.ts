@@ -6,6 +6,7 @@ import { keyedJobs } from '../handlers/queues.js';
 import type { StateRecord } from '../image.js';
 import { MAX_KEPT_ATTEMPTS } from '../options.js';
 import type { JobsOptions } from '../options.js';
+import { hasParts } from '../parts/parents.js';
 import { MAX_KEPT_DECISIONS } from '../schedule.js';
 import { damaged, readOne } from '../record/shape.js';
 import { areDifferentStates } from '../state-hash.js';
@@ -25,6 +26,7 @@ export class StateRestore {
   private counters: StateCounters | undefined = undefined;
   private readonly active: JobEntry[] = [];
   private readonly finished: JobEntry[] = [];
+  private readonly liveParts: JobEntry[] = [];
   private readonly offline: WorkerEntry[] = [];
   private readonly orders: number[] = [];
   private isFinished = false;
@@ -57,6 +59,7 @@ export class StateRestore {
     this.finishOrders(counters.orderCounter);
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
+    this.finishParts();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox]) table.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
@@ -141,7 +144,8 @@ export class StateRestore {
     for (const attempt of attempts)
       check(attempt.end === undefined || attempt.end.outcome === attempt.state, 'has an attempt with two ends');
     const isActive = attempts.length > 0 && attempts.at(-1)?.end === undefined;
-    check(isActive === (state === 'assigned' || state === 'running'), 'has a state that its attempts deny');
+    const isWithWorker = row.parts === undefined && (state === 'assigned' || state === 'running');
+    check(isActive === isWithWorker, 'has a state that its attempts deny');
     check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
     check((waitReason !== undefined && waitReason !== 'overlap') === waitsUntilMs > 0, 'has a wait without its end');
@@ -149,6 +153,8 @@ export class StateRestore {
     const job = there(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
     if (finishedOrder > 0) this.finished.push(job);
     else if (isActive) this.active.push(job);
+    if (finishedOrder === 0 && row.part !== undefined) this.liveParts.push(job);
+    if (state === 'running' && hasParts(job)) this.state.parents.running.set(job.jobId, job);
     return job;
   }
 
@@ -190,6 +196,15 @@ export class StateRestore {
       previous = fencingToken.counter;
       worker.restoreActive(job);
       state.activeByQueue.add(job.spec.queue, workerId);
+    }
+  }
+
+  private finishParts(): void {
+    for (const job of this.liveParts) {
+      const { parent = '', index = 0 } = job.part ?? {};
+      const live = this.state.parents.running.get(parent)?.parts.live;
+      if (live === undefined || live.has(index)) throw imageDamaged(job.jobId, 'is a part that its parent denies');
+      live.set(index, job);
     }
   }
 

@@ -123,7 +123,7 @@ function describe(state: JobsState, job: JobEntry): FailedJob {
     host: state.workers.get(workerId)?.description.host ?? '',
     exitCode: last?.exitCode,
     signal: last?.signal ?? '',
-    message: (last?.message ?? job.cancelReason).slice(0, MESSAGE_CHARACTERS),
+    message: (last?.message ?? (job.parts?.failure || job.cancelReason)).slice(0, MESSAGE_CHARACTERS),
     stdoutTail: last?.stdoutTail.slice(-TAIL_CHARACTERS) ?? '',
     stderrTail: last?.stderrTail.slice(-TAIL_CHARACTERS) ?? '',
   };

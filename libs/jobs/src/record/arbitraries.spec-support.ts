@@ -25,6 +25,10 @@ export function notedCells(cells: typeof Cells): typeof Cells {
   note(cells.text, anyText);
   note(cells.integer, fc.maxSafeInteger());
   note(cells.count, fc.oneof(fc.nat(3), fc.maxSafeNat()));
+  note(
+    cells.amounts,
+    fc.dictionary(fc.constantFrom('cpu', 'gpu'), fc.constantFrom(0.25, 1, 2 ** 40), { noNullPrototype: true }),
+  );
   note(cells.flag, fc.boolean());
   note(cells.texts, fc.array(anyText, small));
   note(cells.labels, fc.dictionary(anyText, anyText, { maxKeys: 3, noNullPrototype: true }));
@@ -51,6 +55,7 @@ export function notedRecords(records: typeof Records): typeof Records {
     choice(tag, kinds) {
       return note(records.choice(tag, kinds), fc.oneof(...Object.values(kinds).map((kind) => anyOf(kind))));
     },
+    hashedOnce: (shape) => note(records.hashedOnce(shape), anyOf(shape)),
     list: (item) => note(records.list(item), fc.array(anyOf(item), small)),
   };
 }

@@ -88,6 +88,26 @@ export const labels = cells<Readonly<Record<string, string>>>({
   },
 });
 
+/** Numbers above 0 by name, in any order; they may have fractions. */
+export const amounts = cells<Readonly<Record<string, number>>>({
+  name: 'amounts by name',
+  is: (value) =>
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    Object.values(value).every((it) => typeof it === 'number' && it > 0),
+  mix: (lanes, value) => void lanes.text(amountsText(value)),
+  equal: (left, right) => amountsText(left) === amountsText(right),
+});
+
+/** `cpu=2,gpu=1`: the same text for equal amounts. */
+export function amountsText(value: Readonly<Record<string, number>>): string {
+  return Object.keys(value)
+    .sort()
+    .map((name) => `${name}=${value[name]}`)
+    .join();
+}
+
 /** Nothing but this word: what tells one kind of record from the others. It takes no room. */
 export function only<const Word extends string | true>(value: Word): Shape<Word> {
   const all = [value];

@@ -1,6 +1,6 @@
 import { ABSENT, areEqual, damaged, spread } from './shape.js';
 import type { OptionalShape, Shape, ValueOf } from './shape.js';
-import type { HashLanes } from './hash-lanes.js';
+import { HashLanes } from './hash-lanes.js';
 
 /** The fields of a record, in the order in which they lie on the disk: new ones go to the end, and are optional. */
 export type Fields = Readonly<Record<string, Shape<unknown>>>;
@@ -186,4 +186,23 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
 function listOf(value: unknown, problem: string): readonly unknown[] {
   if (!Array.isArray(value)) throw damaged(problem);
   return value as readonly unknown[];
+}
+
+/** For a large value that never changes, in a row that often does: its hash is computed once. */
+export function hashedOnce<Value extends object>(shape: Shape<Value>): Shape<Value> {
+  const known = new WeakMap<Value, HashLanes>();
+  return {
+    write: (values) => shape.write(values),
+    read: (column, count) => shape.read(column, count),
+    equal: (left, right) => shape.equal(left, right),
+    mix(lanes, value) {
+      let own = known.get(value);
+      if (own === undefined) {
+        own = new HashLanes().begin(0);
+        shape.mix(own, value);
+        known.set(value, own.finish());
+      }
+      lanes.word(own.a).word(own.b).textUnits += own.textUnits;
+    },
+  };
 }

@@ -1,4 +1,7 @@
 import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken } from '../job.js';
+import type { WorkerChoice } from '../placement.js';
+import type { ActiveAttempt } from '../state-machine-port.js';
+import type { JobEntry } from './job-entry.js';
 
 /** An attempt as the state machine changes it; readers get an {@link AttemptRecord}. */
 export class AttemptEntry {
@@ -8,6 +11,8 @@ export class AttemptEntry {
   end: AttemptEnd | undefined = undefined;
   /** Its worker was drained and is to end it. */
   evicting = false;
+  gpus: readonly number[] | undefined = undefined;
+  choice: WorkerChoice | undefined = undefined;
 
   constructor(
     readonly attempt: number,
@@ -25,6 +30,8 @@ export class AttemptEntry {
     entry.finishedAtMs = record.finishedAtMs;
     entry.end = record.end;
     entry.evicting = record.evicting === true;
+    entry.gpus = record.gpus;
+    entry.choice = record.choice;
     return entry;
   }
 
@@ -39,7 +46,7 @@ export class AttemptEntry {
   }
 
   toRecord(): AttemptRecord {
-    const record = {
+    const record: Writable<AttemptRecord> = {
       attempt: this.attempt,
       fencingToken: this.fencingToken,
       workerId: this.workerId,
@@ -50,6 +57,30 @@ export class AttemptEntry {
       finishedAtMs: this.finishedAtMs,
       end: this.end,
     };
-    return this.evicting ? { ...record, evicting: true } : record;
+    if (this.evicting) record.evicting = true;
+    if (this.gpus !== undefined) record.gpus = this.gpus;
+    if (this.choice !== undefined) record.choice = this.choice;
+    return record;
+  }
+
+  /** With what its worker has to know of its job. */
+  toActive(job: JobEntry): ActiveAttempt {
+    const active: Writable<ActiveAttempt> = {
+      jobId: job.jobId,
+      attempt: this.attempt,
+      fencingToken: this.fencingToken,
+      workerIncarnation: this.workerIncarnation,
+      spec: job.spec,
+      started: this.startedAtMs !== undefined,
+      cancelRequested: job.cancelRequested,
+      evicting: this.evicting,
+    };
+    if (job.terminated) active.terminated = true;
+    if (job.firing !== undefined) active.firing = job.firing;
+    if (job.part !== undefined) active.part = job.part;
+    if (this.gpus !== undefined) active.gpus = this.gpus;
+    return active;
   }
 }
+
+type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };

@@ -2,6 +2,8 @@ import { jobRecord } from '../job.js';
 import type { Firing, JobId, JobRecord, JobSpec, JobState, WaitReason } from '../job.js';
 import { mintJobId } from '../job-id.js';
 import { expiryMs } from '../job-times.js';
+import { PartsEntry } from '../parts/parts-entry.js';
+import type { PartPlace } from '../parts/records.js';
 import { HashLanes } from '../record/hash-lanes.js';
 import { count, optional } from '../record/cells.js';
 import { record } from '../record/records.js';
@@ -13,9 +15,9 @@ import type { RowKind } from './rows.js';
 import type { SharedSpec } from './shared-specs.js';
 import type { Timed } from './timer-index.js';
 
-const { source, ...releasedFields } = jobRecord.fields;
+const { source, part, parts, ...releasedFields } = jobRecord.fields;
 // The order of fields is that on the disk.
-const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source });
+const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts });
 /** What of a job is replicated: its record, and its place in the order of finishing, if it has one. */
 export type JobRow = ValueOf<typeof jobRow>;
 
@@ -30,6 +32,7 @@ interface JobPast {
   drainedAttempts: number;
   failedAttempts: number;
   retriedAtMs: number;
+  parts: PartsEntry | undefined;
 }
 
 const NO_PAST: JobPast = Object.freeze({
@@ -37,6 +40,7 @@ const NO_PAST: JobPast = Object.freeze({
   finishedOrder: 0,
   cancelReason: '',
   ...{ lostAttempts: 0, drainedAttempts: 0, failedAttempts: 0, retriedAtMs: 0 },
+  parts: undefined,
 });
 
 const CANCEL_REQUESTED = FIRST_FREE_FLAG;
@@ -83,7 +87,15 @@ export class JobEntry extends Row implements Timed {
     shared: SharedSpec,
     origin: JobOrigin,
   ): JobEntry {
-    const job = new JobEntry(groupId, slot, index, shared, row.submittedAtMs, origin);
+    const job = new JobEntry(
+      groupId,
+      slot,
+      index,
+      shared,
+      row.submittedAtMs,
+      row.part === undefined ? origin : { ...origin, part: row.part },
+    );
+    if (row.parts !== undefined) job.parts = new PartsEntry(shared.spec, row.parts);
     job.state = row.state;
     job.revision = row.revision;
     job.finishedAtMs = row.finishedAtMs;
@@ -114,6 +126,25 @@ export class JobEntry extends Row implements Timed {
   /** Of a job that this one submits. */
   get submittedBy(): Pick<JobOrigin, 'principal' | 'source'> {
     return this.origin;
+  }
+
+  get part(): PartPlace | undefined {
+    return this.origin.part;
+  }
+
+  /** There for a workflow, an array or a broadcast. */
+  get parts(): PartsEntry | undefined {
+    return this.past.parts;
+  }
+
+  set parts(value: PartsEntry | undefined) {
+    this.setPast('parts', value);
+  }
+
+  /** A quiet part whose first attempt succeeded without output or result: its parent says all that there is to say. */
+  get leavesNoRecord(): boolean {
+    const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
+    return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
 
   get cancelRequested(): boolean {
@@ -246,7 +277,7 @@ export class JobEntry extends Row implements Timed {
 
   /** When something happens to it unless something else does before; undefined: it waits for no time. */
   get nextDueMs(): number | undefined {
-    if (this.state !== 'waiting' && this.state !== 'ready') return undefined;
+    if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const expiry = this.expiryMs;
     if (this.waitReason === undefined || this.waitReason === 'overlap') return expiry;
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
@@ -283,6 +314,8 @@ export class JobEntry extends Row implements Timed {
     if (this.firing !== undefined) record.firing = this.firing;
     if (this.terminated) record.terminated = true;
     if (this.origin.source !== undefined) record.source = this.origin.source;
+    if (this.part !== undefined) record.part = this.part;
+    if (this.parts !== undefined) record.parts = this.parts.toRecord();
     return record;
   }
 

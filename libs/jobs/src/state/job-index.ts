@@ -52,6 +52,7 @@ export class JobIndex {
   constructor(private readonly all: OrderedJobs<JobEntry>) {}
 
   add(job: JobEntry): void {
+    if (!isIndexed(job)) return;
     this.queues.add(job.spec.queue, job);
     if (job.firing !== undefined) this.schedules.add(job.firing.scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
@@ -59,6 +60,7 @@ export class JobIndex {
   }
 
   remove(job: JobEntry): void {
+    if (!isIndexed(job)) return;
     this.queues.remove(job.spec.queue, job);
     if (job.firing !== undefined) this.schedules.remove(job.firing.scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
@@ -67,6 +69,7 @@ export class JobIndex {
 
   /** Its state was another. */
   moved(job: JobEntry, from: JobState): void {
+    if (job.part?.quiet) return this.add(job);
     if (hasBegun(from) === hasBegun(job.state)) return;
     if (hasBegun(job.state)) this.begun.insert(job);
     else this.begun.remove(job);
@@ -111,6 +114,11 @@ export class JobIndex {
     const end = untilMs === undefined ? undefined : this.all.firstThat((job) => job.submittedAtMs >= untilMs);
     return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
   }
+}
+
+/** A quiet part is, once it has ended with a record. Until then it is found through its parent. */
+export function isIndexed(job: JobEntry): boolean {
+  return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
 }
 
 function hasBegun(state: JobState): boolean {

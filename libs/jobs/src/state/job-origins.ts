@@ -1,4 +1,5 @@
 import type { Firing, JobSource } from '../job.js';
+import type { PartPlace } from '../parts/records.js';
 
 /** Where a job comes from. Jobs of which the same is true share it. */
 export interface JobOrigin {
@@ -8,6 +9,8 @@ export interface JobOrigin {
   readonly source: JobSource | undefined;
   /** Of the schedule that submitted it. */
   readonly firing: Firing | undefined;
+  /** Of the workflow or array that made it. */
+  readonly part?: PartPlace;
 }
 
 const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, firing: undefined });

@@ -7,7 +7,7 @@ import type { AttemptEntry } from './attempt-entry.js';
 import { FinishedJobs } from './finished-jobs.js';
 import { JobEntry } from './job-entry.js';
 import type { JobRow } from './job-entry.js';
-import { JobIndex } from './job-index.js';
+import { isIndexed, JobIndex } from './job-index.js';
 import { JobOrigins } from './job-origins.js';
 import { OrderedJobs } from './ordered-jobs.js';
 import type { QueueTable } from './queue-table.js';
@@ -83,12 +83,14 @@ export class JobTable {
     this.byState[job.state] += 1;
     this.queues.of(job).moved(job, undefined, job.state);
     this.index.add(job);
-    this.rows.add(job);
+    if (job.parts === undefined) this.rows.add(job);
+    else this.rows.addAlone(job);
   }
 
   /** A worker has the job. Its state changes with the next `move`. */
   give(job: JobEntry, attempt: AttemptEntry): void {
     const forgotten = job.addAttempt(attempt, MAX_KEPT_ATTEMPTS)?.workerId;
+    if (!isIndexed(job)) return;
     this.index.workers.add(attempt.workerId, job);
     if (forgotten !== undefined && job.attempts.every(({ workerId }) => workerId !== forgotten))
       this.index.workers.remove(forgotten, job);
@@ -129,7 +131,7 @@ export class JobTable {
     job.cancelRequested = false;
     job.cancelReason = '';
     job.retriedAtMs = Math.max(1, timeMs);
-    this.shift(job, 'ready');
+    this.shift(job, job.parts === undefined ? 'ready' : 'running');
   }
 
   /** The job has another spec, which may put it in another queue, class and place; not while an attempt is under way. */
@@ -140,7 +142,7 @@ export class JobTable {
     this.index.queues.remove(job.spec.queue, job);
     job.spec = spec;
     job.classKey = classKey;
-    this.index.queues.add(spec.queue, job);
+    if (isIndexed(job)) this.index.queues.add(spec.queue, job);
     this.queues.of(job).moved(job, undefined, job.state);
     this.queues.dropIfEmpty(before);
     this.touch(job);
@@ -254,7 +256,7 @@ export class JobTable {
     take(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits);
     take(deadLetters, bounds.maxDeadLetters, bounds.maxDeadLetterTextUnits);
     if (retired.length > settled) retired.sort((left, right) => left.finishedOrder - right.finishedOrder);
-    return retired.map((job) => job.toRecord());
+    return retired.filter((job) => !job.leavesNoRecord).map((job) => job.toRecord());
   }
 
   private drop(job: JobEntry): void {
@@ -283,7 +285,8 @@ export class JobTable {
  * Whether all has been said of a finished job: it ended well or was cancelled, no lost attempt of it may still be reported, and nobody
  * ran it again by hand, who might do so twice.
  */
-function isSettled({ state, attempts, retriedAtMs }: JobEntry): boolean {
-  if ((state !== 'succeeded' && state !== 'cancelled') || retriedAtMs > 0) return false;
+function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
+  // A part is no dead letter: its parent is.
+  if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }

@@ -3,6 +3,7 @@ import type { StateChange, StateRecord } from '../image.js';
 import type { FencingToken, JobState } from '../job.js';
 import { incidentRecord, notificationRecord, outboxMessage, placeOfIncident } from '../notifications/records.js';
 import type { JobsOptions } from '../options.js';
+import { Parents } from '../parts/parents.js';
 import { count } from '../record/cells.js';
 import { record } from '../record/records.js';
 import { writeOne } from '../record/shape.js';
@@ -82,6 +83,7 @@ export class JobsState {
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
   readonly activeByQueue = new ActiveByQueue();
+  readonly parents = new Parents();
   readonly members: MembersRow;
   readonly held: HoldRow;
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);

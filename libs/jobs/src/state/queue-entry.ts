@@ -39,7 +39,9 @@ export class QueueEntry {
   }
 
   /** The job of this queue went from one state to another; undefined: it came, or went. */
-  moved(job: JobEntry, from: JobState | undefined, to: JobState | undefined): void {
+  moved(job: JobEntry, before: JobState | undefined, after: JobState | undefined): void {
+    const from = before && stateInQueue(job, before);
+    const to = after && stateInQueue(job, after);
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
     const key = job.spec.limitKey;
@@ -105,6 +107,11 @@ export class QueueEntry {
       nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,
     };
   }
+}
+
+/** A parent that runs holds no limit of its queue: there it counts as waiting, for its parts. */
+export function stateInQueue(job: JobEntry, state: JobState): JobState {
+  return state === 'running' && job.parts !== undefined ? 'waiting' : state;
 }
 
 const UNLIMITED = Object.freeze({ room: Infinity, block: undefined });

@@ -16,6 +16,8 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
   readonly queue: string;
   readonly task: ReadyClass['task'];
   readonly workerLabels: Readonly<Record<string, string>>;
+  readonly resources: ReadyClass['resources'];
+  readonly constraints: ReadyClass['constraints'];
   readonly ready = new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
 
   constructor(
@@ -26,6 +28,8 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
     const { task } = spec;
     this.task = task.kind === 'handler' ? { kind: 'handler', handler: task.handler } : { kind: task.kind };
     this.workerLabels = spec.workerLabels;
+    this.resources = spec.resources;
+    this.constraints = spec.constraints;
   }
 
   first(): ReadyJob {
@@ -107,9 +111,18 @@ export class ReadyIndex {
   /** By class, the jobs that would be assigned before this one, which need not be here. */
   before(job: JobEntry): ReadyBefore[] {
     const found: ReadyBefore[] = [];
-    for (const { queue, task, workerLabels, ready } of this.byKey.values()) {
+    for (const { queue, task, workerLabels, resources, constraints, ready } of this.byKey.values()) {
       const count = ready.countBefore(job);
-      if (count > 0) found.push({ queue, task, workerLabels, count, highestPriority: ready.first()?.priority ?? 0 });
+      if (count > 0)
+        found.push({
+          queue,
+          task,
+          workerLabels,
+          resources,
+          constraints,
+          count,
+          highestPriority: ready.first()?.priority ?? 0,
+        });
     }
     return found;
   }

@@ -100,6 +100,17 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.change(row);
   }
 
+  /** A large row that changes often has a page of its own. */
+  addAlone(row: Entry): void {
+    this.closePage();
+    this.add(row);
+    this.closePage();
+  }
+
+  private closePage(): void {
+    if (this.open !== undefined) this.open.filled = this.kind.rowsPerPage;
+  }
+
   /** Something replicated of the row is another now. */
   change(row: Entry): void {
     assert(row.page !== undefined, 'a row that changes is there');

@@ -1,5 +1,6 @@
 import { jobSpec } from '../job.js';
 import type { JobSpec } from '../job.js';
+import { amountsText } from '../record/cells.js';
 import { HashLanes } from '../record/hash-lanes.js';
 
 /** A spec with what follows from it, shared by jobs with equal specs where that is cheap to see. */
@@ -45,13 +46,15 @@ export class SharedSpecs {
   }
 
   /** Each part with its length, so that no two are confused. Jobs have few different ones, and share them. */
-  private classKeyOf({ task, queue, workerLabels }: JobSpec): string {
+  private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
     key += ` ${queue.length}:${queue}`;
     for (const label of Object.keys(workerLabels).sort()) {
       const value = workerLabels[label] as string;
       key += ` ${label.length}:${label}=${value.length}:${value}`;
     }
+    if (resources !== undefined) key += ` holds ${amountsText(resources)}`;
+    if (constraints !== undefined) key += ` where ${JSON.stringify(constraints)}`;
     const known = this.classKeys.get(key);
     if (known !== undefined) return known;
     if (this.classKeys.size >= CACHE_SIZE) this.classKeys.clear();

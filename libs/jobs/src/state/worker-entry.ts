@@ -1,6 +1,8 @@
 import { added, count, orUndefined, text } from '../record/cells.js';
 import { record } from '../record/records.js';
 import type { ValueOf } from '../record/shape.js';
+import { withResources } from '../resources.js';
+import type { Resources } from '../resources.js';
 import type { ActiveAttempt } from '../state-machine-port.js';
 import { workerDescription, workerLoss, workerScheduling, workerState } from '../worker.js';
 import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from '../worker.js';
@@ -52,6 +54,8 @@ export class WorkerEntry extends Row {
   readonly activeJobs = new Set<JobEntry>();
   /** Most attempts that may be active: the capacity, or what a restart with less capacity still held. */
   allowance = 0;
+  /** What its active jobs hold. */
+  held: Resources | undefined = undefined;
   private record: WorkerRecord | undefined = undefined;
 
   constructor(public description: WorkerDescription) {
@@ -75,18 +79,30 @@ export class WorkerEntry extends Row {
 
   addActive(job: JobEntry): void {
     this.activeJobs.add(job);
+    this.held = withResources(this.held, job.spec.resources, 1);
     this.forgetRecord();
   }
 
   /** An active job of an image, by rising token; a worker may hold more than its capacity when it restarted with less. */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);
+    this.held = withResources(this.held, job.spec.resources, 1);
     this.allowance = Math.max(this.allowance, this.activeJobs.size);
   }
 
   removeActive(job: JobEntry): boolean {
     this.forgetRecord();
+    this.held = withResources(this.held, job.spec.resources, -1);
     return this.activeJobs.delete(job);
+  }
+
+  /** The lowest indexes that no attempt has. */
+  freeGpus(count: number | undefined): readonly number[] | undefined {
+    if (count === undefined) return undefined;
+    const taken = new Set([...this.activeJobs].flatMap((job) => job.activeAttempt?.gpus ?? []));
+    const free: number[] = [];
+    for (let index = 0; free.length < count; index += 1) if (!taken.has(index)) free.push(index);
+    return free;
   }
 
   /** Every change of a field that readers see comes with this. */
@@ -117,28 +133,13 @@ export class WorkerEntry extends Row {
       activeAttempts: this.activeJobs.size,
       lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
+      ...(this.held === undefined ? {} : { heldResources: this.held }),
     };
     return this.record;
   }
 
   activeAttempts(): readonly ActiveAttempt[] {
-    const attempts: ActiveAttempt[] = [];
-    for (const job of this.activeJobs) {
-      const attempt = job.activeAttempt as AttemptEntry;
-      attempts.push({
-        jobId: job.jobId,
-        attempt: attempt.attempt,
-        fencingToken: attempt.fencingToken,
-        workerIncarnation: attempt.workerIncarnation,
-        spec: job.spec,
-        started: attempt.startedAtMs !== undefined,
-        cancelRequested: job.cancelRequested,
-        evicting: attempt.evicting,
-        ...(job.terminated ? { terminated: true } : {}),
-        ...(job.firing === undefined ? {} : { firing: job.firing }),
-      });
-    }
-    return attempts;
+    return Array.from(this.activeJobs, (job) => (job.activeAttempt as AttemptEntry).toActive(job));
   }
 
   toRow(): WorkerRow {

@@ -1,6 +1,12 @@
 import type { FollowedCluster } from './followed-cluster.js';
 import type { CancelTimer, Random, Timers } from '@synod/base';
-import type { WireHelloInput, WireSessionRequestInput, WireSessionResponse, WireWelcome } from '@synod/wire';
+import type {
+  WireAssignment,
+  WireHelloInput,
+  WireSessionRequestInput,
+  WireSessionResponse,
+  WireWelcome,
+} from '@synod/wire';
 import { backoffMs } from '../failover.js';
 import { unavailable } from '../rpc-error.js';
 import { toRpcError } from '../status-details.js';
@@ -214,8 +220,17 @@ export class WorkerSession {
       if (message.welcome) this.#welcomed(message.welcome, address);
       else if (message.reportsAcknowledged) this.#acknowledged(message.reportsAcknowledged.sequences);
       else {
-        for (const it of message.assignments?.assignments ?? [])
+        let before: WireAssignment | undefined;
+        for (const it of message.assignments?.assignments ?? []) {
           this.modules.followed.assigned(Number(it.fencingToken));
+          // Indexes of an array come with spec and results once for all.
+          if (it.part && !it.spec && before?.part) {
+            it.spec = before.spec;
+            const { parent, step, size, results } = before.part;
+            Object.assign(it.part, { parent, step, size, results });
+          }
+          before = it;
+        }
         this.owner.received(message, address);
       }
     } catch (error) {

@@ -199,7 +199,8 @@ const CASES: readonly Case[] = [
   },
 ];
 
-const CODES: Readonly<Record<Hindrance['code'], true>> = {
+/** Those of parts and resources are taken away on a real cluster, in e2e/src/parts-of-handlers.spec.ts. */
+const CODES: Readonly<Record<Exclude<Hindrance['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
   ...{ delay: true, backOff: true, overlap: true, queuePaused: true, queueFull: true, rateLimited: true },
   ...{ keyFull: true, noWorkers: true, workersUnfit: true, workersClosed: true, workersFull: true },
   ...{ workersUnheard: true, ahead: true },

@@ -1,5 +1,7 @@
 import type { JobRecord, JobsView, JobState } from '@synod/jobs';
+import { partName } from '@synod/jobs';
 import { hindrancesOfOrder } from './of-order.js';
+import { progressText, tellingPart } from './of-parts.js';
 import { hindrancesOfLimits, pauseOf } from './of-queue.js';
 import { workerStanding } from './of-workers.js';
 import type { Hindrance } from './hindrance.js';
@@ -28,6 +30,13 @@ export function explainJob(
 ): Explanation | undefined {
   const job = view.job(jobId);
   if (job === undefined) return undefined;
+  if (job.parts !== undefined && job.state === 'running') {
+    const part = tellingPart(view, jobId, job.parts);
+    const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isHeard)) ?? {};
+    const held =
+      part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${partName(part.part)}: ${summary}`;
+    return { state: job.state, jobsBefore: undefined, summary: progressText(job.parts) + held, hindrances };
+  }
   const hindrances = hindrancesOf(view, job, isHeard);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
@@ -37,6 +46,7 @@ function hindrancesOf(view: JobsView, job: JobRecord, isHeard: (workerId: string
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
   const wait = job.state === 'waiting' ? [waiting(view, job)] : [];
+  if (job.parts !== undefined) return wait;
   const limits = hindrancesOfLimits(view, job, place);
   const { hindrance, ...standing } = workerStanding(view, job, isHeard);
   const workers = hindrance === undefined ? [] : [hindrance];

@@ -13,6 +13,9 @@ export interface Hindrance {
     | 'workersClosed'
     | 'workersFull'
     | 'workersUnheard'
+    | 'resourcesTaken'
+    | 'needs'
+    | 'arrayFull'
     | 'ahead';
   /** For people. */
   readonly message: string;

@@ -1,14 +1,23 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
-import { SECRETS_LABEL, workerFits } from '@synod/jobs';
+import { offeredResources, PARTS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
+import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
 
 /** What none of these workers has that the job needs; or that some have one and some the other. */
 export function missingNeeds(
   workers: readonly WorkerRecord[],
-  { task, workerLabels, queue }: JobSpec,
+  spec: JobSpec,
 ): { readonly message: string; readonly remedy: string } {
+  const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
-  if (able.length === 0) return missingTask(task, flagsOf(workerLabels));
+  if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
+  if (spec.resources !== undefined || spec.constraints !== undefined || PARTS_LABEL in workerLabels) {
+    const areOld = PARTS_LABEL in workerLabels && able.every(({ labels }) => !(PARTS_LABEL in labels));
+    return {
+      message: `no online worker could hold it: ${rejectionsText(workers, spec)}`,
+      remedy: `start ${areOld ? 'an upgraded' : 'a'} worker${flagsOf(labelsFor(spec))}`,
+    };
+  }
   if (able.some((worker) => workerFits(worker, { task, workerLabels }))) {
     return {
       message: `the workers that could run it have tokens for other queues than ${queue}`,
@@ -36,17 +45,20 @@ export function missingNeeds(
 
 /** As an agent's own flag takes them. */
 export function flagsOf(labels: Readonly<Record<string, string>>): string {
-  const { [SECRETS_LABEL]: secrets, ...others } = labels;
+  const { [SECRETS_LABEL]: secrets, ...others } = visibleLabels(labels);
+  const resources = resourcesText(offeredResources(labels));
   const pairs = Object.entries(others).map(([label, value]) => `${label}=${value}`);
   const flags = [
     ...(secrets === undefined ? [] : ['--secrets DIR']),
     ...(pairs.length === 0 ? [] : [`--labels ${pairs.join(',')}`]),
+    ...(resources === '' ? [] : [`--resources ${resources}`]),
   ];
   return flags.length === 0 ? '' : ` with ${flags.join(' ')}`;
 }
 
 function missingTask(task: Task, flags: string): { readonly message: string; readonly remedy: string } {
   switch (task.kind) {
+    case 'workflow':
     case 'exec':
       return { message: 'no online worker runs commands', remedy: `start a worker agent${flags}` };
     case 'http':

@@ -80,9 +80,10 @@ function aheadAtWorkers(
 /** Many classes differ by their queue only: each kind of need is looked at once. */
 function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   const known = new Map<string, boolean>();
-  return ({ task, workerLabels }) => {
-    const key = JSON.stringify([task.kind, task.kind === 'handler' ? task.handler : '', Object.entries(workerLabels)]);
-    const answer = known.get(key) ?? takers.some((taker) => workerFits(taker, { task, workerLabels }));
+  return ({ task, workerLabels, resources, constraints }) => {
+    const needs = { task, workerLabels, resources, constraints };
+    const key = JSON.stringify(needs);
+    const answer = known.get(key) ?? takers.some((taker) => workerFits(taker, needs));
     known.set(key, answer);
     return answer;
   };

@@ -1,7 +1,8 @@
 import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
-import { workerFits } from '@synod/jobs';
+import { freeAmount, workerFits } from '@synod/jobs';
 import type { Hindrance } from './hindrance.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
+import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 
 /** What of a worker says which jobs it can take. */
 export type Taker = Parameters<typeof workerFits>[0];
@@ -22,6 +23,7 @@ export function workerStanding(
   isHeard: (workerId: string) => boolean,
 ): WorkerStanding {
   const online = view.workers().filter(({ state }) => state === 'online');
+  const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
   const because = (code: Hindrance['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
     return { hindrance: { code, message, remedy, untilMs: undefined }, ...takersOf(after, spec) };
   };
@@ -51,6 +53,10 @@ export function workerStanding(
     return because('workersUnheard', `no worker that fits was heard lately: ${silent}`, remedy, open);
   }
   if (heard.some(hasRoom)) return { hindrance: undefined, ...takersOf(heard, spec) };
+  if (heard.some((worker) => roomFor(worker) > 0)) {
+    const message = `it needs ${resourcesText(spec.resources ?? {})}: ${listed(heard, (worker) => whatIsFree(worker, spec))}`;
+    return because('resourcesTaken', message, `wait for a job to end, or ${anotherWorker(spec)}`, heard);
+  }
   const full = listed(
     heard,
     ({ workerId, activeAttempts, capacity }) => `${workerId} runs ${activeAttempts} of ${capacity}`,
@@ -71,24 +77,27 @@ function opens({ closedByItself }: WorkerRecord): boolean {
 }
 
 /** Of workers without room: the one that has to come, with what the job needs and no more. */
-function takersOf(
-  workers: readonly WorkerRecord[],
-  { task, workerLabels }: JobSpec,
-): Pick<WorkerStanding, 'takers' | 'room'> {
-  const room = workers.reduce((sum, { capacity, activeAttempts }) => sum + Math.max(0, capacity - activeAttempts), 0);
+function takersOf(workers: readonly WorkerRecord[], spec: JobSpec): Pick<WorkerStanding, 'takers' | 'room'> {
+  const { task, resources } = spec;
+  const room = workers.reduce((sum, worker) => sum + roomFor(worker, resources), 0);
   if (room > 0) return { takers: workers, room };
   const runsTasks = task.kind !== 'handler';
   const handlers = task.kind === 'handler' ? [task.handler] : [];
-  return { takers: [{ labels: workerLabels, runsExec: runsTasks, runsHttp: runsTasks, handlers }], room };
+  return { takers: [{ labels: labelsFor(spec), runsExec: runsTasks, runsHttp: runsTasks, handlers }], room };
 }
 
-function anotherWorker({ workerLabels, task }: JobSpec): string {
+function anotherWorker(spec: JobSpec): string {
+  const { task } = spec;
   const handler = task.kind === 'handler' ? ` that registers the handler ${task.handler}` : '';
-  return `start another worker${handler}${flagsOf(workerLabels)}`;
+  return `start another worker${handler}${flagsOf(labelsFor(spec))}`;
 }
 
-function hasRoom({ activeAttempts, capacity }: WorkerRecord): boolean {
-  return activeAttempts < capacity;
+/** What the worker has left of the resources that the job wants. */
+function whatIsFree({ workerId, labels, heldResources }: WorkerRecord, { resources = {} }: JobSpec): string {
+  const free = Object.keys(resources).map(
+    (name) => [name, Math.max(0, freeAmount(labels, heldResources, name))] as const,
+  );
+  return `${workerId} has ${resourcesText(Object.fromEntries(free))} free`;
 }
 
 const MAX_LISTED = 5;

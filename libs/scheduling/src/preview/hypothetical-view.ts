@@ -3,7 +3,10 @@ import { isFirst } from '../class-merge.js';
 import type { PlannerView } from '../planner.js';
 
 /** Ready jobs that need the same of a worker, for a plan that is not carried out. */
-export interface HypotheticalClass extends Pick<ReadyClass, 'classKey' | 'queue' | 'task' | 'workerLabels'> {
+export interface HypotheticalClass extends Pick<
+  ReadyClass,
+  'classKey' | 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'
+> {
   readonly jobs: readonly ReadyJob[];
 }
 
@@ -31,6 +34,6 @@ export function hypotheticalView(
   };
 }
 
-function asReadyClass({ classKey, queue, task, workerLabels, jobs }: HypotheticalClass): ReadyClass {
-  return { classKey, queue, task, workerLabels, first: () => jobs[0] as ReadyJob, jobs: () => jobs.values() };
+function asReadyClass({ jobs, ...needs }: HypotheticalClass): ReadyClass {
+  return { ...needs, first: () => jobs[0] as ReadyJob, jobs: () => jobs.values() };
 }

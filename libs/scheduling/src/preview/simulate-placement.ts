@@ -112,8 +112,8 @@ function readyOf(view: QueueView, queue: string): HypotheticalClass[] {
       if (jobs.push(job) >= left) break;
     }
     left -= jobs.length;
-    const { classKey, task, workerLabels } = readyClass;
-    classes.push({ classKey, queue, task, workerLabels, jobs });
+    const { classKey, task, workerLabels, resources, constraints } = readyClass;
+    classes.push({ classKey, queue, task, workerLabels, resources, constraints, jobs });
   }
   return classes;
 }

@@ -3,6 +3,8 @@
 import type {
   WireAccessToken,
   WireAccessTokenInput,
+  WireArraySpec,
+  WireArraySpecInput,
   WireAttempt,
   WireAttemptEndInput,
   WireAttemptInput,
@@ -60,9 +62,13 @@ import type {
   WireNodeInput,
   WireNotification,
   WireNotificationSpec,
+  WireParts,
+  WirePartsInput,
   WirePastTime,
   WirePlacementOptions,
   WirePlacementOptionsInput,
+  WirePlanJobsResponse,
+  WirePlannedJob,
   WirePreferredWorker,
   WirePreviewScheduleRequestInput,
   WireQueue,
@@ -72,6 +78,7 @@ import type {
   WireRateLimit,
   WireRateLimitInput,
   WireRefusedCaller,
+  WireRejection,
   WireReleaseClusterResponse,
   WireRemoveMemberResponse,
   WireRetryPolicy,
@@ -94,6 +101,10 @@ import type {
   WireStatsPoint,
   WireStatusRange,
   WireStatusRangeInput,
+  WireStep,
+  WireStepInput,
+  WireStepStatus,
+  WireStepStatusInput,
   WireStoreStatus,
   WireTiming,
   WireTimingInput,
@@ -104,10 +115,15 @@ import type {
   WireUlimitInput,
   WireUnsentMessage,
   WireWorker,
+  WireWorkerChoice,
   WireWorkerEffect,
   WireWorkerInput,
   WireWorkerLoad,
   WireWorkerLoadInput,
+  WireWorkerScore,
+  WireWorkerSearch,
+  WireWorkflowTask,
+  WireWorkflowTaskInput,
 } from './types.js';
 import { WORDS } from './words.js';
 
@@ -128,6 +144,7 @@ const EXECUTION_MODE = /* @__PURE__ */ wordsByName(WORDS.ExecutionMode);
 const LIMITS_POLICY = /* @__PURE__ */ wordsByName(WORDS.LimitsPolicy);
 const BACKOFF = /* @__PURE__ */ wordsByName(WORDS.Backoff);
 const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(WORDS.AttemptState);
+const PART_STATE = /* @__PURE__ */ wordsByName(WORDS.PartState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(WORDS.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(WORDS.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(WORDS.DstRule);
@@ -423,6 +440,66 @@ export function readUnsentMessage(wire: WireUnsentMessage): ReadUnsentMessage {
   };
 }
 
+export interface ReadPlanJobsResponse {
+  readonly jobs: readonly (ReadPlannedJob)[];
+}
+
+export function readPlanJobsResponse(wire: WirePlanJobsResponse): ReadPlanJobsResponse {
+  return {
+    jobs: wire.jobs.map(readPlannedJob),
+  };
+}
+
+export interface ReadPlannedJob {
+  readonly index: number;
+  readonly step: string;
+  readonly runs: number | undefined;
+  readonly outcome: string;
+  readonly message: string;
+  readonly workers: ReadWorkerSearch | undefined;
+}
+
+export function readPlannedJob(wire: WirePlannedJob): ReadPlannedJob {
+  return {
+    index: wire.index,
+    step: wire.step,
+    runs: wire.runs,
+    outcome: wire.outcome,
+    message: wire.message,
+    workers: wire.workers ? readWorkerSearch(wire.workers) : undefined,
+  };
+}
+
+export interface ReadWorkerSearch {
+  readonly online: number;
+  readonly fitting: number;
+  readonly room: number;
+  readonly rejections: readonly (ReadRejection)[];
+}
+
+export function readWorkerSearch(wire: WireWorkerSearch): ReadWorkerSearch {
+  return {
+    online: wire.online,
+    fitting: wire.fitting,
+    room: wire.room,
+    rejections: wire.rejections.map(readRejection),
+  };
+}
+
+export interface ReadRejection {
+  readonly need: string;
+  readonly workers: number;
+  readonly workerIds: readonly (string)[];
+}
+
+export function readRejection(wire: WireRejection): ReadRejection {
+  return {
+    need: wire.need,
+    workers: wire.workers,
+    workerIds: wire.workerIds,
+  };
+}
+
 export interface ReadJob {
   readonly jobId: string;
   readonly spec: ReadJobSpec | undefined;
@@ -444,6 +521,10 @@ export interface ReadJob {
   readonly nominalMs: number | undefined;
   readonly submitter: string;
   readonly file: string;
+  readonly parent: string | undefined;
+  readonly part: string | undefined;
+  readonly skipped: boolean | undefined;
+  readonly parts: ReadParts | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -468,6 +549,10 @@ export function readJob(wire: WireJob): ReadJob {
     nominalMs: wire.nominalMs === undefined ? undefined : Number(wire.nominalMs),
     submitter: wire.submitter,
     file: wire.file,
+    parent: wire.parent,
+    part: wire.part,
+    skipped: wire.skipped,
+    parts: wire.parts ? readParts(wire.parts) : undefined,
   };
 }
 
@@ -475,6 +560,7 @@ export interface ReadJobSpec {
   readonly exec?: ReadExecTask;
   readonly handler?: ReadHandlerTask;
   readonly http?: ReadHttpTask;
+  readonly workflow?: ReadWorkflowTask;
   readonly queue: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly workerLabels?: Readonly<Record<string, string>>;
@@ -494,6 +580,11 @@ export interface ReadJobSpec {
   readonly retry?: ReadRetryPolicy;
   readonly onFailure?: ReadJobSpec;
   readonly limitKey?: string;
+  readonly array?: ReadArraySpec;
+  readonly broadcast?: boolean;
+  readonly resources?: Readonly<Record<string, number>>;
+  readonly constraints?: readonly (string)[];
+  readonly waitForWorker?: boolean;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -501,6 +592,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.exec) read.exec = readExecTask(wire.exec);
   if (wire.handler) read.handler = readHandlerTask(wire.handler);
   if (wire.http) read.http = readHttpTask(wire.http);
+  if (wire.workflow) read.workflow = readWorkflowTask(wire.workflow);
   if (isFilled(wire.labels)) read.labels = wire.labels;
   if (isFilled(wire.workerLabels)) read.workerLabels = wire.workerLabels;
   const placement = PLACEMENT_POLICY[wire.placement];
@@ -521,6 +613,11 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.retry) read.retry = readRetryPolicy(wire.retry);
   if (wire.onFailure) read.onFailure = readJobSpec(wire.onFailure);
   if (wire.limitKey) read.limitKey = wire.limitKey;
+  if (wire.array) read.array = readArraySpec(wire.array);
+  if (wire.broadcast) read.broadcast = wire.broadcast;
+  if (isFilled(wire.resources)) read.resources = wire.resources;
+  if (wire.constraints.length > 0) read.constraints = wire.constraints;
+  if (wire.waitForWorker) read.waitForWorker = wire.waitForWorker;
   return read;
 }
 
@@ -635,6 +732,34 @@ export function readStatusRange(wire: WireStatusRange): ReadStatusRange {
   };
 }
 
+export interface ReadWorkflowTask {
+  readonly steps: readonly (ReadStep)[];
+}
+
+export function readWorkflowTask(wire: WireWorkflowTask): ReadWorkflowTask {
+  return {
+    steps: wire.steps.map(readStep),
+  };
+}
+
+export interface ReadStep {
+  readonly name: string;
+  readonly job: ReadJobSpec | undefined;
+  readonly needs?: Readonly<Record<string, string>>;
+  readonly when?: string;
+  readonly forEach?: string;
+  readonly items?: readonly (string)[];
+}
+
+export function readStep(wire: WireStep): ReadStep {
+  const read: Writable<ReadStep> = { name: wire.name, job: wire.job ? readJobSpec(wire.job) : undefined };
+  if (isFilled(wire.needs)) read.needs = wire.needs;
+  if (wire.when) read.when = wire.when;
+  if (wire.forEach) read.forEach = wire.forEach;
+  if (wire.items.length > 0) read.items = wire.items;
+  return read;
+}
+
 export interface ReadPlacementOptions {
   readonly choices?: number;
   readonly loadFactorPercent?: number;
@@ -665,6 +790,20 @@ export function readRetryPolicy(wire: WireRetryPolicy): ReadRetryPolicy {
   if (backoff !== undefined) read.backoff = backoff;
   if (wire.initialMs !== undefined) read.initialMs = wire.initialMs;
   if (wire.jitterPercent !== undefined) read.jitterPercent = wire.jitterPercent;
+  return read;
+}
+
+export interface ReadArraySpec {
+  readonly size?: number;
+  readonly maxRunning?: number;
+  readonly maxFailed?: number;
+}
+
+export function readArraySpec(wire: WireArraySpec): ReadArraySpec {
+  const read: Writable<ReadArraySpec> = {  };
+  if (wire.size) read.size = wire.size;
+  if (wire.maxRunning) read.maxRunning = wire.maxRunning;
+  if (wire.maxFailed) read.maxFailed = wire.maxFailed;
   return read;
 }
 
@@ -706,6 +845,56 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
   };
 }
 
+export interface ReadParts {
+  readonly size: number;
+  readonly waiting: number;
+  readonly ready: number;
+  readonly running: number;
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly cancelled: number;
+  readonly skipped: number;
+  readonly failure: string;
+  readonly failedIndexes: string;
+  readonly steps: readonly (ReadStepStatus)[];
+}
+
+export function readParts(wire: WireParts): ReadParts {
+  return {
+    size: wire.size,
+    waiting: wire.waiting,
+    ready: wire.ready,
+    running: wire.running,
+    succeeded: wire.succeeded,
+    failed: wire.failed,
+    cancelled: wire.cancelled,
+    skipped: wire.skipped,
+    failure: wire.failure,
+    failedIndexes: wire.failedIndexes,
+    steps: wire.steps.map(readStepStatus),
+  };
+}
+
+export interface ReadStepStatus {
+  readonly name: string;
+  readonly state: Word<'PartState'> | 'unknown';
+  readonly needs: Readonly<Record<string, string>>;
+  readonly stage: number;
+  readonly jobId: string;
+  readonly reason: string;
+}
+
+export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
+  return {
+    name: wire.name,
+    state: PART_STATE[wire.state] ?? 'unknown',
+    needs: wire.needs,
+    stage: wire.stage,
+    jobId: wire.jobId,
+    reason: wire.reason,
+  };
+}
+
 export interface ReadEvent {
   readonly cursor: string;
   readonly timeMs: number;
@@ -722,6 +911,8 @@ export interface ReadEvent {
   readonly nominalMs: number | undefined;
   readonly submitter: string;
   readonly file: string;
+  readonly parent: string | undefined;
+  readonly part: string | undefined;
 }
 
 export function readEvent(wire: WireEvent): ReadEvent {
@@ -741,6 +932,8 @@ export function readEvent(wire: WireEvent): ReadEvent {
     nominalMs: wire.nominalMs === undefined ? undefined : Number(wire.nominalMs),
     submitter: wire.submitter,
     file: wire.file,
+    parent: wire.parent,
+    part: wire.part,
   };
 }
 
@@ -749,6 +942,8 @@ export interface ReadExplainJobResponse {
   readonly jobsBefore: number | undefined;
   readonly summary: string;
   readonly hindrances: readonly (ReadHindrance)[];
+  readonly workers: ReadWorkerSearch | undefined;
+  readonly choice: ReadWorkerChoice | undefined;
 }
 
 export function readExplainJobResponse(wire: WireExplainJobResponse): ReadExplainJobResponse {
@@ -757,6 +952,8 @@ export function readExplainJobResponse(wire: WireExplainJobResponse): ReadExplai
     jobsBefore: wire.jobsBefore === undefined ? undefined : Number(wire.jobsBefore),
     summary: wire.summary,
     hindrances: wire.hindrances.map(readHindrance),
+    workers: wire.workers ? readWorkerSearch(wire.workers) : undefined,
+    choice: wire.choice ? readWorkerChoice(wire.choice) : undefined,
   };
 }
 
@@ -773,6 +970,32 @@ export function readHindrance(wire: WireHindrance): ReadHindrance {
     message: wire.message,
     remedy: wire.remedy,
     untilMs: wire.untilMs === undefined ? undefined : Number(wire.untilMs),
+  };
+}
+
+export interface ReadWorkerChoice {
+  readonly policy: Word<'PlacementPolicy'> | 'unknown';
+  readonly candidates: number;
+  readonly scores: readonly (ReadWorkerScore)[];
+}
+
+export function readWorkerChoice(wire: WireWorkerChoice): ReadWorkerChoice {
+  return {
+    policy: PLACEMENT_POLICY[wire.policy] ?? 'unknown',
+    candidates: wire.candidates,
+    scores: wire.scores.map(readWorkerScore),
+  };
+}
+
+export interface ReadWorkerScore {
+  readonly workerId: string;
+  readonly loadPercent: number;
+}
+
+export function readWorkerScore(wire: WireWorkerScore): ReadWorkerScore {
+  return {
+    workerId: wire.workerId,
+    loadPercent: wire.loadPercent,
   };
 }
 
@@ -1060,6 +1283,8 @@ export interface ReadWorker {
   readonly load: ReadWorkerLoad | undefined;
   readonly lostAtMs: number | undefined;
   readonly movedJobs: number;
+  readonly resources: Readonly<Record<string, number>>;
+  readonly heldResources: Readonly<Record<string, number>>;
 }
 
 export function readWorker(wire: WireWorker): ReadWorker {
@@ -1084,6 +1309,8 @@ export function readWorker(wire: WireWorker): ReadWorker {
     load: wire.load ? readWorkerLoad(wire.load) : undefined,
     lostAtMs: wire.lostAtMs === undefined ? undefined : Number(wire.lostAtMs),
     movedJobs: wire.movedJobs,
+    resources: wire.resources,
+    heldResources: wire.heldResources,
   };
 }
 
@@ -1603,6 +1830,7 @@ export interface GivenJobSpec {
   readonly exec?: GivenExecTask | null | undefined;
   readonly handler?: GivenHandlerTask | null | undefined;
   readonly http?: GivenHttpTask | null | undefined;
+  readonly workflow?: GivenWorkflowTask | null | undefined;
   readonly queue?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly workerLabels?: Readonly<Record<string, string>> | undefined;
@@ -1622,6 +1850,11 @@ export interface GivenJobSpec {
   readonly retry?: GivenRetryPolicy | null | undefined;
   readonly onFailure?: GivenJobSpec | null | undefined;
   readonly limitKey?: string | undefined;
+  readonly array?: GivenArraySpec | null | undefined;
+  readonly broadcast?: boolean | undefined;
+  readonly resources?: Readonly<Record<string, number>> | undefined;
+  readonly constraints?: readonly (string)[] | undefined;
+  readonly waitForWorker?: boolean | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -1629,6 +1862,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     exec: given.exec && writeExecTask(given.exec),
     handler: given.handler && writeHandlerTask(given.handler),
     http: given.http && writeHttpTask(given.http),
+    workflow: given.workflow && writeWorkflowTask(given.workflow),
     queue: given.queue,
     labels: given.labels,
     workerLabels: given.workerLabels,
@@ -1648,6 +1882,11 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     retry: given.retry && writeRetryPolicy(given.retry),
     onFailure: given.onFailure && writeJobSpec(given.onFailure),
     limitKey: given.limitKey,
+    array: given.array && writeArraySpec(given.array),
+    broadcast: given.broadcast,
+    resources: given.resources,
+    constraints: given.constraints,
+    waitForWorker: given.waitForWorker,
   };
 }
 
@@ -1774,6 +2013,38 @@ export function writeStatusRange(given: GivenStatusRange): WireStatusRangeInput 
 }
 
 /** What may be given for a message of this kind. */
+export interface GivenWorkflowTask {
+  readonly steps?: readonly (GivenStep)[] | undefined;
+}
+
+export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInput {
+  return {
+    steps: given.steps?.map(writeStep),
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenStep {
+  readonly name?: string | undefined;
+  readonly job?: GivenJobSpec | null | undefined;
+  readonly needs?: Readonly<Record<string, string>> | undefined;
+  readonly when?: string | undefined;
+  readonly forEach?: string | undefined;
+  readonly items?: readonly (string)[] | undefined;
+}
+
+export function writeStep(given: GivenStep): WireStepInput {
+  return {
+    name: given.name,
+    job: given.job && writeJobSpec(given.job),
+    needs: given.needs,
+    when: given.when,
+    forEach: given.forEach,
+    items: given.items,
+  };
+}
+
+/** What may be given for a message of this kind. */
 export interface GivenPlacementOptions {
   readonly choices?: number | undefined;
   readonly loadFactorPercent?: number | undefined;
@@ -1812,6 +2083,21 @@ export function writeRetryPolicy(given: GivenRetryPolicy): WireRetryPolicyInput 
 }
 
 /** What may be given for a message of this kind. */
+export interface GivenArraySpec {
+  readonly size?: number | undefined;
+  readonly maxRunning?: number | undefined;
+  readonly maxFailed?: number | undefined;
+}
+
+export function writeArraySpec(given: GivenArraySpec): WireArraySpecInput {
+  return {
+    size: given.size,
+    maxRunning: given.maxRunning,
+    maxFailed: given.maxFailed,
+  };
+}
+
+/** What may be given for a message of this kind. */
 export interface GivenListJobsRequest {
   readonly pageSize?: number | undefined;
   readonly pageToken?: string | undefined;
@@ -1824,6 +2110,7 @@ export interface GivenListJobsRequest {
   readonly sinceMs?: number | string | undefined;
   readonly untilMs?: number | string | undefined;
   readonly view?: Word<'JobView'> | undefined;
+  readonly parent?: string | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -1839,6 +2126,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     sinceMs: given.sinceMs,
     untilMs: given.untilMs,
     view: given.view && WORDS.JobView[given.view],
+    parent: given.parent,
   };
 }
 
@@ -2136,6 +2424,10 @@ export interface GivenJob {
   readonly nominalMs?: number | string | undefined;
   readonly submitter?: string | undefined;
   readonly file?: string | undefined;
+  readonly parent?: string | undefined;
+  readonly part?: string | undefined;
+  readonly skipped?: boolean | undefined;
+  readonly parts?: GivenParts | null | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -2160,6 +2452,10 @@ export function writeJob(given: GivenJob): WireJobInput {
     nominalMs: given.nominalMs,
     submitter: given.submitter,
     file: given.file,
+    parent: given.parent,
+    part: given.part,
+    skipped: given.skipped,
+    parts: given.parts && writeParts(given.parts),
   };
 }
 
@@ -2199,6 +2495,58 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     stdoutTail: bytes(given.stdoutTail),
     stderrTail: bytes(given.stderrTail),
     errorType: given.errorType,
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenParts {
+  readonly size?: number | undefined;
+  readonly waiting?: number | undefined;
+  readonly ready?: number | undefined;
+  readonly running?: number | undefined;
+  readonly succeeded?: number | undefined;
+  readonly failed?: number | undefined;
+  readonly cancelled?: number | undefined;
+  readonly skipped?: number | undefined;
+  readonly failure?: string | undefined;
+  readonly failedIndexes?: string | undefined;
+  readonly steps?: readonly (GivenStepStatus)[] | undefined;
+}
+
+export function writeParts(given: GivenParts): WirePartsInput {
+  return {
+    size: given.size,
+    waiting: given.waiting,
+    ready: given.ready,
+    running: given.running,
+    succeeded: given.succeeded,
+    failed: given.failed,
+    cancelled: given.cancelled,
+    skipped: given.skipped,
+    failure: given.failure,
+    failedIndexes: given.failedIndexes,
+    steps: given.steps?.map(writeStepStatus),
+  };
+}
+
+/** What may be given for a message of this kind. */
+export interface GivenStepStatus {
+  readonly name?: string | undefined;
+  readonly state?: Word<'PartState'> | undefined;
+  readonly needs?: Readonly<Record<string, string>> | undefined;
+  readonly stage?: number | undefined;
+  readonly jobId?: string | undefined;
+  readonly reason?: string | undefined;
+}
+
+export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
+  return {
+    name: given.name,
+    state: given.state && WORDS.PartState[given.state],
+    needs: given.needs,
+    stage: given.stage,
+    jobId: given.jobId,
+    reason: given.reason,
   };
 }
 
@@ -2270,6 +2618,8 @@ export interface GivenWorker {
   readonly load?: GivenWorkerLoad | null | undefined;
   readonly lostAtMs?: number | string | undefined;
   readonly movedJobs?: number | undefined;
+  readonly resources?: Readonly<Record<string, number>> | undefined;
+  readonly heldResources?: Readonly<Record<string, number>> | undefined;
 }
 
 export function writeWorker(given: GivenWorker): WireWorkerInput {
@@ -2294,6 +2644,8 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
     load: given.load && writeWorkerLoad(given.load),
     lostAtMs: given.lostAtMs,
     movedJobs: given.movedJobs,
+    resources: given.resources,
+    heldResources: given.heldResources,
   };
 }
 

@@ -1290,13 +1290,69 @@ const schema: unknown = {
                 }
               }
             },
+            "WorkflowTask": {
+              "fields": {
+                "steps": {
+                  "rule": "repeated",
+                  "type": "Step",
+                  "id": 1
+                }
+              }
+            },
+            "Step": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "job": {
+                  "type": "JobSpec",
+                  "id": 2
+                },
+                "needs": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 3
+                },
+                "when": {
+                  "type": "string",
+                  "id": 4
+                },
+                "forEach": {
+                  "type": "string",
+                  "id": 5
+                },
+                "items": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
+            "ArraySpec": {
+              "fields": {
+                "size": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "maxRunning": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "maxFailed": {
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
             "JobSpec": {
               "oneofs": {
                 "task": {
                   "oneof": [
                     "exec",
                     "handler",
-                    "http"
+                    "http",
+                    "workflow"
                   ]
                 },
                 "_killGraceMs": {
@@ -1327,6 +1383,10 @@ const schema: unknown = {
                 "http": {
                   "type": "HttpTask",
                   "id": 13
+                },
+                "workflow": {
+                  "type": "WorkflowTask",
+                  "id": 15
                 },
                 "queue": {
                   "type": "string",
@@ -1414,6 +1474,28 @@ const schema: unknown = {
                 "limitKey": {
                   "type": "string",
                   "id": 27
+                },
+                "array": {
+                  "type": "ArraySpec",
+                  "id": 28
+                },
+                "broadcast": {
+                  "type": "bool",
+                  "id": 29
+                },
+                "resources": {
+                  "keyType": "string",
+                  "type": "double",
+                  "id": 30
+                },
+                "constraints": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 31
+                },
+                "waitForWorker": {
+                  "type": "bool",
+                  "id": 32
                 }
               }
             },
@@ -1562,6 +1644,21 @@ const schema: unknown = {
                   "oneof": [
                     "nominalMs"
                   ]
+                },
+                "_parent": {
+                  "oneof": [
+                    "parent"
+                  ]
+                },
+                "_part": {
+                  "oneof": [
+                    "part"
+                  ]
+                },
+                "_skipped": {
+                  "oneof": [
+                    "skipped"
+                  ]
                 }
               },
               "fields": {
@@ -1657,6 +1754,121 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 20
+                },
+                "parent": {
+                  "type": "string",
+                  "id": 30,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "part": {
+                  "type": "string",
+                  "id": 31,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "skipped": {
+                  "type": "bool",
+                  "id": 32,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "parts": {
+                  "type": "Parts",
+                  "id": 33
+                }
+              }
+            },
+            "Parts": {
+              "fields": {
+                "size": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "waiting": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "ready": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "running": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "succeeded": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "failed": {
+                  "type": "uint32",
+                  "id": 6
+                },
+                "cancelled": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "skipped": {
+                  "type": "uint32",
+                  "id": 8
+                },
+                "failure": {
+                  "type": "string",
+                  "id": 9
+                },
+                "failedIndexes": {
+                  "type": "string",
+                  "id": 10
+                },
+                "steps": {
+                  "rule": "repeated",
+                  "type": "StepStatus",
+                  "id": 11
+                }
+              }
+            },
+            "PartState": {
+              "values": {
+                "PART_STATE_UNSPECIFIED": 0,
+                "PART_STATE_WAITING": 1,
+                "PART_STATE_READY": 2,
+                "PART_STATE_RUNNING": 3,
+                "PART_STATE_SUCCEEDED": 4,
+                "PART_STATE_FAILED": 5,
+                "PART_STATE_CANCELLED": 6,
+                "PART_STATE_SKIPPED": 7
+              }
+            },
+            "StepStatus": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "state": {
+                  "type": "PartState",
+                  "id": 2
+                },
+                "needs": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 3
+                },
+                "stage": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 5
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
@@ -1670,6 +1882,16 @@ const schema: unknown = {
                 "_nominalMs": {
                   "oneof": [
                     "nominalMs"
+                  ]
+                },
+                "_parent": {
+                  "oneof": [
+                    "parent"
+                  ]
+                },
+                "_part": {
+                  "oneof": [
+                    "part"
                   ]
                 }
               },
@@ -1739,6 +1961,20 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 15
+                },
+                "parent": {
+                  "type": "string",
+                  "id": 16,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "part": {
+                  "type": "string",
+                  "id": 17,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2750,6 +2986,15 @@ const schema: unknown = {
                 "servedBase": {
                   "type": "uint64",
                   "id": 13
+                },
+                "runsParts": {
+                  "type": "bool",
+                  "id": 14
+                },
+                "resources": {
+                  "keyType": "string",
+                  "type": "double",
+                  "id": 15
                 }
               }
             },
@@ -2967,6 +3212,54 @@ const schema: unknown = {
                 "spec": {
                   "type": "JobSpec",
                   "id": 4
+                },
+                "part": {
+                  "type": "PartInput",
+                  "id": 5
+                },
+                "gpus": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 6
+                }
+              }
+            },
+            "PartInput": {
+              "oneofs": {
+                "_item": {
+                  "oneof": [
+                    "item"
+                  ]
+                }
+              },
+              "fields": {
+                "parent": {
+                  "type": "string",
+                  "id": 1
+                },
+                "step": {
+                  "type": "string",
+                  "id": 2
+                },
+                "index": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "size": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "item": {
+                  "type": "string",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "results": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
@@ -3180,6 +3473,10 @@ const schema: unknown = {
                 "ExplainJob": {
                   "requestType": "ExplainJobRequest",
                   "responseType": "ExplainJobResponse"
+                },
+                "PlanJobs": {
+                  "requestType": "PlanJobsRequest",
+                  "responseType": "PlanJobsResponse"
                 },
                 "WatchEvents": {
                   "requestType": "WatchEventsRequest",
@@ -3424,6 +3721,10 @@ const schema: unknown = {
                 "view": {
                   "type": "JobView",
                   "id": 10
+                },
+                "parent": {
+                  "type": "string",
+                  "id": 11
                 }
               }
             },
@@ -3593,6 +3894,137 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Hindrance",
                   "id": 4
+                },
+                "workers": {
+                  "type": "WorkerSearch",
+                  "id": 5
+                },
+                "choice": {
+                  "type": "WorkerChoice",
+                  "id": 6
+                }
+              }
+            },
+            "WorkerSearch": {
+              "fields": {
+                "online": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "fitting": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "room": {
+                  "type": "uint32",
+                  "id": 3
+                },
+                "rejections": {
+                  "rule": "repeated",
+                  "type": "Rejection",
+                  "id": 4
+                }
+              }
+            },
+            "Rejection": {
+              "fields": {
+                "need": {
+                  "type": "string",
+                  "id": 1
+                },
+                "workers": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "workerIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "WorkerChoice": {
+              "fields": {
+                "policy": {
+                  "type": "PlacementPolicy",
+                  "id": 1
+                },
+                "candidates": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "scores": {
+                  "rule": "repeated",
+                  "type": "WorkerScore",
+                  "id": 3
+                }
+              }
+            },
+            "WorkerScore": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "loadPercent": {
+                  "type": "uint32",
+                  "id": 2
+                }
+              }
+            },
+            "PlanJobsRequest": {
+              "fields": {
+                "specs": {
+                  "rule": "repeated",
+                  "type": "JobSpec",
+                  "id": 1
+                }
+              }
+            },
+            "PlanJobsResponse": {
+              "fields": {
+                "jobs": {
+                  "rule": "repeated",
+                  "type": "PlannedJob",
+                  "id": 1
+                }
+              }
+            },
+            "PlannedJob": {
+              "oneofs": {
+                "_runs": {
+                  "oneof": [
+                    "runs"
+                  ]
+                }
+              },
+              "fields": {
+                "index": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "step": {
+                  "type": "string",
+                  "id": 2
+                },
+                "runs": {
+                  "type": "uint32",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "outcome": {
+                  "type": "string",
+                  "id": 4
+                },
+                "message": {
+                  "type": "string",
+                  "id": 5
+                },
+                "workers": {
+                  "type": "WorkerSearch",
+                  "id": 6
                 }
               }
             },
@@ -4417,6 +4849,16 @@ const schema: unknown = {
                 "movedJobs": {
                   "type": "uint32",
                   "id": 20
+                },
+                "resources": {
+                  "keyType": "string",
+                  "type": "double",
+                  "id": 21
+                },
+                "heldResources": {
+                  "keyType": "string",
+                  "type": "double",
+                  "id": 22
                 }
               }
             },

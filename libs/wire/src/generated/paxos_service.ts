@@ -7,6 +7,7 @@ import type { Accept as _synod_v1_Accept, Accept__Output as _synod_v1_Accept__Ou
 import type { Accepted as _synod_v1_Accepted, Accepted__Output as _synod_v1_Accepted__Output } from './synod/v1/Accepted.js';
 import type { AcceptedEntry as _synod_v1_AcceptedEntry, AcceptedEntry__Output as _synod_v1_AcceptedEntry__Output } from './synod/v1/AcceptedEntry.js';
 import type { AgentServiceClient as _synod_v1_AgentServiceClient, AgentServiceDefinition as _synod_v1_AgentServiceDefinition } from './synod/v1/AgentService.js';
+import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
 import type { Assignment as _synod_v1_Assignment, Assignment__Output as _synod_v1_Assignment__Output } from './synod/v1/Assignment.js';
 import type { Assignments as _synod_v1_Assignments, Assignments__Output as _synod_v1_Assignments__Output } from './synod/v1/Assignments.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
@@ -96,9 +97,14 @@ import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime
 import type { MemberSet as _synod_v1_MemberSet, MemberSet__Output as _synod_v1_MemberSet__Output } from './synod/v1/MemberSet.js';
 import type { Members as _synod_v1_Members, Members__Output as _synod_v1_Members__Output } from './synod/v1/Members.js';
 import type { Nacked as _synod_v1_Nacked, Nacked__Output as _synod_v1_Nacked__Output } from './synod/v1/Nacked.js';
+import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
+import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PaxosMessage as _synod_v1_PaxosMessage, PaxosMessage__Output as _synod_v1_PaxosMessage__Output } from './synod/v1/PaxosMessage.js';
 import type { PaxosServiceClient as _synod_v1_PaxosServiceClient, PaxosServiceDefinition as _synod_v1_PaxosServiceDefinition } from './synod/v1/PaxosService.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
+import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from './synod/v1/PlanJobsRequest.js';
+import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from './synod/v1/PlanJobsResponse.js';
+import type { PlannedJob as _synod_v1_PlannedJob, PlannedJob__Output as _synod_v1_PlannedJob__Output } from './synod/v1/PlannedJob.js';
 import type { Poll as _synod_v1_Poll, Poll__Output as _synod_v1_Poll__Output } from './synod/v1/Poll.js';
 import type { PollReply as _synod_v1_PollReply, PollReply__Output as _synod_v1_PollReply__Output } from './synod/v1/PollReply.js';
 import type { Prepare as _synod_v1_Prepare, Prepare__Output as _synod_v1_Prepare__Output } from './synod/v1/Prepare.js';
@@ -109,6 +115,7 @@ import type { ReadIndex as _synod_v1_ReadIndex, ReadIndex__Output as _synod_v1_R
 import type { ReadIndexed as _synod_v1_ReadIndexed, ReadIndexed__Output as _synod_v1_ReadIndexed__Output } from './synod/v1/ReadIndexed.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
 import type { Rejected as _synod_v1_Rejected, Rejected__Output as _synod_v1_Rejected__Output } from './synod/v1/Rejected.js';
+import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
 import type { RelayedHeartbeats as _synod_v1_RelayedHeartbeats, RelayedHeartbeats__Output as _synod_v1_RelayedHeartbeats__Output } from './synod/v1/RelayedHeartbeats.js';
 import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, ReportGuardEndedRequest__Output as _synod_v1_ReportGuardEndedRequest__Output } from './synod/v1/ReportGuardEndedRequest.js';
 import type { ReportGuardEndedResponse as _synod_v1_ReportGuardEndedResponse, ReportGuardEndedResponse__Output as _synod_v1_ReportGuardEndedResponse__Output } from './synod/v1/ReportGuardEndedResponse.js';
@@ -132,6 +139,8 @@ import type { StateHashes as _synod_v1_StateHashes, StateHashes__Output as _syno
 import type { StateHashesAgreed as _synod_v1_StateHashesAgreed, StateHashesAgreed__Output as _synod_v1_StateHashesAgreed__Output } from './synod/v1/StateHashesAgreed.js';
 import type { StatsPoint as _synod_v1_StatsPoint, StatsPoint__Output as _synod_v1_StatsPoint__Output } from './synod/v1/StatsPoint.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
+import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from './synod/v1/Submission.js';
 import type { SubmissionAnswer as _synod_v1_SubmissionAnswer, SubmissionAnswer__Output as _synod_v1_SubmissionAnswer__Output } from './synod/v1/SubmissionAnswer.js';
 import type { SubmitJobRequest as _synod_v1_SubmitJobRequest, SubmitJobRequest__Output as _synod_v1_SubmitJobRequest__Output } from './synod/v1/SubmitJobRequest.js';
@@ -146,11 +155,15 @@ import type { WatchEventsRequest as _synod_v1_WatchEventsRequest, WatchEventsReq
 import type { WatchEventsResponse as _synod_v1_WatchEventsResponse, WatchEventsResponse__Output as _synod_v1_WatchEventsResponse__Output } from './synod/v1/WatchEventsResponse.js';
 import type { Welcome as _synod_v1_Welcome, Welcome__Output as _synod_v1_Welcome__Output } from './synod/v1/Welcome.js';
 import type { Worker as _synod_v1_Worker, Worker__Output as _synod_v1_Worker__Output } from './synod/v1/Worker.js';
+import type { WorkerChoice as _synod_v1_WorkerChoice, WorkerChoice__Output as _synod_v1_WorkerChoice__Output } from './synod/v1/WorkerChoice.js';
 import type { WorkerHeard as _synod_v1_WorkerHeard, WorkerHeard__Output as _synod_v1_WorkerHeard__Output } from './synod/v1/WorkerHeard.js';
 import type { WorkerLoad as _synod_v1_WorkerLoad, WorkerLoad__Output as _synod_v1_WorkerLoad__Output } from './synod/v1/WorkerLoad.js';
+import type { WorkerScore as _synod_v1_WorkerScore, WorkerScore__Output as _synod_v1_WorkerScore__Output } from './synod/v1/WorkerScore.js';
+import type { WorkerSearch as _synod_v1_WorkerSearch, WorkerSearch__Output as _synod_v1_WorkerSearch__Output } from './synod/v1/WorkerSearch.js';
 import type { WorkerServiceClient as _synod_v1_WorkerServiceClient, WorkerServiceDefinition as _synod_v1_WorkerServiceDefinition } from './synod/v1/WorkerService.js';
 import type { WorkersHeard as _synod_v1_WorkersHeard, WorkersHeard__Output as _synod_v1_WorkersHeard__Output } from './synod/v1/WorkersHeard.js';
 import type { WorkersHeardQuery as _synod_v1_WorkersHeardQuery, WorkersHeardQuery__Output as _synod_v1_WorkersHeardQuery__Output } from './synod/v1/WorkersHeardQuery.js';
+import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -171,6 +184,7 @@ export interface ProtoGrpcType {
       Accepted: MessageTypeDefinition<_synod_v1_Accepted, _synod_v1_Accepted__Output>
       AcceptedEntry: MessageTypeDefinition<_synod_v1_AcceptedEntry, _synod_v1_AcceptedEntry__Output>
       AgentService: SubtypeConstructor<typeof grpc.Client, _synod_v1_AgentServiceClient> & { service: _synod_v1_AgentServiceDefinition }
+      ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
       Assignment: MessageTypeDefinition<_synod_v1_Assignment, _synod_v1_Assignment__Output>
       Assignments: MessageTypeDefinition<_synod_v1_Assignments, _synod_v1_Assignments__Output>
       Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
@@ -268,10 +282,16 @@ export interface ProtoGrpcType {
       MemberSet: MessageTypeDefinition<_synod_v1_MemberSet, _synod_v1_MemberSet__Output>
       Members: MessageTypeDefinition<_synod_v1_Members, _synod_v1_Members__Output>
       Nacked: MessageTypeDefinition<_synod_v1_Nacked, _synod_v1_Nacked__Output>
+      PartInput: MessageTypeDefinition<_synod_v1_PartInput, _synod_v1_PartInput__Output>
+      PartState: EnumTypeDefinition
+      Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PaxosMessage: MessageTypeDefinition<_synod_v1_PaxosMessage, _synod_v1_PaxosMessage__Output>
       PaxosService: SubtypeConstructor<typeof grpc.Client, _synod_v1_PaxosServiceClient> & { service: _synod_v1_PaxosServiceDefinition }
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
       PlacementPolicy: EnumTypeDefinition
+      PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
+      PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
+      PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
       Poll: MessageTypeDefinition<_synod_v1_Poll, _synod_v1_Poll__Output>
       PollReply: MessageTypeDefinition<_synod_v1_PollReply, _synod_v1_PollReply__Output>
       Prepare: MessageTypeDefinition<_synod_v1_Prepare, _synod_v1_Prepare__Output>
@@ -282,6 +302,7 @@ export interface ProtoGrpcType {
       ReadIndexed: MessageTypeDefinition<_synod_v1_ReadIndexed, _synod_v1_ReadIndexed__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
       Rejected: MessageTypeDefinition<_synod_v1_Rejected, _synod_v1_Rejected__Output>
+      Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
       RelayedHeartbeats: MessageTypeDefinition<_synod_v1_RelayedHeartbeats, _synod_v1_RelayedHeartbeats__Output>
       ReportGuardEndedRequest: MessageTypeDefinition<_synod_v1_ReportGuardEndedRequest, _synod_v1_ReportGuardEndedRequest__Output>
       ReportGuardEndedResponse: MessageTypeDefinition<_synod_v1_ReportGuardEndedResponse, _synod_v1_ReportGuardEndedResponse__Output>
@@ -305,6 +326,8 @@ export interface ProtoGrpcType {
       StateHashesAgreed: MessageTypeDefinition<_synod_v1_StateHashesAgreed, _synod_v1_StateHashesAgreed__Output>
       StatsPoint: MessageTypeDefinition<_synod_v1_StatsPoint, _synod_v1_StatsPoint__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
+      Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       Submission: MessageTypeDefinition<_synod_v1_Submission, _synod_v1_Submission__Output>
       SubmissionAnswer: MessageTypeDefinition<_synod_v1_SubmissionAnswer, _synod_v1_SubmissionAnswer__Output>
       SubmitJobRequest: MessageTypeDefinition<_synod_v1_SubmitJobRequest, _synod_v1_SubmitJobRequest__Output>
@@ -320,13 +343,17 @@ export interface ProtoGrpcType {
       WatchEventsResponse: MessageTypeDefinition<_synod_v1_WatchEventsResponse, _synod_v1_WatchEventsResponse__Output>
       Welcome: MessageTypeDefinition<_synod_v1_Welcome, _synod_v1_Welcome__Output>
       Worker: MessageTypeDefinition<_synod_v1_Worker, _synod_v1_Worker__Output>
+      WorkerChoice: MessageTypeDefinition<_synod_v1_WorkerChoice, _synod_v1_WorkerChoice__Output>
       WorkerHeard: MessageTypeDefinition<_synod_v1_WorkerHeard, _synod_v1_WorkerHeard__Output>
       WorkerLoad: MessageTypeDefinition<_synod_v1_WorkerLoad, _synod_v1_WorkerLoad__Output>
       WorkerScheduling: EnumTypeDefinition
+      WorkerScore: MessageTypeDefinition<_synod_v1_WorkerScore, _synod_v1_WorkerScore__Output>
+      WorkerSearch: MessageTypeDefinition<_synod_v1_WorkerSearch, _synod_v1_WorkerSearch__Output>
       WorkerService: SubtypeConstructor<typeof grpc.Client, _synod_v1_WorkerServiceClient> & { service: _synod_v1_WorkerServiceDefinition }
       WorkerState: EnumTypeDefinition
       WorkersHeard: MessageTypeDefinition<_synod_v1_WorkersHeard, _synod_v1_WorkersHeard__Output>
       WorkersHeardQuery: MessageTypeDefinition<_synod_v1_WorkersHeardQuery, _synod_v1_WorkersHeardQuery__Output>
+      WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
     }
   }
 }

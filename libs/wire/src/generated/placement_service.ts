@@ -1,6 +1,7 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
 import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
@@ -10,6 +11,7 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
 import type { KeyMove as _synod_v1_KeyMove, KeyMove__Output as _synod_v1_KeyMove__Output } from './synod/v1/KeyMove.js';
+import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
 import type { PlacementServiceClient as _synod_v1_PlacementServiceClient, PlacementServiceDefinition as _synod_v1_PlacementServiceDefinition } from './synod/v1/PlacementService.js';
 import type { PreferredWorker as _synod_v1_PreferredWorker, PreferredWorker__Output as _synod_v1_PreferredWorker__Output } from './synod/v1/PreferredWorker.js';
@@ -19,8 +21,11 @@ import type { ShowPlacementResponse as _synod_v1_ShowPlacementResponse, ShowPlac
 import type { SimulatePlacementRequest as _synod_v1_SimulatePlacementRequest, SimulatePlacementRequest__Output as _synod_v1_SimulatePlacementRequest__Output } from './synod/v1/SimulatePlacementRequest.js';
 import type { SimulatePlacementResponse as _synod_v1_SimulatePlacementResponse, SimulatePlacementResponse__Output as _synod_v1_SimulatePlacementResponse__Output } from './synod/v1/SimulatePlacementResponse.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
+import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
 import type { WorkerEffect as _synod_v1_WorkerEffect, WorkerEffect__Output as _synod_v1_WorkerEffect__Output } from './synod/v1/WorkerEffect.js';
+import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
   new(...args: ConstructorParameters<Constructor>): Subtype;
@@ -29,6 +34,7 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   synod: {
     v1: {
+      ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
       Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
       AttemptState: EnumTypeDefinition
       Backoff: EnumTypeDefinition
@@ -43,6 +49,8 @@ export interface ProtoGrpcType {
       JobState: EnumTypeDefinition
       KeyMove: MessageTypeDefinition<_synod_v1_KeyMove, _synod_v1_KeyMove__Output>
       LimitsPolicy: EnumTypeDefinition
+      PartState: EnumTypeDefinition
+      Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
       PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
       PlacementPolicy: EnumTypeDefinition
       PlacementService: SubtypeConstructor<typeof grpc.Client, _synod_v1_PlacementServiceClient> & { service: _synod_v1_PlacementServiceDefinition }
@@ -54,10 +62,13 @@ export interface ProtoGrpcType {
       SimulatePlacementRequest: MessageTypeDefinition<_synod_v1_SimulatePlacementRequest, _synod_v1_SimulatePlacementRequest__Output>
       SimulatePlacementResponse: MessageTypeDefinition<_synod_v1_SimulatePlacementResponse, _synod_v1_SimulatePlacementResponse__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
+      Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       WaitReason: EnumTypeDefinition
       WorkerChange: EnumTypeDefinition
       WorkerEffect: MessageTypeDefinition<_synod_v1_WorkerEffect, _synod_v1_WorkerEffect__Output>
+      WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
     }
   }
 }

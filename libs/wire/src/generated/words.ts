@@ -77,6 +77,15 @@ export const WORDS = {
     cancelled: 'ATTEMPT_STATE_CANCELLED',
     lost: 'ATTEMPT_STATE_LOST',
   },
+  PartState: {
+    waiting: 'PART_STATE_WAITING',
+    ready: 'PART_STATE_READY',
+    running: 'PART_STATE_RUNNING',
+    succeeded: 'PART_STATE_SUCCEEDED',
+    failed: 'PART_STATE_FAILED',
+    cancelled: 'PART_STATE_CANCELLED',
+    skipped: 'PART_STATE_SKIPPED',
+  },
   DstRule: {
     cron: 'DST_RULE_CRON',
     skip: 'DST_RULE_SKIP',

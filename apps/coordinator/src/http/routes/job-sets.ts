@@ -14,7 +14,7 @@ const SUBMITTED = {
 
 const LIST: UnaryRoute = {
   ...{ ...READ, path: '/v1/jobs', rpc: 'listJobs', summary: 'Jobs, newest first, a page at a time' },
-  inQuery: ['pageSize', 'pageToken', ...FILTER, 'view'],
+  inQuery: ['pageSize', 'pageToken', ...FILTER, 'parent', 'view'],
 };
 const COUNT: UnaryRoute = {
   ...{ ...READ, path: '/v1/jobs:count', rpc: 'countJobs', summary: 'How many jobs a filter finds' },

@@ -12,6 +12,11 @@ const PATH = '/v1/jobs/{jobId}';
 
 const ROUTES: readonly UnaryRoute[] = [
   {
+    ...{ ...OF_JOB, method: 'POST', path: '/v1/jobs:plan', rpc: 'planJobs', inPath: [], bodyRequired: true },
+    summary: 'What a submission would do now',
+    example: { specs: [{ exec: { command: 'true' }, resources: { cpu: 1 } }] },
+  },
+  {
     ...{ ...OF_JOB, method: 'GET', path: PATH, rpc: 'getJob', responseField: 'job' },
     ...{ summary: 'One job with its attempts', problems: [404] },
   },

@@ -12,7 +12,7 @@ import { encodeResult } from './result.js';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Headers that go to the origin that they were meant for only: its name, and what opens its doors. */
-const OF_ORIGIN = /^(host|authorization|cookie)$|api-?key|token|secret|password/;
+const OF_ORIGIN = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
 /** Headers about a body, which go when it goes. */
 const OF_BODY = /^content-/;
 

@@ -1,6 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
+import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from '../../synod/v1/PartInput.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Assignment {
@@ -8,6 +9,8 @@ export interface Assignment {
   'attempt'?: (number) | undefined;
   'fencingToken'?: (number | string | Long) | undefined;
   'spec'?: (_synod_v1_JobSpec | null) | undefined;
+  'part'?: (_synod_v1_PartInput | null) | undefined;
+  'gpus'?: readonly (number)[] | undefined;
 }
 
 export interface Assignment__Output {
@@ -15,4 +18,6 @@ export interface Assignment__Output {
   'attempt': (number);
   'fencingToken': (string);
   'spec': (_synod_v1_JobSpec__Output | null);
+  'part': (_synod_v1_PartInput__Output | null);
+  'gpus': (number)[];
 }

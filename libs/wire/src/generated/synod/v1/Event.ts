@@ -20,8 +20,12 @@ export interface Event {
   'nominalMs'?: (number | string | Long) | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'parent'?: (string) | undefined;
+  'part'?: (string) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_nominalMs'?: "nominalMs" | undefined;
+  '_parent'?: "parent" | undefined;
+  '_part'?: "part" | undefined;
 }
 
 export interface Event__Output {
@@ -40,6 +44,10 @@ export interface Event__Output {
   'nominalMs'?: (string);
   'submitter': (string);
   'file': (string);
+  'parent'?: (string);
+  'part'?: (string);
   '_exitCode'?: "exitCode";
   '_nominalMs'?: "nominalMs";
+  '_parent'?: "parent";
+  '_part'?: "part";
 }

@@ -17,6 +17,8 @@ export interface Hello {
   'servedClusterId'?: (string) | undefined;
   'servedToken'?: (number | string | Long) | undefined;
   'servedBase'?: (number | string | Long) | undefined;
+  'runsParts'?: (boolean) | undefined;
+  'resources'?: ({[key: string]: number | string}) | undefined;
 }
 
 export interface Hello__Output {
@@ -33,4 +35,6 @@ export interface Hello__Output {
   'servedClusterId': (string);
   'servedToken': (string);
   'servedBase': (string);
+  'runsParts': (boolean);
+  'resources': ({[key: string]: number});
 }

@@ -4,6 +4,7 @@ import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec
 import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from '../../synod/v1/Attempt.js';
 import type { WaitReason as _synod_v1_WaitReason, WaitReason__Output as _synod_v1_WaitReason__Output } from '../../synod/v1/WaitReason.js';
+import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from '../../synod/v1/Parts.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -27,10 +28,17 @@ export interface Job {
   'nominalMs'?: (number | string | Long) | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'parent'?: (string) | undefined;
+  'part'?: (string) | undefined;
+  'skipped'?: (boolean) | undefined;
+  'parts'?: (_synod_v1_Parts | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
   '_nominalMs'?: "nominalMs" | undefined;
+  '_parent'?: "parent" | undefined;
+  '_part'?: "part" | undefined;
+  '_skipped'?: "skipped" | undefined;
 }
 
 export interface Job__Output {
@@ -54,8 +62,15 @@ export interface Job__Output {
   'nominalMs'?: (string);
   'submitter': (string);
   'file': (string);
+  'parent'?: (string);
+  'part'?: (string);
+  'skipped'?: (boolean);
+  'parts': (_synod_v1_Parts__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
   '_nominalMs'?: "nominalMs";
+  '_parent'?: "parent";
+  '_part'?: "part";
+  '_skipped'?: "skipped";
 }

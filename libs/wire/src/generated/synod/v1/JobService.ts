@@ -26,6 +26,8 @@ import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Out
 import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from '../../synod/v1/GetStatsResponse.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from '../../synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from '../../synod/v1/ListJobsResponse.js';
+import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from '../../synod/v1/PlanJobsRequest.js';
+import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from '../../synod/v1/PlanJobsResponse.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from '../../synod/v1/ResubmitJobRequest.js';
 import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from '../../synod/v1/ResubmitJobResponse.js';
 import type { RetryJobRequest as _synod_v1_RetryJobRequest, RetryJobRequest__Output as _synod_v1_RetryJobRequest__Output } from '../../synod/v1/RetryJobRequest.js';
@@ -146,6 +148,15 @@ export interface JobServiceClient extends grpc.Client {
   listJobs(argument: _synod_v1_ListJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   listJobs(argument: _synod_v1_ListJobsRequest, callback: grpc.requestCallback<_synod_v1_ListJobsResponse__Output>): grpc.ClientUnaryCall;
   
+  PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  PlanJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  PlanJobs(argument: _synod_v1_PlanJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  PlanJobs(argument: _synod_v1_PlanJobsRequest, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  planJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  planJobs(argument: _synod_v1_PlanJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  planJobs(argument: _synod_v1_PlanJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  planJobs(argument: _synod_v1_PlanJobsRequest, callback: grpc.requestCallback<_synod_v1_PlanJobsResponse__Output>): grpc.ClientUnaryCall;
+  
   ResubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
   ResubmitJob(argument: _synod_v1_ResubmitJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
   ResubmitJob(argument: _synod_v1_ResubmitJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResubmitJobResponse__Output>): grpc.ClientUnaryCall;
@@ -228,6 +239,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   ListJobs: grpc.handleUnaryCall<_synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse>;
   
+  PlanJobs: grpc.handleUnaryCall<_synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse>;
+  
   ResubmitJob: grpc.handleUnaryCall<_synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse>;
   
   RetryJob: grpc.handleUnaryCall<_synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse>;
@@ -257,6 +270,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   GetJobLogs: MethodDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsRequest__Output, _synod_v1_GetJobLogsResponse__Output>
   GetStats: MethodDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsResponse, _synod_v1_GetStatsRequest__Output, _synod_v1_GetStatsResponse__Output>
   ListJobs: MethodDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsResponse, _synod_v1_ListJobsRequest__Output, _synod_v1_ListJobsResponse__Output>
+  PlanJobs: MethodDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsResponse, _synod_v1_PlanJobsRequest__Output, _synod_v1_PlanJobsResponse__Output>
   ResubmitJob: MethodDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse__Output>
   RetryJob: MethodDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobResponse, _synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse__Output>
   RetryJobs: MethodDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsResponse, _synod_v1_RetryJobsRequest__Output, _synod_v1_RetryJobsResponse__Output>

@@ -6,8 +6,10 @@ import type { PlacementPolicy as _synod_v1_PlacementPolicy, PlacementPolicy__Out
 import type { ExecutionMode as _synod_v1_ExecutionMode, ExecutionMode__Output as _synod_v1_ExecutionMode__Output } from '../../synod/v1/ExecutionMode.js';
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from '../../synod/v1/HttpTask.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from '../../synod/v1/PlacementOptions.js';
+import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from '../../synod/v1/WorkflowTask.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from '../../synod/v1/RetryPolicy.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
+import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from '../../synod/v1/ArraySpec.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobSpec {
@@ -25,6 +27,7 @@ export interface JobSpec {
   'maxLostAttempts'?: (number) | undefined;
   'http'?: (_synod_v1_HttpTask | null) | undefined;
   'placementOptions'?: (_synod_v1_PlacementOptions | null) | undefined;
+  'workflow'?: (_synod_v1_WorkflowTask | null) | undefined;
   'priority'?: (number) | undefined;
   'delayMs'?: (number | string | Long) | undefined;
   'runAtMs'?: (number | string | Long) | undefined;
@@ -33,7 +36,12 @@ export interface JobSpec {
   'retry'?: (_synod_v1_RetryPolicy | null) | undefined;
   'onFailure'?: (_synod_v1_JobSpec | null) | undefined;
   'limitKey'?: (string) | undefined;
-  'task'?: "exec"|"handler"|"http" | undefined;
+  'array'?: (_synod_v1_ArraySpec | null) | undefined;
+  'broadcast'?: (boolean) | undefined;
+  'resources'?: ({[key: string]: number | string}) | undefined;
+  'constraints'?: readonly (string)[] | undefined;
+  'waitForWorker'?: (boolean) | undefined;
+  'task'?: "exec"|"handler"|"http"|"workflow" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
   '_expiresAtMs'?: "expiresAtMs" | undefined;
@@ -54,6 +62,7 @@ export interface JobSpec__Output {
   'maxLostAttempts': (number);
   'http'?: (_synod_v1_HttpTask__Output | null);
   'placementOptions': (_synod_v1_PlacementOptions__Output | null);
+  'workflow'?: (_synod_v1_WorkflowTask__Output | null);
   'priority': (number);
   'delayMs': (string);
   'runAtMs'?: (string);
@@ -62,7 +71,12 @@ export interface JobSpec__Output {
   'retry': (_synod_v1_RetryPolicy__Output | null);
   'onFailure': (_synod_v1_JobSpec__Output | null);
   'limitKey': (string);
-  'task'?: "exec"|"handler"|"http";
+  'array': (_synod_v1_ArraySpec__Output | null);
+  'broadcast': (boolean);
+  'resources': ({[key: string]: number});
+  'constraints': (string)[];
+  'waitForWorker': (boolean);
+  'task'?: "exec"|"handler"|"http"|"workflow";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
   '_expiresAtMs'?: "expiresAtMs";

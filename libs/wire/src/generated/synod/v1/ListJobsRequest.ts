@@ -15,6 +15,7 @@ export interface ListJobsRequest {
   'sinceMs'?: (number | string | Long) | undefined;
   'untilMs'?: (number | string | Long) | undefined;
   'view'?: (_synod_v1_JobView) | undefined;
+  'parent'?: (string) | undefined;
   'text'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
@@ -31,6 +32,7 @@ export interface ListJobsRequest__Output {
   'sinceMs'?: (string);
   'untilMs'?: (string);
   'view': (_synod_v1_JobView__Output);
+  'parent': (string);
   'text': (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";

@@ -26,6 +26,8 @@ export interface Worker {
   'load'?: (_synod_v1_WorkerLoad | null) | undefined;
   'lostAtMs'?: (number | string | Long) | undefined;
   'movedJobs'?: (number) | undefined;
+  'resources'?: ({[key: string]: number | string}) | undefined;
+  'heldResources'?: ({[key: string]: number | string}) | undefined;
   '_heardAgoMs'?: "heardAgoMs" | undefined;
   '_evictAtMs'?: "evictAtMs" | undefined;
   '_lostAtMs'?: "lostAtMs" | undefined;
@@ -52,6 +54,8 @@ export interface Worker__Output {
   'load': (_synod_v1_WorkerLoad__Output | null);
   'lostAtMs'?: (string);
   'movedJobs': (number);
+  'resources': ({[key: string]: number});
+  'heldResources': ({[key: string]: number});
   '_heardAgoMs'?: "heardAgoMs";
   '_evictAtMs'?: "evictAtMs";
   '_lostAtMs'?: "lostAtMs";

@@ -1,0 +1,65 @@
+import type { PlannedJob } from '@synod/client';
+import { UsageError } from '@synod/config';
+import type { UsageCommand } from '@synod/config';
+import { EXIT } from '../failure.js';
+import { withExamples } from '../flags.js';
+import { addHttpFlags } from '../http-options.js';
+import { parseJobFile } from '../job-file.js';
+import type { JobFile } from '../job-file.js';
+import { addJobFlags } from '../job-options.js';
+import { addSecretFlags } from '../secret-options.js';
+import type { CliSession } from '../session.js';
+import { nameOfFile, readText } from '../text-file.js';
+import { placed, placesOf } from './submit-files.js';
+import { filesOf, specOf } from './submit.js';
+import type { SubmitFlags } from './submit.js';
+
+const COLUMNS = [
+  { title: 'job', value: ({ index, step }: PlannedJob) => step || String(index + 1) },
+  { title: 'runs', value: ({ runs }: PlannedJob) => String(runs ?? '?'), align: 'right' as const },
+  { title: 'workers', value: ({ workers }: PlannedJob) => `${workers?.fitting} of ${workers?.online}` },
+  { title: 'outcome', value: ({ outcome, message }: PlannedJob) => `${outcome}: ${message}` },
+];
+
+export function addPlanCommand(root: UsageCommand, session: CliSession): void {
+  const command = root
+    .command('plan')
+    .summary('say what a submission would do, and submit nothing')
+    .description(
+      'Checks jobs as synod submit does, and says of each job or step how often it would run, how many workers fit, and whether it ' +
+        'would start, wait or be refused. Each is judged as if it came alone. The status is 1 if one would be refused.',
+    )
+    .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
+    .argument('[command...]', 'the command and its arguments, behind --')
+    .option('--handler <name>', 'handler of an SDK worker to run instead of a command')
+    .option('-f, --file <file>', 'the jobs of this file, or of the standard input with -');
+  addJobFlags(addHttpFlags(command));
+  addSecretFlags(command, session.io.env);
+  withExamples(command, [['synod plan --resource gpu=1 --array 100 -- ./train.sh', 'how many would start at once']]);
+  command.action(async (words: string[], flags: SubmitFlags) => {
+    const files = filesOf(words, flags);
+    if (files !== undefined && Object.keys(flags).some((flag) => flag !== 'file')) {
+      throw new UsageError(
+        { code: 'invalidCombination', option: '--file' },
+        'a file says everything about its jobs: leave out the other flags',
+      );
+    }
+    const planned =
+      files === undefined
+        ? await session.client.plan([await specOf(session, words, flags)])
+        : await planFiles(session, files);
+    await session.showList(planned, COLUMNS, 'no job would be submitted');
+    if (planned.some(({ outcome }) => outcome === 'refused')) session.exitStatus = EXIT.failure;
+  });
+}
+
+async function planFiles(session: CliSession, names: readonly string[]): Promise<readonly PlannedJob[]> {
+  const files: JobFile[] = [];
+  for (const name of names) files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
+  for (const { queues, schedules } of files) {
+    for (const { queue } of queues) session.note(`queue ${queue} would be set; this plan goes by what it is now`);
+    for (const { scheduleId } of schedules) session.note(`schedule ${scheduleId} would be set`);
+  }
+  const jobs = files.flatMap((file) => file.jobs);
+  return jobs.length === 0 ? [] : placed(session.client.plan(jobs), placesOf(files));
+}

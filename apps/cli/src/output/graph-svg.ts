@@ -1,0 +1,67 @@
+import type { StepStatus } from '@synod/client';
+
+const BOX_HEIGHT = 44;
+const ROW_GAP = 20;
+const COLUMN_GAP = 56;
+const CHARACTER_WIDTH = 8;
+const FILLS: Readonly<Record<string, string>> = {
+  ready: '#eef4ff',
+  running: '#bfdbfe',
+  succeeded: '#bbf7d0',
+  failed: '#fecaca',
+  cancelled: '#fde68a',
+  skipped: '#e5e7eb',
+};
+
+interface Box {
+  readonly step: StepStatus;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Steps from left to right by stage. A need that isn't `succeeded` is dashed. */
+export function graphSvg(steps: readonly StepStatus[]): string {
+  const boxWidth = CHARACTER_WIDTH * (3 + Math.max('succeeded'.length, ...steps.map(({ name }) => name.length)));
+  const rows: number[] = [];
+  const boxes = steps.map((step): Box => {
+    const row = rows[step.stage] ?? 0;
+    rows[step.stage] = row + 1;
+    return { step, x: ROW_GAP + step.stage * (boxWidth + COLUMN_GAP), y: ROW_GAP + row * (BOX_HEIGHT + ROW_GAP) };
+  });
+  const byName = new Map(boxes.map((box) => [box.step.name, box]));
+  const edges = boxes.flatMap((to) =>
+    Object.entries(to.step.needs).map(([name, end]) => edge(byName.get(name) as Box, to, boxWidth, end)),
+  );
+  const width = Math.max(...boxes.map(({ x }) => x)) + boxWidth + ROW_GAP;
+  const height = Math.max(...boxes.map(({ y }) => y)) + BOX_HEIGHT + ROW_GAP;
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="monospace" font-size="13">`,
+    '<marker id="arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 0L8 4L0 8z" fill="#555"/></marker>',
+    '<rect width="100%" height="100%" fill="#fff"/>',
+    ...edges,
+    ...boxes.map((box) => node(box, boxWidth)),
+    '</svg>\n',
+  ].join('\n');
+}
+
+/** One that passes columns runs in the gap between two rows, where no box hides it. */
+function edge(from: Box, to: Box, boxWidth: number, end: string): string {
+  const [x, y, toY] = [from.x + boxWidth, from.y + BOX_HEIGHT / 2, to.y + BOX_HEIGHT / 2];
+  const bend = (rise: number): string => `c${COLUMN_GAP / 2} 0 ${COLUMN_GAP / 2} ${rise} ${COLUMN_GAP} ${rise}`;
+  const gapY = to.y - ROW_GAP / 2;
+  const way = to.x - x === COLUMN_GAP ? bend(toY - y) : `${bend(gapY - y)}H${to.x - COLUMN_GAP}${bend(toY - gapY)}`;
+  const dashes = end === 'succeeded' ? '' : ' stroke-dasharray="4 3"';
+  return `<path d="M${x} ${y}${way}" fill="none" stroke="#555"${dashes} marker-end="url(#arrow)"><title>${escaped(end)}</title></path>`;
+}
+
+function node({ step: { name, state, reason }, x, y }: Box, width: number): string {
+  return [
+    `<g transform="translate(${x} ${y})"><title>${escaped(reason || state)}</title>`,
+    `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${FILLS[state] ?? '#fff'}" stroke="#555"/>`,
+    `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${state}</text></g>`,
+  ].join('');
+}
+
+function escaped(text: string): string {
+  return text.replaceAll(/\p{Cc}/gu, ' ').replaceAll(/[<>&]/g, (character) => `&#${character.charCodeAt(0)};`);
+}

@@ -1,0 +1,54 @@
+import type { StepStatus } from '@synod/client';
+import { paintState } from './colours.js';
+import type { Paint } from './colours.js';
+
+/** More lines side by side can't be followed: then each step's needs are only named. */
+const MAX_LANES = 16;
+const MAX_NAMED = 6;
+
+/** One step a line, each below all that it needs, with lines between them. */
+export function graphText(given: readonly StepStatus[], paint: Paint): string {
+  const steps = [...given].sort((left, right) => left.stage - right.stage);
+  const drawn = drawLanes(steps) ?? steps.map(() => '●');
+  const drawnWidth = Math.max(...drawn.map(({ length }) => length));
+  const nameWidth = Math.max(...steps.map(({ name }) => name.length));
+  const lines = steps.map((step, row) => {
+    const state = paintState(paint, step.state) + ' '.repeat('succeeded'.length - step.state.length);
+    return `${drawn[row]?.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || needsText(step)}`.trimEnd();
+  });
+  return `${lines.join('\n')}\n`;
+}
+
+function needsText({ needs }: StepStatus): string {
+  const all = Object.entries(needs).map(([name, end]) => (end === 'succeeded' ? name : `${name} (${end})`));
+  const more = all.length > MAX_NAMED ? ` and ${all.length - MAX_NAMED} more` : '';
+  return all.length === 0 ? '' : `needs ${all.slice(0, MAX_NAMED).join(', ')}${more}`;
+}
+
+/** A step has a lane from its own line down to the last step that needs it. Undefined when that takes too many. */
+function drawLanes(steps: readonly StepStatus[]): readonly string[] | undefined {
+  const lastNeeded = new Map(steps.flatMap(({ needs }, row) => Object.keys(needs).map((name) => [name, row] as const)));
+  let lanes: readonly string[] = [];
+  const rows: string[] = [];
+  for (const [row, { name, needs }] of steps.entries()) {
+    const joined = lanes.flatMap((holder, lane) => (Object.hasOwn(needs, holder) ? [lane] : []));
+    const below = lanes.map((holder) => (lastNeeded.get(holder) === row ? '' : holder));
+    const own = joined.find((lane) => below[lane] === '') ?? [...below, ''].indexOf('');
+    if (own >= MAX_LANES) return undefined;
+    below[own] = lastNeeded.has(name) ? name : '';
+    rows.push(drawRow(below, own, joined));
+    lanes = below;
+  }
+  return rows;
+}
+
+function drawRow(below: readonly string[], own: number, joined: readonly number[]): string {
+  const [first, last] = [Math.min(own, ...joined), Math.max(own, ...joined)];
+  const cells = below.map((holder, lane) => {
+    const across = lane >= first && lane < last ? '─' : ' ';
+    if (lane === own) return `●${across}`;
+    if (!joined.includes(lane)) return (holder === '' ? across : '│') + across;
+    return (holder === '' ? '╰┴╯' : '├┼┤').charAt(lane === first ? 0 : lane === last ? 2 : 1) + across;
+  });
+  return cells.join('').trimEnd();
+}

@@ -1,0 +1,31 @@
+import type { StepStatus } from '@synod/client';
+import { graphSvg } from './graph-svg.js';
+import { graphText } from './graph-text.js';
+
+const plain = { jobId: '', reason: '' };
+const DIAMOND: readonly StepStatus[] = [
+  { ...plain, name: 'd', stage: 2, state: 'waiting', needs: { b: 'finished', c: 'succeeded' } },
+  { ...plain, name: 'a', stage: 0, state: 'succeeded', needs: {} },
+  { ...plain, name: 'b', stage: 1, state: 'failed', needs: { a: 'succeeded' }, reason: 'no <file>' },
+  { ...plain, name: 'c', stage: 1, state: 'running', needs: { a: 'succeeded' } },
+];
+
+it('in a terminal each step stands below what it needs', () => {
+  expect(graphText(DIAMOND, (_, text) => text).split('\n')).toEqual([
+    '●    a  succeeded',
+    '├─●  b  failed     no <file>',
+    '● │  c  running    needs a',
+    '●─╯  d  waiting    needs b (finished), c',
+    '',
+  ]);
+});
+
+it('SVG has a box for each step and an arrow for each need, and no markup of a job', () => {
+  const svg = graphSvg(DIAMOND);
+  expect([/<g /g, /marker-end/g, /dasharray/g, /<file/g].map((part) => svg.match(part)?.length)).toEqual([
+    4,
+    4,
+    1,
+    undefined,
+  ]);
+});

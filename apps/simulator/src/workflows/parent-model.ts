@@ -1,0 +1,103 @@
+import type { JobSpec, Step } from '@synod/jobs';
+import type { SimulatedResult } from './shapes.js';
+
+/** `due`: it is to become a job. `open`: it, or something that it needs, has not ended. */
+export type Standing = 'open' | 'due' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
+
+/** The rules of workflows and arrays once more, by recursion over what the events told. It shares no code with the state machine. */
+export class ParentModel {
+  readonly steps: ReadonlyMap<string, Step>;
+  /** By the name of a part. */
+  readonly known = new Map<string, Standing>();
+  live = 0;
+  cancelRequested = false;
+
+  /** `size` is undefined for a broadcast. */
+  constructor(
+    readonly spec: JobSpec,
+    private readonly size: number | undefined,
+  ) {
+    this.steps = new Map(spec.task.kind === 'workflow' ? spec.task.steps.map((step) => [step.name, step]) : []);
+  }
+
+  get names(): readonly string[] {
+    if (this.steps.size > 0) return [...this.steps.keys()];
+    return this.size === undefined
+      ? [...this.known.keys()]
+      : Array.from({ length: this.size }, (_, index) => String(index));
+  }
+
+  /** No more parts may be made. */
+  get isStopped(): boolean {
+    const maxFailed = this.spec.array?.maxFailed ?? 0;
+    return (
+      this.cancelRequested ||
+      (maxFailed > 0 && [...this.known.values()].filter((it) => it === 'failed').length >= maxFailed)
+    );
+  }
+
+  standing(name: string): Standing {
+    const step = this.steps.get(name);
+    const standing = this.known.get(name) ?? (step === undefined ? 'due' : this.judge(step));
+    if (standing === 'skipped' || standing === 'cancelled') this.known.set(name, standing);
+    return standing;
+  }
+
+  /** Notes which steps behind this one will never run. */
+  settleBehind(name: string): void {
+    for (const step of this.steps.values()) {
+      if (
+        !(name in step.needs) ||
+        !Object.keys(step.needs).every((needed) => this.known.has(needed)) ||
+        this.known.has(step.name)
+      )
+        continue;
+      this.standing(step.name);
+      if (this.known.has(step.name)) this.settleBehind(step.name);
+    }
+  }
+
+  /** Of a step that succeeded, as JSON. */
+  resultOf(name: string): string {
+    const { job, forEach } = this.steps.get(name) as Step;
+    const own = job.task.kind === 'exec' ? (job.task.args[3] ?? '') : '';
+    return forEach === undefined
+      ? own
+      : `[${this.read(forEach)
+          .files.map(() => own)
+          .join()}]`;
+  }
+
+  read(expression: string): SimulatedResult {
+    return JSON.parse(this.resultOf(stepIn(expression))) as SimulatedResult;
+  }
+
+  /** What didn't succeed, and all behind it, is to run again; or else everything. */
+  reopen(): void {
+    this.cancelRequested = false;
+    const again = new Set(this.names.filter((name) => isBad(this.standing(name))));
+    if (again.size === 0) this.known.clear();
+    for (const name of again) {
+      this.known.delete(name);
+      for (const step of this.steps.values()) if (name in step.needs) again.add(step.name);
+    }
+  }
+
+  private judge({ needs, when, forEach }: Step): Standing {
+    const wanted = Object.entries(needs);
+    if (wanted.some(([name]) => ['open', 'due'].includes(this.standing(name)))) return 'open';
+    if (wanted.some(([name, end]) => end === 'succeeded' && isBad(this.standing(name)))) return 'cancelled';
+    if (wanted.some(([name, end]) => end === 'failed' && !isBad(this.standing(name)))) return 'skipped';
+    const expression = when ?? forEach;
+    if (expression !== undefined && this.standing(stepIn(expression)) !== 'succeeded') return 'skipped';
+    return when === undefined || this.read(when).rows > 1 ? 'due' : 'skipped';
+  }
+}
+
+export function isBad(standing: Standing): boolean {
+  return standing === 'failed' || standing === 'cancelled';
+}
+
+function stepIn(expression: string): string {
+  return expression.slice(0, expression.indexOf('.'));
+}

@@ -1,0 +1,138 @@
+import { isParent, partName } from '@synod/jobs';
+import type { JobEvent, JobSpec, PartPlace } from '@synod/jobs';
+import type { JobProcess } from '../scheduler/process-table.js';
+import type { QueueCheckerModules } from '../scheduler/queue-checker.js';
+import { isBad, ParentModel } from './parent-model.js';
+import { OFFERED } from './shapes.js';
+
+/** An attempt that holds resources, by the log. */
+interface Holder {
+  readonly workerId: string;
+  readonly attempt: number;
+  /** Once its process was seen. */
+  gpus: readonly string[];
+}
+
+/** Holds workflows and arrays against {@link ParentModel}, and counts resources once more: each entry once, in order. */
+export class PartsChecker {
+  private readonly parents = new Map<string, ParentModel>();
+  private readonly specs = new Map<string, JobSpec>();
+  /** By job, the results that it must be given. */
+  private readonly owed = new Map<string, readonly (readonly [step: string, result: string])[]>();
+  private readonly holders = new Map<string, Holder>();
+  private readonly pinned = new Set<string>();
+
+  constructor(private readonly modules: QueueCheckerModules) {}
+
+  /** Adds the specs of parts to those of the jobs that the entry submitted. */
+  learn(events: readonly JobEvent[], specs: Map<string, JobSpec>): void {
+    for (const event of events) {
+      if (!('jobId' in event)) continue;
+      const { type, jobId, part } = event;
+      const parent = this.parents.get(jobId);
+      if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.partMade(jobId, part));
+      else if (type === 'jobSubmitted') this.submitted(jobId, specs.get(jobId));
+      else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt);
+      else if (type === 'attemptFinished') this.holders.delete(jobId);
+      else if (type === 'jobFinished') this.finished(jobId, event.state, part);
+      else if (type === 'cancelRequested' && parent !== undefined) parent.cancelRequested = true;
+      else if (type === 'jobReopened' && parent !== undefined) {
+        parent.reopen();
+        this.modules.event('parentRanAgain');
+      }
+    }
+  }
+
+  /** A parent fails by its parts, and a part of a broadcast when its worker goes. */
+  mayFailWithoutProcess(jobId: string): boolean {
+    return this.parents.has(jobId) || this.pinned.has(jobId);
+  }
+
+  processStarted({ jobId, attempt, workerId, given }: JobProcess): void {
+    const { expect } = this.modules;
+    for (const [step, result] of this.owed.get(jobId) ?? []) {
+      expect(given?.results?.[step] === result, 'a step is given the results that it needs', () => `${jobId}: ${step}`);
+    }
+    const holder = this.holders.get(jobId);
+    if (holder?.attempt !== attempt) return;
+    holder.gpus = given?.env['SYNOD_GPUS']?.split(',') ?? [];
+    const taken = [...this.holders.values()].flatMap((it) => (it.workerId === workerId ? it.gpus : []));
+    const hasItsOwn =
+      holder.gpus.length === (this.specs.get(jobId)?.resources?.['gpu'] ?? 0) && new Set(taken).size === taken.length;
+    expect(hasItsOwn, 'an attempt has GPUs of its own', () => `${jobId} at ${workerId}: ${taken.join()}`);
+  }
+
+  private submitted(jobId: string, spec: JobSpec | undefined): void {
+    if (spec !== undefined && isParent(spec)) this.parents.set(jobId, new ParentModel(spec, spec.array?.size));
+  }
+
+  private partMade(jobId: string, part: PartPlace): JobSpec {
+    const { expect, event } = this.modules;
+    const [parent, name] = [this.parents.get(part.parent) as ParentModel, partName(part)];
+    const at = (): string => `${part.parent}.${name} is ${parent.standing(name)}`;
+    expect(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
+    expect(!parent.isStopped, 'nothing begins after a cancellation or maxFailed', at);
+    parent.known.set(name, 'open');
+    parent.live += 1;
+    expect(parent.live <= (parent.spec.array?.maxRunning || Infinity), 'an array keeps to its maxRunning', at);
+    const { job = parent.spec, needs = {}, forEach } = parent.steps.get(name) ?? {};
+    const succeeded = Object.keys(needs).filter((step) => parent.standing(step) === 'succeeded');
+    this.owed.set(jobId, this.owed.get(part.parent) ?? succeeded.map((step) => [step, parent.resultOf(step)]));
+    this.specs.set(jobId, job);
+    if (parent.spec.broadcast) this.pinned.add(jobId);
+    if (forEach !== undefined) this.parents.set(jobId, new ParentModel(job, parent.read(forEach).files.length));
+    event(forEach !== undefined ? 'stepLooped' : part.step === undefined ? 'indexMade' : 'stepMade');
+    return job;
+  }
+
+  private finished(jobId: string, state: string, part: PartPlace | undefined): void {
+    const own = this.parents.get(jobId);
+    if (own !== undefined) this.parentFinished(jobId, own, state);
+    const parent = part && this.parents.get(part.parent);
+    if (part === undefined || parent === undefined) return;
+    parent.known.set(partName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
+    parent.live -= 1;
+    // Now, as a later cancellation must not take back what was skipped.
+    if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(partName(part));
+  }
+
+  private parentFinished(jobId: string, parent: ParentModel, state: string): void {
+    const { expect, event } = this.modules;
+    expect(parent.live === 0, 'a parent ends after its parts', () => jobId);
+    const { isStopped, names, known } = parent;
+    if (isStopped) for (const name of names) known.set(name, known.get(name) ?? 'cancelled');
+    const ends = names.map((name) => parent.standing(name));
+    expect(
+      !ends.includes('due') && !ends.includes('open'),
+      'no part is left out',
+      () => `${jobId}.${names[ends.indexOf('due')]}`,
+    );
+    const wanted = parent.cancelRequested ? 'cancelled' : ends.some(isBad) ? 'failed' : 'succeeded';
+    expect(state === wanted, 'a parent ends as its parts did', () => `${jobId} ${state}, not ${wanted}`);
+    if (isStopped) event('restOfPartsCancelled');
+    else if (ends.includes('cancelled')) event('stepCancelledByFailure');
+    if (ends.includes('skipped')) event('stepSkipped');
+  }
+
+  private assigned(jobId: string, workerId: string, attempt: number): void {
+    const { expect, event } = this.modules;
+    const { resources, constraints } = this.specs.get(jobId) ?? {};
+    // Workers with odd numbers are in zone a.
+    expect(
+      constraints === undefined || Number(workerId.slice(1)) % 2 === 1,
+      'constraints are met',
+      () => `${jobId} at ${workerId}`,
+    );
+    if (resources === undefined) return;
+    this.holders.set(jobId, { workerId, attempt, gpus: [] });
+    const there = [...this.holders].filter(([, holder]) => holder.workerId === workerId);
+    for (const [name, offered] of Object.entries(OFFERED)) {
+      const tenths = there.reduce(
+        (sum, [id]) => sum + Math.round(10 * (this.specs.get(id)?.resources?.[name] ?? 0)),
+        0,
+      );
+      expect(tenths <= 10 * offered, 'resources are never oversold', () => `${workerId}: ${tenths / 10} ${name}`);
+      if (tenths === 10 * offered) event('resourceWasFull');
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import type { SchedulerPlan } from '../scheduler/plan.js';
+import { schedulerWorld } from '../scheduler/world.js';
+import type { World } from '../world.js';
+
+const NAME = 'workflows';
+
+const MUST_REACH = {
+  stepSkipped: 'a workflow ended in which a step was skipped',
+  stepCancelledByFailure: 'a workflow ended in which a step was cancelled because one that it needs had failed',
+  stepLooped: 'a step ran for each item of a result',
+  restOfPartsCancelled: 'a cancellation or maxFailed ended what was left',
+  parentRanAgain: 'a workflow or an array was retried',
+  resourceWasFull: 'all of a resource of a worker was held',
+};
+
+/** The scheduler's world and its faults, with a workflow of 1,000 steps, small ones, arrays and broadcasts in place of most jobs. */
+export function workflowsWorld(): World<SchedulerPlan> {
+  const scheduler = schedulerWorld();
+  return {
+    ...scheduler,
+    name: NAME,
+    mustReach: MUST_REACH,
+    plan: (seed) => ({ ...scheduler.plan(seed), world: NAME, jobs: 30, workflowSteps: 1_000 }),
+    simpler: (plan) => {
+      const { workflowSteps = 0 } = plan;
+      return [
+        ...(workflowSteps > 10 ? [{ ...plan, workflowSteps: Math.floor(workflowSteps / 2) }] : []),
+        ...scheduler.simpler(plan),
+      ];
+    },
+  };
+}

@@ -1,0 +1,95 @@
+import { asJson } from '@synod/jobs';
+import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
+import type { WireAssignment, WirePartInput } from '@synod/wire';
+
+/** A spec with all that its assignment says beside it. */
+export interface AssignedSpec extends JobSpec {
+  /** There for a step: results of earlier ones, by name. */
+  readonly results?: Readonly<Record<string, string>>;
+}
+
+/** What of the host decides how resources are handed out. */
+export interface HostDevices {
+  /** What CUDA calls each GPU of this agent; one that isn't here goes by its index. */
+  readonly gpuNames: readonly string[];
+  /** The agent has a control group. */
+  readonly canLimit: boolean;
+}
+
+/** Servers refuse requests whose headers pass 8 or 16 KiB. */
+const MAX_HEADER_CHARACTERS = 4_096;
+const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0, pidsMax: 0, policy: 'prefer' };
+
+/** Puts index, item, GPUs and limits where the task finds them. */
+export function assignedSpec(
+  spec: JobSpec,
+  { part, gpus }: Pick<WireAssignment, 'part' | 'gpus'>,
+  host: HostDevices = { gpuNames: [], canLimit: false },
+): AssignedSpec {
+  const { task, resources } = spec;
+  if (task.kind === 'http' && part) return { ...spec, task: requestOf(task, part) };
+  if (task.kind !== 'exec' || (!part && resources === undefined)) return spec;
+  const devices = gpus.map((index) => host.gpuNames[index] ?? index).join();
+  const env = {
+    ...task.env,
+    ...(part && variablesOf(part)),
+    ...(devices === '' ? {} : { SYNOD_GPUS: devices, CUDA_VISIBLE_DEVICES: devices }),
+  };
+  return {
+    ...spec,
+    task: { ...task, env, ...(host.canLimit ? limitsOf(task, resources) : {}) },
+    ...(part?.step ? { results: part.results } : {}),
+  };
+}
+
+function variablesOf({ parent, step, index, size, item }: WirePartInput): Record<string, string> {
+  return {
+    SYNOD_PARENT_ID: parent,
+    ...(step === '' ? {} : { SYNOD_STEP: step }),
+    ...(size === 0 ? {} : { SYNOD_ARRAY_INDEX: String(index), SYNOD_ARRAY_SIZE: String(size) }),
+    ...(item === undefined ? {} : { SYNOD_ITEM: item }),
+  };
+}
+
+/** The job's own limits go first. */
+function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Resources = {}): Pick<ExecTask, 'limits'> {
+  if (cpu + memory === 0) return {};
+  const { memoryMaxBytes, cpuMaxPercent, pidsMax } = limits;
+  const policy = memoryMaxBytes + cpuMaxPercent + pidsMax > 0 ? limits.policy : 'prefer';
+  return {
+    limits: {
+      ...limits,
+      policy,
+      memoryMaxBytes: memoryMaxBytes || memory,
+      cpuMaxPercent: cpuMaxPercent || Math.ceil(Math.round(cpu * 1_000) / 10),
+    },
+  };
+}
+
+/** The variables of a command as headers, with the results, as far as they are short. A step that has no body of its own sends all as one. */
+function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
+  const results = `{${Object.entries(part.results)
+    .map(([name, text]) => `"${name}":${asJson(text)}`)
+    .join()}}`;
+  const facts = { ...variablesOf(part), ...(results === '{}' ? {} : { SYNOD_RESULTS: results }) };
+  const told = Object.entries(facts)
+    .map(([name, value]) => [name.toLowerCase().replaceAll('_', '-'), headerText(value)] as const)
+    .filter(([, value]) => value.length <= MAX_HEADER_CHARACTERS);
+  const headers = { ...task.headers, ...Object.fromEntries(told) };
+  if (part.step === '' || task.body !== '' || !['POST', 'PUT', 'PATCH'].includes(task.method))
+    return { ...task, headers };
+  const body = `{"results":${results}${part.item === undefined ? '' : `,"item":${JSON.stringify(part.item)}`}}`;
+  return {
+    ...task,
+    headers: { 'content-type': 'application/json', ...headers },
+    body: Buffer.from(body).toString('base64'),
+  };
+}
+
+/** On one line and in ASCII; JSON stays the same JSON. */
+function headerText(text: string): string {
+  return text
+    .slice(0, MAX_HEADER_CHARACTERS + 1)
+    .replaceAll(/[\t\r\n]/g, ' ')
+    .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}

@@ -1,0 +1,20 @@
+# The shape of Airflow's first tutorial: one task, then two beside each other, every day.
+# Run it now with: synod schedule trigger first-pipeline
+schedules:
+  first-pipeline:
+    cron: '0 0 * * *'
+    catchUp: none
+    jobs:
+      print-date:
+        exec: date
+      sleep:
+        needs: [print-date]
+        exec: sleep 0.2
+        retry: { maxAttempts: 4, backoff: fixed, initial: 5m }
+      templated:
+        needs: [print-date]
+        # The day that the run stands for, and the same day a week later.
+        exec: |
+          seconds=$((SYNOD_NOMINAL_TIME_MS / 1000))
+          date -u -d @$seconds +%F
+          date -u -d @$((seconds + 7 * 86400)) +%F

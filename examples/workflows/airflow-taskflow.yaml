@@ -1,0 +1,12 @@
+# The shape of Airflow's TaskFlow tutorial: extract, transform, load, with values handed on.
+jobs:
+  extract:
+    exec: |
+      echo '{"north": 120.5, "south": 80.25, "west": 42}' > "$SYNOD_RESULT"
+  transform:
+    needs: [extract]
+    exec: |
+      tr , '\n' < "$SYNOD_RESULTS/extract" | awk -F: '{ sum += $2 } END { print sum }' > "$SYNOD_RESULT"
+  load:
+    needs: [transform]
+    exec: echo "orders are worth $(cat "$SYNOD_RESULTS/transform")"

@@ -1,0 +1,105 @@
+import type { SynodClient } from './client.js';
+import { invalid } from './convert/checks.js';
+import { JobFailedError, resultOf } from './job-result.js';
+import type { JobOptions, JobSpec } from './types.js';
+import type { HandlerContext } from './worker/attempt.js';
+import type { NeededEnd, StepSpec } from './workflow-types.js';
+
+type Names<Results> = keyof Results & string;
+
+/** The ways into `Value` that lead to a `Wanted`, three fields deep. Of a result without a type, any. */
+type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []> = unknown extends Value
+  ? Path | `${Path}.${string}`
+  : Value extends Wanted
+    ? Path
+    : Value extends readonly unknown[]
+      ? `${Path}.length`
+      : Value extends object
+        ? Depth['length'] extends 3
+          ? `${Path}.${string}`
+          : { [Key in Names<Value>]: PathsTo<Wanted, Value[Key], `${Path}.${Key}`, [...Depth, 0]> }[Names<Value>]
+        : never;
+
+type ResultPath<Results, Wanted> = { [Name in Names<Results>]: PathsTo<Wanted, Results[Name], Name> }[Names<Results>];
+
+/** When a step runs. The compiler knows the steps before it, and the fields of their results. */
+export interface StepOptions<Results> {
+  readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
+  readonly when?:
+    | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
+    | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
+  /** Items that are no texts are given as JSON. */
+  readonly forEach?: ResultPath<Results, readonly unknown[] | string> | readonly unknown[];
+}
+
+type OneResult<Spec> = Spec extends { readonly '~result'?: infer Result } ? Result : unknown;
+type Repeats = { readonly forEach: unknown } | { readonly array: unknown } | { readonly broadcast: true };
+type MaySkip = { readonly when: unknown } | { readonly needs: Readonly<Record<string, unknown>> };
+type StepResult<Spec, Options> =
+  | (Spec & Options extends Repeats ? readonly OneResult<Spec>[] : OneResult<Spec>)
+  | (Options extends MaySkip ? undefined : never);
+
+/** A workflow in the making. It never changes: `step` gives another one. */
+export class Workflow<Results = object> {
+  constructor(
+    private readonly options: JobOptions,
+    private readonly steps: readonly StepSpec[],
+  ) {}
+
+  /** With one step more. A job of `defineHandler` brings the type of its result. */
+  step<Name extends string, Spec extends JobSpec, const Options extends StepOptions<Results> = object>(
+    name: Name,
+    job: Spec,
+    options?: Options,
+  ): Workflow<Results & { readonly [Key in Name]: StepResult<Spec, Options> }> {
+    return new Workflow(this.options, [...this.steps, stepOf(name, job, options ?? {})]);
+  }
+
+  /** For `submit`, `plan` or a schedule. */
+  job(options?: JobOptions): JobSpec {
+    return { ...this.options, ...options, workflow: { steps: this.steps } };
+  }
+
+  /** In the handler of a step: the results of earlier ones, with their types. */
+  resultsIn({ results }: Pick<HandlerContext, 'results'>): Partial<Results> {
+    return results as Partial<Results>;
+  }
+
+  /**
+   * Waits for one step of a submitted workflow, and gives its result: a list if it has items, undefined if it was skipped.
+   * @throws JobFailedError when it failed or was cancelled
+   */
+  async result<Name extends Names<Results>>(
+    client: Pick<SynodClient, 'wait' | 'list'>,
+    jobId: string,
+    name: Name,
+  ): Promise<Results[Name]> {
+    const step = await client.wait(`${jobId}.${name}`);
+    if (step.skipped) return undefined as Results[Name];
+    if (step.state !== 'succeeded') throw new JobFailedError(step);
+    if (step.parts === undefined) return resultOf(step);
+    const results: unknown[] = [];
+    for await (const item of client.list({ parent: step.jobId })) results.push(resultOf(item));
+    return results as Results[Name];
+  }
+}
+
+/** Begins a workflow; `options` are those of the whole. */
+export function workflow(options: JobOptions = {}): Workflow {
+  return new Workflow(options, []);
+}
+
+interface PlainOptions {
+  readonly needs?: object;
+  readonly when?: string;
+  readonly forEach?: string | readonly unknown[];
+}
+
+function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {
+  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, 'succeeded'])) : needs;
+  const step = { ...rest, name, job, needs: ends as Record<string, NeededEnd> };
+  if (forEach === undefined) return step;
+  if (typeof forEach === 'string') return { ...step, forEach };
+  if (forEach.length === 0) throw invalid('forEach', `of ${name} is empty: leave the step out`);
+  return { ...step, items: forEach.map((item) => (typeof item === 'string' ? item : JSON.stringify(item))) };
+}

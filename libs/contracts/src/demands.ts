@@ -1,0 +1,66 @@
+import { parseConstraint } from '@synod/jobs';
+import type { Resources } from '@synod/jobs';
+import { DEMANDS_MAX, GPUS_MAX, LABELS_MAX, MEMORY_MIN_BYTES } from '@synod/wire';
+import type { Rule } from './reader.js';
+import { shown } from './violations.js';
+
+// What a job demands of its worker, and what a worker offers, validated.
+
+const CONSTRAINT_RULE = { maxCharacters: 1_000, required: true };
+/** A pebibyte: sums stay exact. */
+const AMOUNT_MAX = 2 ** 50;
+const CPUS_MAX = 100_000;
+const MEANT: Readonly<Record<string, string>> = { cpus: 'cpu', gpus: 'gpu', mem: 'memory', ram: 'memory' };
+
+/** What is wrong with this amount of a resource; undefined: nothing. */
+export function resourceProblem(name: string, amount: unknown): string | undefined {
+  if (!/^[A-Za-z][\w./-]{0,63}$/.test(name)) return 'needs a name of up to 64 letters, digits, ".", "_", "-" or "/"';
+  if (Object.hasOwn(MEANT, name)) return `is called ${MEANT[name]}`;
+  const number = typeof amount === 'number' ? amount : NaN;
+  if (number === 0) return undefined;
+  if (name === 'cpu') {
+    const isFit = number > 0 && number <= CPUS_MAX && Math.round(number * 1_000) / 1_000 === number;
+    return isFit
+      ? undefined
+      : `must be a number of processors such as 2 or 0.25, with up to three decimals, not ${String(amount)}`;
+  }
+  const [min, max] = [name === 'memory' ? MEMORY_MIN_BYTES : 1, name === 'gpu' ? GPUS_MAX : AMOUNT_MAX];
+  if (Number.isInteger(number) && number >= min && number <= max) return undefined;
+  return name === 'memory'
+    ? `must be a size from 1Mi on, not ${String(amount)} bytes`
+    : `must be a whole number from 0 to ${max}, not ${String(amount)}`;
+}
+
+/** An amount of 0 says nothing; undefined when nothing is said. */
+const resources =
+  (most: number): Rule<Resources | undefined> =>
+  (value, violations, prefix, field) => {
+    const given = Object.entries((value ?? {}) as Resources);
+    if (given.length === 0) return undefined;
+    if (given.length > most) violations.add(prefix, field, `has ${given.length} entries; at most ${most} are allowed`);
+    for (const [name, amount] of given) {
+      const problem = resourceProblem(name, amount);
+      if (problem !== undefined) violations.add(prefix, `${field}[${shown(name)}]`, problem);
+    }
+    const said = given.filter(([, amount]) => amount !== 0);
+    return said.length === 0 ? undefined : Object.fromEntries(said);
+  };
+
+export const wantedResources = resources(DEMANDS_MAX);
+export const workerResources = resources(LABELS_MAX);
+
+export const constraints: Rule<readonly string[] | undefined> = (value, violations, prefix, field) => {
+  const given = violations.list(prefix, field, value, DEMANDS_MAX);
+  if (given.length === 0) return undefined;
+  return given.map((item, index) => {
+    const text = violations
+      .text(prefix, `${field}[${index}]`, item, CONSTRAINT_RULE)
+      .slice(0, CONSTRAINT_RULE.maxCharacters)
+      .trim();
+    if (parseConstraint(text) === undefined) {
+      const forms = '"os = linux", "os != windows", "zone in (a, b)", "ssd exists" or "driver >= 1.2"';
+      violations.add(prefix, `${field}[${index}]`, `must be like ${forms}, not ${shown(text)}`);
+    }
+    return text;
+  });
+};

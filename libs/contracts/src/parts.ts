@@ -1,0 +1,36 @@
+import { graphOf, PartStates, stagesOf } from '@synod/jobs';
+import type { PartsRecord, Step } from '@synod/jobs';
+import { WORDS } from '@synod/wire';
+import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
+
+const MAX_RANGES = 100;
+
+/** How far the parts of a job are. `steps` is undefined unless it is a workflow. */
+export function partsToWire(parts: PartsRecord, steps: readonly Step[] | undefined): WirePartsInput {
+  const { size, failure } = parts;
+  const states = new PartStates(size, parts.states);
+  const details =
+    steps === undefined ? { failedIndexes: failedIndexes(states) } : { steps: stepsToWire(parts, states, steps) };
+  return { size, ...states.counts, failure, ...details };
+}
+
+function stepsToWire(parts: PartsRecord, states: PartStates, steps: readonly Step[]): WireStepStatusInput[] {
+  const stages = stagesOf(graphOf(steps));
+  const notes = new Map(parts.notes.map((note) => [note.index, note]));
+  return steps.map(({ name, needs }, index) => {
+    const { jobId, reason } = notes.get(index) ?? {};
+    return { name, state: WORDS.PartState[states.get(index)], needs, stage: stages.get(index), jobId, reason };
+  });
+}
+
+function failedIndexes(states: PartStates): string {
+  const ranges: [first: number, last: number][] = [];
+  for (const { from, length, state } of states.runs()) {
+    if (state !== 'failed') continue;
+    const before = ranges.at(-1);
+    if (before?.[1] === from - 1) before[1] += length;
+    else if (ranges.length === MAX_RANGES) break;
+    else ranges.push([from, from + length - 1]);
+  }
+  return ranges.map(([first, last]) => (first === last ? `${first}` : `${first}-${last}`)).join();
+}

@@ -1,0 +1,50 @@
+import { stepsOf, withoutSecrets } from '@synod/jobs';
+import { loadWire } from '@synod/wire';
+import type { WireJobSpecInput, WireStepInput } from '@synod/wire';
+import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
+import { hasMasks, withKeptSecrets } from './kept-secrets.js';
+
+const codec = loadWire().messages.JobSpec;
+const received = (spec: WireJobSpecInput) => codec.deserialize(codec.serialize(spec));
+const read = (spec: WireJobSpecInput) => jobSpecFromWire(received(spec));
+const job = { exec: { command: 'true' } };
+const flow = (...steps: WireStepInput[]) => ({
+  workflow: { steps: steps.map((step, at) => ({ name: `s${at}`, job, ...step })) },
+});
+const after = (name: string) => ({ needs: { [name]: 'succeeded' } });
+
+it.each<[string, WireJobSpecInput]>([
+  ['s1 needs s2 needs s1', flow(after('s1'), after('s2'), after('s1'))],
+  ['s0 needs s0', flow({ forEach: 's0.files' })],
+  ['"constructor", which is no step', flow(after('constructor'))],
+  ['"s9", which is no step', flow({ when: 's9.rows > 0' })],
+  ['is there twice', flow({}, { name: 's0' })],
+  ['steps[0].name', flow({ name: 'a.b' })],
+  ['succeeded, failed or finished', flow({}, { needs: { s0: 'done' } })],
+  ['one comparison', flow({}, { when: 's0 == 1 && s0 == 2' })],
+  ['do not nest', flow({ job: flow({}) })],
+  ['is empty', flow()],
+  ['give it to its steps', { ...flow({}), retry: {} }],
+  ['follows from forEach', flow({ items: ['a'], job: { ...job, array: { size: 2 } } })],
+  ['from 1 to 1000000', { ...job, array: {} }],
+  ['array.size', { ...job, array: { size: 1_000_001 } }],
+  ['from 1Mi on', { ...job, resources: { memory: 512 } }],
+  ['whole number', { ...job, resources: { gpu: 0.5 } }],
+  ['processors', { ...job, resources: { cpu: NaN } }],
+  ['must be like', { ...job, constraints: ['os ~ linux'] }],
+])('a submission is refused: %s', (why, spec) => {
+  expect(() => read(spec)).toThrow(why);
+});
+
+it('a chain of 10,000 steps is taken, and one more is not', () => {
+  const chain = Array.from({ length: 10_000 }, (_, at) => (at === 0 ? {} : after(`s${at - 1}`)));
+  expect(stepsOf(read(flow(...chain)))).toHaveLength(10_000);
+  expect(() => read(flow(...chain, {}))).toThrow('at most 10000');
+});
+
+it('a workflow that was read and is set again keeps the secrets of its steps', () => {
+  const spec = read(flow({ job: { exec: { command: 'true', env: { KEY: 'sesame' }, secretEnv: ['KEY'] } } }));
+  const shown = received(jobSpecToWire(withoutSecrets(spec)));
+  expect(hasMasks(shown)).toBe(true);
+  expect(jobSpecFromWire(withKeptSecrets(shown, spec))).toEqual(spec);
+});

@@ -1,0 +1,204 @@
+import { graphOf, MAX_ITEMS, parseCondition, parseResultPath, stagesOf } from '@synod/jobs';
+import type { ArraySpec, InnerSpec, JobSpec, Step, WorkflowTask } from '@synod/jobs';
+import type { WireJobSpec, WireStep } from '@synod/wire';
+import {
+  ARRAY_MAX_SIZE,
+  LABELS_MAX,
+  NEEDS_MAX,
+  RESULT_MAX_BYTES,
+  STEP_NAME_MAX_CHARACTERS,
+  STEPS_MAX,
+} from '@synod/wire';
+import { integer, messageReader } from './reader.js';
+import { pathOf, shown, Violations } from './violations.js';
+
+/** Reads the job of a step. `isLoop`: items give the size of its array. */
+export type StepJobReader = (wire: WireJobSpec, prefix: string, violations: Violations, isLoop: boolean) => JobSpec;
+
+const NAME_RULE = {
+  maxCharacters: STEP_NAME_MAX_CHARACTERS,
+  pattern: /^[A-Za-z0-9][\w-]*$/,
+  form: 'a letter or digit, then letters, digits, "_" or "-"',
+  required: true,
+};
+const EXPRESSION_RULE = { maxCharacters: 256 };
+const NEEDED_ENDS: readonly string[] = ['succeeded', 'failed', 'finished'];
+const MAX_SHOWN_STEPS = 10;
+
+const upToSize = integer({ min: 0, max: ARRAY_MAX_SIZE });
+export const readArraySpec = messageReader<ArraySpec>('ArraySpec', {
+  size: upToSize,
+  maxRunning: upToSize,
+  maxFailed: upToSize,
+});
+
+/** `wire` is the job whose task it is. The result counts only if there are no violations. */
+export function readWorkflowTask(
+  wire: WireJobSpec,
+  prefix: string,
+  violations: Violations,
+  readJob: StepJobReader,
+): WorkflowTask {
+  const at = pathOf(prefix, 'workflow');
+  const given = wire.workflow?.steps ?? [];
+  if (given.length === 0) violations.add(at, 'steps', 'is empty: give at least one');
+  const wires = violations.messages(at, 'steps', given, STEPS_MAX) as readonly WireStep[];
+  const reader = inQueueOf(wire, readJob);
+  const steps = wires.flatMap(
+    (step, index) => readAhead.get(step) ?? readStep(step, `${at}.steps[${index}]`, violations, reader) ?? [],
+  );
+  if (!violations.any) checkNames(steps, at, violations);
+  if (!violations.any) checkCycles(steps, at, violations);
+  return { kind: 'workflow', steps };
+}
+
+const readAhead = new WeakMap<WireStep, Step>();
+
+/** Does most of the work of {@link readWorkflowTask} beforehand, and yields after each step. It ends at the first that is wrong. */
+export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<void> {
+  const [violations, reader] = [new Violations(), inQueueOf(wire, readJob)];
+  for (const given of wire.workflow?.steps.slice(0, STEPS_MAX) ?? []) {
+    const step = readStep(given, '', violations, reader);
+    if (step === undefined || violations.any) return;
+    readAhead.set(given, step);
+    yield;
+  }
+}
+
+function inQueueOf({ queue }: WireJobSpec, readJob: StepJobReader): StepJobReader {
+  return (job, ...rest) => readJob(job.queue || !queue ? job : { ...job, queue }, ...rest);
+}
+
+function readStep(wire: WireStep, prefix: string, violations: Violations, readJob: StepJobReader): Step | undefined {
+  const name = violations.text(prefix, 'name', wire.name, NAME_RULE);
+  const when = violations.text(prefix, 'when', wire.when, EXPRESSION_RULE);
+  const forEach = violations.text(prefix, 'for_each', wire.forEach, EXPRESSION_RULE);
+  const items = violations
+    .list(prefix, 'items', wire.items, MAX_ITEMS)
+    .map((item, index) => violations.text(prefix, `items[${index}]`, item, { maxCharacters: RESULT_MAX_BYTES }));
+  const needs = {
+    ...impliedNeeds(when, forEach, prefix, violations),
+    ...violations.map(prefix, 'needs', wire.needs, STEPS_MAX, (_, end) =>
+      NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, failed or finished, not ${shown(end)}`,
+    ),
+  };
+  const isLoop = forEach !== '' || items.length > 0;
+  if (forEach !== '' && items.length > 0) violations.add(prefix, 'items', 'is given together with for_each: keep one');
+  if (!wire.job || wire.job.workflow) {
+    violations.add(prefix, 'job', 'must be a command, a request or a handler: workflows do not nest');
+    return undefined;
+  }
+  if (wire.job.onFailure)
+    violations.add(prefix, 'job.on_failure', `is not for steps: add a step with needs: {${name}: failed}`);
+  if (isLoop && wire.job.broadcast) violations.add(prefix, 'job.broadcast', 'is given together with forEach: keep one');
+  const job = readJob(wire.job, `${prefix}.job`, violations, isLoop) as InnerSpec;
+  return {
+    name,
+    job,
+    needs,
+    ...(when === '' ? {} : { when }),
+    ...(forEach === '' ? {} : { forEach }),
+    ...(items.length === 0 ? {} : { items }),
+  };
+}
+
+/** A step needs those whose results it reads. */
+function impliedNeeds(when: string, forEach: string, prefix: string, violations: Violations): Step['needs'] {
+  const most = EXPRESSION_RULE.maxCharacters;
+  const [condition, path] = [parseCondition(when.slice(0, most)), parseResultPath(forEach.slice(0, most))];
+  if (when !== '' && condition === undefined) {
+    violations.add(
+      prefix,
+      'when',
+      `must be one comparison such as "extract.rows > 0" or "flip == heads", not ${shown(when)}`,
+    );
+  }
+  if (forEach !== '' && path === undefined) {
+    violations.add(prefix, 'for_each', `must name a result, such as "extract.files", not ${shown(forEach)}`);
+  }
+  return Object.fromEntries(
+    [condition, path].flatMap((read) => (read === undefined ? [] : [[read.step, 'succeeded']])),
+  );
+}
+
+function checkNames(steps: readonly Step[], prefix: string, violations: Violations): void {
+  const names = new Set<string>();
+  for (const [index, { name }] of steps.entries()) {
+    if (names.has(name)) violations.add(prefix, `steps[${index}].name`, `is there twice: rename one ${name}`);
+    names.add(name);
+  }
+  const known = listed([...names], ', ');
+  let count = 0;
+  for (const [index, { needs }] of steps.entries()) {
+    for (const name of Object.keys(needs)) {
+      count += 1;
+      if (!names.has(name))
+        violations.add(prefix, `steps[${index}]`, `needs ${shown(name)}, which is no step: there are ${known}`);
+    }
+  }
+  if (count > NEEDS_MAX)
+    violations.add(
+      prefix,
+      'steps',
+      `have ${count} needs; at most ${NEEDS_MAX} are allowed: put a step between large groups`,
+    );
+}
+
+/** Each step without a stage needs another such step: following them leads into a cycle. */
+function checkCycles(steps: readonly Step[], prefix: string, violations: Violations): void {
+  const graph = graphOf(steps);
+  const stages = stagesOf(graph);
+  if (stages.size === steps.length) return;
+  const way = new Set<number>();
+  let at = steps.findIndex((_, index) => !stages.has(index));
+  for (; !way.has(at); at = graph.before[at]?.find((index) => !stages.has(index)) as number) way.add(at);
+  const cycle = [...way, at].slice([...way].indexOf(at)).map((index) => steps[index]?.name ?? '');
+  violations.add(prefix, `steps[${at}].needs`, `make a cycle, ${listed(cycle, ' needs ')}: remove one of these needs`);
+}
+
+function listed(names: readonly string[], between: string): string {
+  return (names.length > MAX_SHOWN_STEPS ? [...names.slice(0, MAX_SHOWN_STEPS), '…'] : names).join(between);
+}
+
+/** What must hold of an array's size. */
+export function checkArray(
+  { array, broadcast }: JobSpec,
+  isLoop: boolean,
+  prefix: string,
+  violations: Violations,
+): void {
+  const isFoundOut = isLoop || broadcast === true;
+  if (array === undefined || isFoundOut === (array.size === 0)) return;
+  violations.add(
+    prefix,
+    'array.size',
+    isFoundOut ? 'follows from forEach or broadcast: leave it out' : `must be from 1 to ${ARRAY_MAX_SIZE}`,
+  );
+}
+
+/** A workflow has no attempts: what is said of them belongs to its steps. */
+export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
+  const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
+  const ofAttempts = {
+    retry,
+    array,
+    broadcast,
+    resources,
+    constraints,
+    limit_key: limitKey,
+    mode: mode !== 'oneLiveHolder',
+    placement: placement !== 'leastLoaded',
+  };
+  for (const [field, value] of Object.entries(ofAttempts)) {
+    if (value) violations.add(prefix, field, 'is not for a workflow as a whole: give it to its steps');
+  }
+  for (const [field, name] of [
+    ['labels', 'labels'],
+    ['worker_labels', 'workerLabels'],
+  ] as const) {
+    if (Object.keys(spec[name]).length === 0) continue;
+    const crowded = steps.find(({ job }) => Object.keys({ ...spec[name], ...job[name] }).length > LABELS_MAX);
+    if (crowded !== undefined)
+      violations.add(prefix, field, `are more than ${LABELS_MAX} with those of step ${crowded.name}: remove some`);
+  }
+}

@@ -1,0 +1,49 @@
+import { graphOf, hasEnded, PartStates, stepsOf } from '@synod/jobs';
+import type { JobRecord, JobsView, PartPlace, PartsRecord } from '@synod/jobs';
+import type { Hindrance } from './hindrance.js';
+
+const MAX_NAMED = 5;
+
+/** `3 of 10 succeeded, 2 running, 5 waiting`. */
+export function progressText({ size, states }: PartsRecord): string {
+  if (size === 0) return 'it waits for a worker that matches';
+  const { succeeded, ...others } = new PartStates(size, states).counts;
+  const counted = Object.entries(others)
+    .filter(([, count]) => count > 0)
+    .map(([state, count]) => `${count} ${state}`);
+  return [`${succeeded} of ${size} succeeded`, ...counted].join(', ');
+}
+
+/** The first part that no worker has, or else the first that runs: it may have parts itself. */
+export function tellingPart(view: JobsView, jobId: string, { size, states }: PartsRecord): JobRecord | undefined {
+  let running: number | undefined;
+  for (const { from, state } of new PartStates(size, states).runs()) {
+    if (state === 'ready') return view.livePart(jobId, from);
+    if (state === 'running') running ??= from;
+  }
+  return running === undefined ? undefined : view.livePart(jobId, running);
+}
+
+/** Why a part is no job yet. */
+export function hindranceOfTurn(view: JobsView, { parent, index }: PartPlace): Hindrance {
+  const because = (code: Hindrance['code'], message: string, blocker = parent): Hindrance => ({
+    code,
+    message,
+    remedy: `wait, or see what holds that: synod job explain ${blocker}`,
+    untilMs: undefined,
+  });
+  const { spec, parts, state } = view.job(parent) ?? {};
+  if (spec === undefined || parts === undefined || state !== 'running')
+    return because('needs', `${parent} has not begun`);
+  const states = new PartStates(parts.size, parts.states);
+  const steps = stepsOf(spec);
+  const open = (graphOf(steps).before[index] ?? []).filter((at) => !hasEnded(states.get(at)));
+  const names = open.slice(0, MAX_NAMED).map((at) => steps[at]?.name);
+  const more = open.length > MAX_NAMED ? ` and ${open.length - MAX_NAMED} more` : '';
+  if (open.length > 0)
+    return because('needs', `it waits for the end of ${names.join(', ')}${more}`, `${parent}.${names[0]}`);
+  const maxRunning = spec.array?.maxRunning ?? 0;
+  return maxRunning > 0
+    ? because('arrayFull', `${parent} runs ${maxRunning} at a time`)
+    : because('ahead', `other parts of ${parent} come before it`);
+}

@@ -1,0 +1,117 @@
+import { indexSpec, isParent, stepSpec, workerFits } from '@synod/jobs';
+import type { JobSpec, JobsView, Step, WorkerRecord } from '@synod/jobs';
+import { missingNeeds } from '../explain/missing-needs.js';
+import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
+import type { WorkerSearch } from '../explain/worker-search.js';
+
+/** What would become of one job or step if it were submitted now, alone. */
+export interface PlannedJob {
+  readonly step: string;
+  /** Undefined: a result decides. */
+  readonly runs: number | undefined;
+  readonly outcome: 'starts' | 'waits' | 'refused';
+  readonly message: string;
+  readonly workers: WorkerSearch;
+}
+
+/** A job, or a step of one. */
+interface Subject {
+  readonly whole: JobSpec;
+  readonly spec: JobSpec;
+  readonly step?: Step;
+}
+
+/** Looks at jobs that are not submitted. Workers are searched once for each kind of need; it answers job by job, so that callers can pause. */
+export class SubmissionPlan {
+  private readonly workers: readonly WorkerRecord[];
+  private readonly searches = new Map<string, WorkerSearch>();
+  private readonly holdable = new Set<string>();
+
+  constructor(private readonly view: Pick<JobsView, 'workers' | 'queue' | 'queueRoom'>) {
+    this.workers = view.workers();
+  }
+
+  /** For the job, or for each of its steps: why it is to be refused; undefined where it isn't. */
+  *refusals(spec: JobSpec): Generator<string | undefined> {
+    for (const subject of subjectsOf(spec)) yield this.refusalOf(subject);
+  }
+
+  /** Likewise. */
+  *outcomes(whole: JobSpec, nowMs: number): Generator<PlannedJob> {
+    for (const subject of subjectsOf(whole)) {
+      const { spec, step } = subject;
+      const key = keyOf(spec);
+      const workers = this.searches.get(key) ?? searchWorkers(this.workers, attemptSpec(spec));
+      this.searches.set(key, workers);
+      const size = spec.broadcast ? this.openWorkers(spec) : (step?.items?.length ?? spec.array?.size ?? 1);
+      const told = { step: step?.name ?? '', runs: step?.forEach === undefined ? size : undefined, workers };
+      const refusal = this.refusalOf(subject);
+      const wait = refusal ?? this.waitOf(subject, workers, nowMs);
+      const atOnce = Math.min(size, workers.room, this.view.queueRoom(spec.queue), spec.array?.maxRunning || Infinity);
+      if (wait !== undefined) yield { ...told, outcome: refusal === undefined ? 'waits' : 'refused', message: wait };
+      else yield { ...told, outcome: 'starts', message: size === 1 ? 'at once' : `${atOnce} at once` };
+    }
+  }
+
+  /** Workers that are away count: they may come back. */
+  private refusalOf({ spec }: Subject): string | undefined {
+    if (!hasDemands(spec) || spec.waitForWorker) return undefined;
+    const [key, needs] = [keyOf(spec), attemptSpec(spec)];
+    if (this.holdable.has(key) || this.workers.some((worker) => workerFits(worker, needs))) {
+      this.holdable.add(key);
+      return undefined;
+    }
+    const why = rejectionsText(this.workers, needs) || 'the cluster has none';
+    return `no worker could ever hold it (${why}): ${missingNeeds(this.workers, needs).remedy}, or let it wait for one with waitForWorker (--wait-for-worker)`;
+  }
+
+  private waitOf({ whole, spec, step }: Subject, { fitting, room }: WorkerSearch, nowMs: number): string | undefined {
+    const { view, workers } = this;
+    if (fitting === 0)
+      return missingNeeds(
+        workers.filter(({ state }) => state === 'online'),
+        attemptSpec(spec),
+      ).message;
+    const needs = Object.keys(step?.needs ?? {});
+    const condition = step?.when === undefined ? '' : `, and runs if ${step.when}`;
+    if (needs.length > 0) return `for ${needs.length > 5 ? `${needs.length} steps` : needs.join(', ')}${condition}`;
+    if ([whole, spec].some(({ delayMs, runAtMs = 0 }) => delayMs !== undefined || runAtMs > nowMs))
+      return 'for its time';
+    if (view.queueRoom(spec.queue) === 0)
+      return `queue ${spec.queue} is ${view.queue(spec.queue)?.paused ? 'paused' : 'at its limit'}`;
+    return room === 0 ? 'no worker that fits has room' : undefined;
+  }
+
+  private openWorkers(spec: JobSpec): number {
+    const needs = attemptSpec(spec);
+    return this.workers.filter((it) => it.state === 'online' && it.scheduling === 'active' && workerFits(it, needs))
+      .length;
+  }
+}
+
+/** Whether it, or a step of it, is refused where no worker could hold it. Other jobs wait, as they always have. */
+export function hasDemands({ task, resources, constraints, broadcast }: JobSpec): boolean {
+  if (task.kind === 'workflow') return task.steps.some(({ job }) => hasDemands(job));
+  return (resources ?? constraints ?? broadcast) !== undefined;
+}
+
+function* subjectsOf(whole: JobSpec): Generator<Subject> {
+  if (whole.task.kind !== 'workflow') yield { whole, spec: whole };
+  else for (const step of whole.task.steps) yield { whole, spec: stepSpec(whole, step), step };
+}
+
+function attemptSpec(spec: JobSpec): JobSpec {
+  return isParent(spec) ? indexSpec(spec) : spec;
+}
+
+function keyOf(spec: JobSpec): string {
+  const { task, queue, workerLabels, resources, constraints } = attemptSpec(spec);
+  return JSON.stringify([
+    task.kind,
+    task.kind === 'handler' && task.handler,
+    queue,
+    workerLabels,
+    resources,
+    constraints,
+  ]);
+}

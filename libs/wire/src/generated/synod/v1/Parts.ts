@@ -1,0 +1,31 @@
+// Original file: synod/v1/job.proto
+
+import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from '../../synod/v1/StepStatus.js';
+
+export interface Parts {
+  'size'?: (number) | undefined;
+  'waiting'?: (number) | undefined;
+  'ready'?: (number) | undefined;
+  'running'?: (number) | undefined;
+  'succeeded'?: (number) | undefined;
+  'failed'?: (number) | undefined;
+  'cancelled'?: (number) | undefined;
+  'skipped'?: (number) | undefined;
+  'failure'?: (string) | undefined;
+  'failedIndexes'?: (string) | undefined;
+  'steps'?: readonly (_synod_v1_StepStatus)[] | undefined;
+}
+
+export interface Parts__Output {
+  'size': (number);
+  'waiting': (number);
+  'ready': (number);
+  'running': (number);
+  'succeeded': (number);
+  'failed': (number);
+  'cancelled': (number);
+  'skipped': (number);
+  'failure': (string);
+  'failedIndexes': (string);
+  'steps': (_synod_v1_StepStatus__Output)[];
+}

@@ -1,0 +1,11 @@
+// Original file: synod/v1/job.proto
+
+import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from '../../synod/v1/Step.js';
+
+export interface WorkflowTask {
+  'steps'?: readonly (_synod_v1_Step)[] | undefined;
+}
+
+export interface WorkflowTask__Output {
+  'steps': (_synod_v1_Step__Output)[];
+}

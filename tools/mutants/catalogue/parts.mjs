@@ -1,0 +1,105 @@
+// P25 and P26: the order of steps and indexes, and the resources of workers.
+import { edit, mutant } from '../mutant.mjs';
+import { tests, testsNamed, WORKFLOWS } from '../places.mjs';
+
+const jobs = (file) => `libs/jobs/src/${file}`;
+const UNIT = tests('libs/jobs', 'parts/', 'resources.spec');
+const quiet = [testsNamed('libs/jobs', 'runs a chain in order', 'parts/')];
+
+export const PARTS_MUTANTS = [
+  mutant({
+    id: 'p25-first-need-is-enough',
+    title: 'a step begins when one of its needs has ended',
+    quietBecause: 'in a chain each step has one need',
+    edits: [edit(jobs('parts/parts-entry.ts'), 'if (unmet[next] === 0) due.push(next);', 'due.push(next);')],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-skipped-counts-as-failed',
+    title: 'steps that need a skipped one are cancelled',
+    quietBecause: 'nothing is skipped',
+    edits: [edit(jobs('parts/judge-step.ts'), " || state === 'skipped';", ';')],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-failure-reaches-one-step',
+    title: 'a step runs although one that it needs was cancelled',
+    quietBecause: 'no step fails',
+    edits: [edit(jobs('parts/judge-step.ts'), "state === 'succeeded' || state === 'skipped'", "state !== 'failed'")],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-retry-leaves-steps-behind',
+    title: 'a retry does not run the steps behind those that failed',
+    quietBecause: 'nobody retries',
+    edits: [edit(jobs('parts/parts-entry.ts'), 'reachable(graphOf(steps).behind, first)', 'first')],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-image-forgets-results',
+    title: 'after a restart, results of earlier steps are gone',
+    quietBecause: 'no coordinator restarts',
+    edits: [
+      edit(
+        jobs('parts/parts-entry.ts'),
+        'for (const note of record?.notes ?? []) this.note(note.index, note);',
+        "for (const note of record?.notes ?? []) this.note(note.index, { ...note, result: '' });",
+      ),
+    ],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-max-failed-one-late',
+    title: 'an array goes on after maxFailed',
+    quietBecause: 'no index fails',
+    edits: [edit(jobs('parts/advance-parents.ts'), 'failed >= maxFailed', 'failed > maxFailed')],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p26-proposals-hold-nothing',
+    title: 'resources count only from when an assignment is applied, and apply trusts the planner',
+    quietBecause: 'one job is planned at a time',
+    edits: [
+      edit(jobs('handlers/assign-jobs.ts'), ', worker.held)', ')'),
+      edit('libs/scheduling/src/planner.ts', 'add(proposed, queue, resources)', 'add(proposed, queue)'),
+    ],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p26-image-holds-nothing',
+    title: 'attempts of a restored image hold no resources',
+    quietBecause: 'no coordinator restarts',
+    edits: [
+      edit(
+        jobs('state/worker-entry.ts'),
+        'this.held = withResources(this.held, job.spec.resources, 1); this.allowance',
+        'this.allowance',
+      ),
+    ],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p26-gpus-by-count',
+    title: 'an attempt gets the GPU behind as many as are taken',
+    quietBecause: 'attempts end in the reverse order of their starts',
+    edits: [edit(jobs('state/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
+    dies: [WORKFLOWS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p26-apply-trusts-planner',
+    title: 'apply does not check resources again',
+    quietBecause: 'the planner sees all assignments',
+    edits: [edit(jobs('handlers/assign-jobs.ts'), ', worker.held)', ')')],
+    dies: [UNIT],
+    quiet,
+  }),
+];
