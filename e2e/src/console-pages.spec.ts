@@ -225,6 +225,40 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     await reader.context.close();
   });
 
+  it('the graph of a workflow moves with its steps, and leads to the failed index of an array; its job file is taken', async () => {
+    const { client } = cluster;
+    await client.queues.pause('held');
+    const steps = [
+      { name: 'extract', job: { ...sh('true'), queue: 'held', resources: { cpu: 0.5, memory: 2 ** 26 } } },
+      {
+        name: 'convert',
+        needs: { extract: 'succeeded' },
+        job: { ...sh('echo row $SYNOD_ARRAY_INDEX; [ $SYNOD_ARRAY_INDEX != 2 ]'), array: { size: 4 } },
+      },
+      { name: 'load', needs: { extract: 'succeeded', convert: 'succeeded' }, items: ['a', '1'], job: sh('true') },
+      { name: 'tidy', needs: { convert: 'finished' }, job: sh('true') },
+    ] as const;
+    const { jobId } = await client.submit({ queue: 'flows', workflow: { steps } });
+    await page.goto(`${base}/jobs/${jobId}`);
+    const graph = page.getByRole('group', { name: 'Steps' });
+    await graph.getByRole('link', { name: /^convert waiting/ }).waitFor();
+    await client.queues.resume('held');
+    await see(page, '4 of 4 ended');
+    await see(page.getByRole('region', { name: 'Output of part convert.2' }), 'row 2');
+    await page.evaluate(AXE);
+    expect(await flaws()).toEqual([]);
+    await submitJobFile(() => client.queues.pause('held'));
+    const specs = [];
+    for await (const { spec } of client.list({ queue: 'flows' })) specs.push(spec);
+    const { spec } = await client.get(jobId);
+    expect(specs).toEqual([spec, spec]);
+    await follow(graph, /^convert failed/);
+    await see(page, '3 succeeded', 'Failed indexes: 2');
+    await follow(page.getByRole('table'), '2');
+    const [retried] = await Promise.all([page.waitForResponse(/:retry$/), press(page, 'Retry')]);
+    expect(retried.status()).toBe(200);
+  });
+
   it('more tabs are live than a browser has connections to one host', async () => {
     const tabs: Page[] = [];
     for (let count = 0; count < 6; count += 1) tabs.push(await visitor.open(`${base}/jobs?queue=seen`));

@@ -14,7 +14,8 @@ export function JobActions({ job }: { job: Job }) {
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
     await change('POST', `${at}:retry`, { ifRevision: revision });
-    navigate(path`/jobs/${jobId}`);
+    // A part may run again as another job, which its name finds.
+    navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
   };
   const resubmit = async () => {
     const made = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});
@@ -36,7 +37,7 @@ export function JobActions({ job }: { job: Job }) {
       If it runs, it is asked to end, and killed when its grace is over.
     </ReasonDialog>
   );
-  const canRetry = state === 'waiting' || (hasEnded(job) && state !== 'succeeded');
+  const canRetry = (state === 'waiting' && job.waitReason !== undefined) || (hasEnded(job) && state !== 'succeeded');
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && (

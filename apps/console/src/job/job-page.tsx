@@ -6,16 +6,17 @@ import { Card, Facts, Loaded, Page } from '../parts/layout.js';
 import { Ago, Badge, LinkTo } from '../parts/marks.js';
 import { toneOf } from '../parts/tones.js';
 import { parameter } from '../shell/router.js';
-import { hasEnded, outcomeOf, taskOf } from '../text/jobs.js';
+import { outcomeOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { decoded, pairs, size } from '../text/words.js';
+import { FailedPart, PartList, Progress } from '../workflow/parts.js';
 import { Attempts } from './attempts.js';
 import { JobActions } from './job-actions.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs'], { busyMs: 2_000 });
   const job = live.data;
-  const badge = job && <Badge word={job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state} />;
+  const badge = job && <Badge word={stateOf(job)} />;
   return (
     <Page title={jobId} badge={badge} actions={job && <JobActions job={job} />}>
       <Loaded from={live}>{(it) => <Details job={it} />}</Loaded>
@@ -24,7 +25,7 @@ export function JobPage({ jobId }: { jobId: string }) {
 }
 
 function Details({ job }: { job: Job }) {
-  const { jobId, state, attempts } = job;
+  const { jobId, state, attempts, parts } = job;
   const shown = attempts.find(({ attempt }) => String(attempt) === parameter('attempt')) ?? attempts.at(-1);
   const result = decoded(shown?.result ?? '');
   return (
@@ -39,12 +40,16 @@ function Details({ job }: { job: Job }) {
           <strong>{outcomeOf(job)}</strong>
         </p>
       )}
+      {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
+      {parts && <Progress jobId={jobId} parts={parts} />}
       <div class="columns">
         <div class="stack">
           {(state === 'waiting' || state === 'ready') && <WhyItWaits jobId={jobId} />}
+          {parts && parts.failed > 0 && <FailedPart parent={jobId} />}
+          {parts && <PartList parent={jobId} />}
           {shown && (
             <Output
-              key={shown.attempt}
+              key={`${jobId} ${shown.attempt}`}
               jobId={jobId}
               attempt={shown.attempt}
               title={attempts.length > 1 ? `Output of attempt ${shown.attempt}` : 'Output'}
@@ -100,6 +105,7 @@ function Origin({ job }: { job: Job }) {
     <Card title="Where it came from">
       <Facts
         of={{
+          'Part of': job.parent && <LinkTo section="jobs" id={job.parent} />,
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
           'For the time': job.nominalMs && timeOf(job.nominalMs),
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,
@@ -112,6 +118,10 @@ function Origin({ job }: { job: Job }) {
           Priority: spec?.priority,
           Labels: pairs(spec?.labels),
           'Needs workers': pairs(spec?.workerLabels),
+          Constraints: spec?.constraints.join('; '),
+          Resources: Object.entries(spec?.resources ?? {})
+            .map(([name, amount]) => `${name}=${name === 'memory' ? size(amount) : amount}`)
+            .join(', '),
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
         }}

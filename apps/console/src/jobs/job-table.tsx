@@ -5,6 +5,7 @@ import { Card, Loaded } from '../parts/layout.js';
 import { Ago, Badge, LinkTo, Took } from '../parts/marks.js';
 import { Table, type Column } from '../parts/table.js';
 import { taskOf } from '../text/jobs.js';
+import { number } from '../text/words.js';
 
 const COLUMNS: readonly Column<Job>[] = [
   { title: 'State', look: 'bare', cell: ({ state }) => <Badge word={state} /> },
@@ -39,7 +40,7 @@ interface Props {
 }
 
 export function JobTable({ jobs, empty, selection }: Props) {
-  const cell = ({ jobId, spec }: Job) => (
+  const cell = ({ jobId, spec, parts }: Job) => (
     <div class="job-name">
       {selection && (
         <input
@@ -52,6 +53,11 @@ export function JobTable({ jobs, empty, selection }: Props) {
       <a class="mono" href={path`/jobs/${jobId}`}>
         {taskOf(spec).trim() || jobId}
       </a>
+      {parts && (
+        <small class="whole">
+          {number(parts.succeeded)} of {number(parts.size)} succeeded
+        </small>
+      )}
     </div>
   );
   return (

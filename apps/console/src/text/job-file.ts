@@ -37,14 +37,29 @@ function yamlOf(document: Fields): string {
   return stringify(document, { customTags: ['binary'], lineWidth: 0, aliasDuplicateObjects: false });
 }
 
-function jobFields({ exec, http, handler, retry, placementOptions, onFailure, ...others }: JobSpec): Fields {
+function jobFields({
+  exec,
+  http,
+  handler,
+  workflow,
+  array,
+  retry,
+  placementOptions,
+  onFailure,
+  ...others
+}: JobSpec): Fields {
   return {
     ...fieldsOf({ exec: exec && execFields(exec), http: http && httpFields(http) }),
     ...fieldsOf(handler && { ...handler, payload: decoded(handler.payload) }),
-    ...fieldsOf({ ...others, placementOptions: fieldsOf(placementOptions) }),
+    ...fieldsOf({ ...others, array: fieldsOf(array), placementOptions: fieldsOf(placementOptions) }),
+    ...(workflow && { jobs: workflow.steps.map(stepFields) }),
     ...(retry && { retry: fieldsOf(retry) }),
     ...(onFailure && { onFailure: jobFields(onFailure) }),
   };
+}
+
+function stepFields({ job, items, forEach, ...step }: NonNullable<JobSpec['workflow']>['steps'][number]): Fields {
+  return { ...fieldsOf({ ...step, forEach: forEach || items }), ...(job && jobFields(job)) };
 }
 
 function execFields({ limits, stdin, ...others }: NonNullable<JobSpec['exec']>): Fields {

@@ -3,6 +3,7 @@ import { spaced } from './words.js';
 
 /** What a job runs. A command is written so that a shell would run the same. */
 export function taskOf(spec: JobSpec | undefined): string {
+  if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
   if (!spec?.exec) return spec?.handler?.handler ?? '';
   const { command, args } = spec.exec;
@@ -23,6 +24,12 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
+/** The state, or a word that says more. */
+export function stateOf(job: Job): string | undefined {
+  if (job.skipped) return 'skipped';
+  return job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state;
+}
+
 /** How an attempt ended; empty while it runs. */
 export function endOf({ state, exitCode, signal, errorType, message, finishedAtMs }: Attempt): string {
   if (finishedAtMs === undefined) return '';
@@ -32,8 +39,8 @@ export function endOf({ state, exitCode, signal, errorType, message, finishedAtM
 }
 
 /** Why a job ended as it did. */
-export function outcomeOf({ state, cancelReason, attempts }: Job): string {
+export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string {
   if (state === 'expired') return 'no worker started it in time';
   const last = attempts.at(-1);
-  return cancelReason || (last === undefined ? '' : endOf(last));
+  return cancelReason || parts?.failure || (last === undefined ? '' : endOf(last));
 }

@@ -1,0 +1,50 @@
+import type { Step } from '../api/types.js';
+
+export const BOX = { width: 148, height: 48 };
+const GAP = { across: 44, down: 14 };
+const LANE_HEIGHT = 4;
+
+type Needing = Pick<Step, 'name' | 'needs' | 'stage'>;
+
+/**
+ * Steps in columns by their stage, each near those that it needs. Edges that pass a column get a lane in it, one for each source, so that none runs
+ * behind a box. `y` is the middle of a box, and 0 that of the drawing.
+ */
+export function layOut<Item extends Needing>(steps: readonly Item[]) {
+  const stages = Math.max(0, ...steps.map(({ stage }) => stage)) + 1;
+  const columns: Map<string, number>[] = [];
+  const xOf = (stage: number) => stage * (BOX.width + GAP.across);
+  const yOf = (stage: number, name: string) => columns[stage]?.get(name) ?? 0;
+  let height = 0;
+  for (let stage = 0; stage < stages; stage += 1) {
+    const neededLater = new Set(steps.filter((step) => step.stage > stage).flatMap(({ needs }) => Object.keys(needs)));
+    const slots = steps
+      .filter((step) => step.stage === stage || (step.stage < stage && neededLater.has(step.name)))
+      .map(({ name, needs, stage: own }) => {
+        const sources = own === stage ? Object.keys(needs) : [name];
+        const pull = sources.reduce((sum, source) => sum + yOf(stage - 1, source) / sources.length, 0);
+        return { name, pull, size: (own === stage ? BOX.height : LANE_HEIGHT) + GAP.down };
+      })
+      .sort((left, right) => left.pull - right.pull);
+    const total = slots.reduce((sum, { size }) => sum + size, 0);
+    let bottom = -total / 2;
+    columns.push(new Map(slots.map(({ name, size }) => [name, (bottom += size) - size / 2])));
+    height = Math.max(height, total);
+  }
+  const lineOf = (from: Needing, to: Needing) => {
+    let line = `M${xOf(from.stage) + BOX.width} ${yOf(from.stage, from.name)}`;
+    for (let stage = from.stage + 1; stage <= to.stage; stage += 1) {
+      const [x, y] = [xOf(stage), yOf(stage, stage === to.stage ? to.name : from.name)];
+      const bend = x - GAP.across / 2;
+      line += `H${x - GAP.across}C${bend} ${yOf(stage - 1, from.name)} ${bend} ${y} ${x} ${y}`;
+    }
+    return line;
+  };
+  return {
+    ...{ width: xOf(stages) - GAP.across, height },
+    boxes: steps.map((step) => ({ step, x: xOf(step.stage), y: yOf(step.stage, step.name) })),
+    edges: steps.flatMap((to) =>
+      steps.filter(({ name }) => Object.hasOwn(to.needs, name)).map((from) => ({ from, to, line: lineOf(from, to) })),
+    ),
+  };
+}

@@ -1,0 +1,128 @@
+import { path, withQuery } from '../api/paths.js';
+import type { Job, JobList, Parts } from '../api/types.js';
+import { useLive } from '../live/use-live.js';
+import { Output } from '../output/output.js';
+import { Choice } from '../parts/fields.js';
+import { Card, Loaded } from '../parts/layout.js';
+import { Badge, Took } from '../parts/marks.js';
+import { Table, type Column } from '../parts/table.js';
+import { toneOf } from '../parts/tones.js';
+import { here, navigate, parameter } from '../shell/router.js';
+import { outcomeOf, stateOf } from '../text/jobs.js';
+import { number } from '../text/words.js';
+import { Graph } from './graph.js';
+
+const STATES = ['succeeded', 'failed', 'skipped', 'cancelled', 'running', 'ready', 'waiting'] as const;
+const FILTERS = { '': 'All', 'assigned,running': 'Running', 'failed,expired': 'Failed' };
+
+const COLUMNS: readonly Column<Job>[] = [
+  {
+    title: 'Part',
+    look: 'lead',
+    cell: ({ parent = '', part = '' }) => (
+      <a class="mono" href={path`/jobs/${parent}.${part}`}>
+        {part}
+      </a>
+    ),
+  },
+  {
+    title: 'State',
+    look: 'bare',
+    cell: (job) => (
+      <>
+        <Badge word={stateOf(job)} /> {job.state !== 'succeeded' && outcomeOf(job)}
+      </>
+    ),
+  },
+  { title: 'Worker', cell: ({ attempts }) => attempts.at(-1)?.workerId },
+  // A summary has the last attempt alone.
+  {
+    title: 'Took',
+    look: 'number',
+    cell: ({ attempts: [last] }) => last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />,
+  },
+];
+
+/** How far a workflow or an array is. */
+export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
+  const { size, waiting, ready, running, steps, failedIndexes } = parts;
+  const present = STATES.filter((state) => parts[state] > 0);
+  return (
+    <Card
+      title="Progress"
+      actions={
+        <span>
+          {number(size - waiting - ready - running)} of {number(size)} ended
+        </span>
+      }
+    >
+      <div class="track progress">
+        {present.map((state) => (
+          <i key={state} class={state === 'waiting' ? undefined : toneOf(state)} style={{ flexGrow: parts[state] }} />
+        ))}
+      </div>
+      <p class="row legend">
+        {present.map((state) => (
+          <span key={state}>
+            <i class={`dot ${toneOf(state)}`} /> {number(parts[state])} {state}
+          </span>
+        ))}
+      </p>
+      {failedIndexes && (
+        <p>
+          Failed indexes: <code>{failedIndexes}</code>
+        </p>
+      )}
+      {steps.length > 0 && <Graph jobId={jobId} steps={steps} />}
+    </Card>
+  );
+}
+
+/** The whole has no output, and whoever comes for its failure wants that of the part which failed. */
+export function FailedPart({ parent, prefix = '' }: { parent: string; prefix?: string }) {
+  const live = useLive<JobList>(withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 }), [
+    'jobs',
+  ]);
+  const job = live.data?.jobs[0];
+  if (job?.parts) return <FailedPart parent={job.jobId} prefix={`${job.part}.`} />;
+  const attempt = job?.attempts.at(-1)?.attempt;
+  return job && attempt ? (
+    <Output
+      key={`${job.jobId} ${attempt}`}
+      jobId={job.jobId}
+      attempt={attempt}
+      title={`Output of part ${prefix}${job.part}`}
+    />
+  ) : null;
+}
+
+export function PartList({ parent }: { parent: string }) {
+  const [states, pageToken] = [parameter('states'), parameter('pageToken')];
+  const live = useLive<JobList>(
+    withQuery('/v1/jobs', { parent, states: states.split(','), pageToken, view: 'summary', pageSize: 50 }),
+    ['jobs'],
+  );
+  return (
+    <Card
+      title="Parts"
+      actions={
+        <Choice
+          label="States"
+          options={FILTERS}
+          value={states}
+          set={(it) => navigate(here({ states: it, pageToken: '' }))}
+        />
+      }
+    >
+      <Loaded from={live}>
+        {({ jobs, nextPageToken }) => (
+          <>
+            <Table label="Parts" rows={jobs} columns={COLUMNS} keyOf={({ part = '' }) => part} empty="None." />
+            {pageToken && <a href={here({ pageToken: '' })}>First parts</a>}
+            {nextPageToken && <a href={here({ pageToken: nextPageToken })}>Further parts</a>}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
