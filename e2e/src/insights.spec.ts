@@ -127,6 +127,9 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     const merged = await upTo('changesOmitted', { everyMs: 100 });
     expect(merged).toHaveLength(51);
     expect(merged.filter((event) => event.jobId === jobId)).toMatchObject([{ type: 'jobFinished' }]);
+    const { jobId: parent } = await run('true', { array: { size: 1 } });
+    const ofArray = await upTo('jobFinished', { parent });
+    expect(new Set(ofArray.map((event) => event.parent || event.jobId))).toEqual(new Set([parent]));
   });
 
   it('the calendar has what a time became and what is to come, and lists and metrics the last result', async () => {

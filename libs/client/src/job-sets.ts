@@ -6,7 +6,7 @@ import { checked } from './convert/checks.js';
 import type { JobFilter } from './types.js';
 
 /** Jobs of which all of this is true. */
-export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize'>;
+export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent'>;
 
 export type JobGrouping = 'state' | 'queue' | 'schedule' | 'worker';
 

@@ -377,6 +377,8 @@ export interface WatchOptions {
   /** Only events of this queue or schedule, and of its jobs. */
   readonly queue?: string | undefined;
   readonly schedule?: string | undefined;
+  /** Only events of this workflow or array, and of its parts. */
+  readonly parent?: string | undefined;
   /** Merges the changes of this time: the last event of each job, worker, queue and schedule, and `changesOmitted` beyond 50. */
   readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;

@@ -272,6 +272,7 @@ export interface WatchEventsQuery {
   /** Absent: of whichever. */
   readonly queue?: string;
   readonly schedule?: string;
+  readonly parent?: string;
   /** Changes are merged for this time; absent: each is told. */
   readonly everyMs?: number;
 }
@@ -292,6 +293,7 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
   });
   const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
   const schedule = violations.text('', 'schedule', request.schedule, SOUGHT_RULE);
+  const parent = violations.text('', 'parent', request.parent, SOUGHT_RULE);
   const everyMs = violations.integer('', 'every_ms', request.everyMs, {
     min: 100,
     max: 60_000,
@@ -302,6 +304,7 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
   return {
     ...(queue === '' ? {} : { queue }),
     ...(schedule === '' ? {} : { schedule }),
+    ...(parent === '' ? {} : { parent }),
     ...(everyMs === 0 ? {} : { everyMs }),
     after: request.cursor === '' ? undefined : cursorFromWire(request.cursor),
     jobIds: new Set(jobIds as readonly string[]),

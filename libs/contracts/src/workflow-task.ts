@@ -186,6 +186,8 @@ export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: str
     resources,
     constraints,
     limit_key: limitKey,
+    expires_at_ms: spec.expiresAtMs,
+    schedule_to_start_timeout_ms: spec.scheduleToStartTimeoutMs,
     mode: mode !== 'oneLiveHolder',
     placement: placement !== 'leastLoaded',
   };

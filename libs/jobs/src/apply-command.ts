@@ -85,7 +85,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'resetQueue':
       return resetQueue(state, entry, body);
     case 'redriveQueue':
-      return redriveQueue(state, entry, body);
+      return redriveQueue(state, entry, body, envelope.caller?.tokenId);
     case 'setSchedule':
       return setSchedule(state, entry, body, envelope);
     case 'deleteSchedule':

@@ -9,6 +9,8 @@ export interface EntryContext {
   readonly events: JobEvent[];
   /** Index of the next job that this entry submits, over all its commands. */
   nextJobIndex: number;
+  /** Characters of results that conditions and loops of steps have read; absent: none. */
+  readUnits?: number;
 }
 
 /** Adds a new event about this job. */

@@ -14,6 +14,7 @@ interface EventsFlags {
   readonly type?: readonly string[];
   readonly queue?: string;
   readonly schedule?: string;
+  readonly parent?: string;
   readonly every?: number;
   readonly cursor?: string;
   readonly limit?: number;
@@ -30,6 +31,7 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
     .option('--type <type,…>', 'only these types, such as jobFinished or attemptAssigned', words)
     .option('--queue <name>', 'only events of this queue and its jobs')
     .option('--schedule <id>', 'only events of this schedule and its jobs')
+    .option('--parent <id>', 'only events of this workflow or array and its parts')
     .option(
       '--every <duration>',
       'merge the changes of this time: the last event of each job, and 50 at most',
@@ -44,7 +46,7 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
 async function watch(session: CliSession, flags: EventsFlags): Promise<void> {
   let left = flags.limit ?? Infinity;
   const events = session.client.watchEvents({
-    ...{ queue: flags.queue, schedule: flags.schedule, everyMs: flags.every },
+    ...{ queue: flags.queue, schedule: flags.schedule, parent: flags.parent, everyMs: flags.every },
     ...(flags.job === undefined ? {} : { jobIds: flags.job }),
     ...(flags.type === undefined ? {} : { types: flags.type }),
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),

@@ -66,7 +66,6 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
           Ballot: ballot && `round ${ballot.round} of ${ballot.nodeId}`,
           'Chosen through': slot(member.chosenThroughSlot),
           Applied: slot(member.appliedSlot),
-          'State hash': <code>{member.stateHash}</code>,
           Snapshot: snapshot && `${number(snapshot.receivedRecords)} records from ${snapshot.fromId} so far`,
           Log: `${size(member.logBytes)}, after ${slot(member.trimmedThroughSlot)}`,
           Disk: `${member.diskState ?? 'unknown'}, ${size(member.diskFreeBytes)} free`,

@@ -2,7 +2,7 @@ import type { CallContext } from '@synod/rpc';
 import type { WireWatchEventsResponseInput } from '@synod/wire';
 import { CHANGES_OMITTED } from '../events/event-watch.js';
 import type { ServiceContext } from '../services/service-context.js';
-import { maySee, queuesOf } from './caller.js';
+import { maySeeSpec, queuesOf } from './caller.js';
 
 /** A caller that is kept to some queues gets the events of their jobs, and no others. */
 export async function* visibleEvents(
@@ -19,7 +19,7 @@ export async function* visibleEvents(
     const visible = new Set<string | undefined>();
     for (const jobId of new Set(events.map((event) => event.jobId))) {
       const job = jobId ? await findJob(jobId) : undefined;
-      if (job !== undefined && maySee(call, job.spec.queue)) visible.add(jobId);
+      if (job !== undefined && maySeeSpec(call, job.spec)) visible.add(jobId);
     }
     yield { ...response, events: events.filter(({ jobId, type }) => visible.has(jobId) || type === CHANGES_OMITTED) };
   }

@@ -10,9 +10,12 @@ export async function wantedEvents(
   query: WatchEventsQuery,
   findJob: FindJob,
 ): Promise<readonly PlacedEvent[]> {
-  const { types, jobIds, queue, schedule } = query;
+  const { types, jobIds, queue, schedule, parent } = query;
   const named = events.filter(
-    ({ event }) => (types.size === 0 || types.has(event.type)) && (jobIds.size === 0 || jobIds.has(jobIdOf(event))),
+    ({ event }) =>
+      (types.size === 0 || types.has(event.type)) &&
+      (jobIds.size === 0 || jobIds.has(jobIdOf(event))) &&
+      (parent === undefined || parent === event.part?.parent || parent === jobIdOf(event)),
   );
   if (queue === undefined && schedule === undefined) return named;
   const jobs = new Map<string, JobRecord | undefined>();

@@ -28,12 +28,20 @@ export async function changeOfPart(modules: PartChangeModules, command: ChangeJo
   return job === undefined ? command : { ...command, jobId: ownId(job) };
 }
 
-/** A part that has ended runs again through the outermost job that it belongs to. */
+/** A part that has ended runs again through its parent. A step runs again as a whole, so one of its items can't. */
 export async function retryOfPart(modules: PartChangeModules, command: RetryJob): Promise<RetryJob> {
   const job = await findPart(modules, command);
   if (job?.part === undefined) return command;
   if (!isFinal(job)) return { ...command, jobId: ownId(job) };
-  const { parent, index } = (await modules.findJob(job.part.parent))?.part ?? job.part;
+  const { parent, index } = job.part;
+  const step = (await modules.findJob(parent))?.part;
+  if (step !== undefined) {
+    const whole = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
+    throw failedPrecondition(
+      'JOB_STATE_UNFIT',
+      `One item of a step can't run again alone. This runs all of them: ${whole}`,
+    );
+  }
   return { type: 'retryJob', jobId: parent, part: index, ifRevision: undefined };
 }
 

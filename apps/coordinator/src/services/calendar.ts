@@ -6,7 +6,7 @@ import type { ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { WORDS, writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
-import { checkQueue, maySee } from '../access/caller.js';
+import { checkSpec, maySeeSpec } from '../access/caller.js';
 import type { ScheduleTimes } from '../state/schedule-times.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -27,13 +27,13 @@ export async function calendar(
   if (scheduleId !== '') {
     const record = modules.view.schedule(scheduleId);
     if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-    checkQueue(call, record.spec.job.queue);
+    checkSpec(call, record.spec.job);
     return { schedules: [await rowOf(modules, record, query)] };
   }
   const found = modules.view.listSchedules(afterScheduleId, PAGE_SCHEDULES + 1);
   const page = found.slice(0, PAGE_SCHEDULES);
   const schedules: WireCalendarRowInput[] = [];
-  for (const record of page.filter(({ spec }) => maySee(call, spec.job.queue))) {
+  for (const record of page.filter(({ spec }) => maySeeSpec(call, spec.job))) {
     schedules.push(await rowOf(modules, record, query));
     await othersTurn();
   }

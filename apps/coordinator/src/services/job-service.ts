@@ -194,7 +194,7 @@ async function listElsewhere(
   call: CallContext,
 ): Promise<WireListJobsResponseInput> {
   if (isRelayed(call)) throw historyIncomplete();
-  const metadata = relayedMetadata();
+  const metadata = relayedMetadata(call);
   for (const client of others) {
     try {
       return await callUnary(client, 'listJobs', request, { metadata, deadlineMs: call.remainingMs });

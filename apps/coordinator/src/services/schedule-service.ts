@@ -9,6 +9,7 @@ import {
   previewScheduleFromWire,
   scheduleIdFromWire,
   scheduleToWire,
+  specBytesBound,
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { BackfillQuery, PreviewQuery } from '@synod/contracts';
@@ -34,6 +35,7 @@ export interface ScheduleServiceModules extends ServiceContext {
   readonly wallMs: () => number;
 }
 
+const MAX_PAGE_BYTES = 4 * 2 ** 20;
 const SHOWN_AT_ONCE = 20;
 
 /** ScheduleService as clients see it. */
@@ -62,8 +64,8 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       const { limit, afterScheduleId } = listSchedulesFromWire(request);
       await reads.pass(patienceMs(call.remainingMs));
       const page = view.listSchedules(afterScheduleId, limit + 1);
-      const records = page.slice(0, limit);
-      const nextPageToken = page.length > limit ? (records.at(-1)?.scheduleId ?? '') : '';
+      const records = fitting(page.slice(0, limit));
+      const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
       const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
       return { schedules: await allShown(modules, visible), nextPageToken };
     }),
@@ -102,6 +104,13 @@ export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers
       return { nominalMs: preview(modules, query) };
     }),
   };
+}
+
+/** The first that one message has room for: one at least. */
+function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] {
+  let bytes = 0;
+  const beyond = records.findIndex(({ spec }) => (bytes += specBytesBound(spec.job)) > MAX_PAGE_BYTES);
+  return beyond === -1 ? records : records.slice(0, Math.max(1, beyond));
 }
 
 function known(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {

@@ -228,12 +228,14 @@ async function resultFiles(
 }
 
 /** Gives the attempt's own working directory. */
-function makeDirectories({ workDirectory }: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
+function makeDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
-    return lendWorkDirectory(files, user, workDirectory);
+    return lendWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
+    // A job that names its directory and is no step runs without one. It only can't leave a result.
+    if (order.cwd !== '' && order.results === undefined) return files.work;
     // As it is, it would be taken for a command that isn't there.
     throw isShortage(cause) ? cause : new Error(`no working directory could be made: ${messageOf(cause)}`, { cause });
   }

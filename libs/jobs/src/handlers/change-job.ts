@@ -48,6 +48,8 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const { spec } = job;
   const next = changedSpec(spec, command);
   if (next === spec) return changed(job);
+  // Its steps would stay where they are.
+  if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
   state.jobs.respecify(job, state.specs.share(next));
   const { jobId, priority } = job;
   tell(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });

@@ -1,3 +1,5 @@
+import { coversQueue } from '../access/tokens.js';
+import { queuesOfSpec } from '../parts/step-graph.js';
 import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../commands.js';
 import type { EntryContext } from '../entry-context.js';
 import type { Placement } from '../placement.js';
@@ -41,13 +43,21 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
 }
 
 /** Those that ended first, first; cancelled ones are not among them, as somebody wanted them to end. */
-export function redriveQueue(state: JobsState, entry: EntryContext, { queue, limit }: RedriveQueue): StoredReply {
+export function redriveQueue(
+  state: JobsState,
+  entry: EntryContext,
+  { queue, limit }: RedriveQueue,
+  tokenId = '',
+): StoredReply {
+  const token = state.access.token(tokenId);
   const { maxUnfinishedJobs, maxDeadLetters } = state.options;
   const room = Math.min(limit, maxUnfinishedJobs - state.jobs.unfinishedCount, maxDeadLetters);
   const found: JobEntry[] = [];
   let more = false;
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
+    // The steps of a workflow may be in queues that the caller has no right to.
+    if (token !== undefined && !queuesOfSpec(job.spec).every((its) => coversQueue(token, its))) continue;
     if (found.length >= room) {
       more = true;
       break;

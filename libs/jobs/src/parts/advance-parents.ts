@@ -21,7 +21,8 @@ export function advanceParents(state: JobsState, entry: EntryContext): void {
 function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec } = parent;
   const maxFailed = spec.array?.maxFailed || Infinity;
-  if (parts.states.counts.failed >= maxFailed) parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
+  if (parts.states.counts.failed - parts.failedBefore >= maxFailed)
+    parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
   parts.resumeAtMs = 0;
   if (parent.cancelRequested || parts.failure !== '') cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) makeSteps(state, entry, parent);
@@ -32,7 +33,9 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
     if (parts.live.size > 0) tell(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
-  if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
+  // A cancellation or a time limit came too late: a retry must not take it for work that is still to do.
+  if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
+  else if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
   if (failed + cancelled > 0) parts.failure ||= failureOf(parts);
   finishJob(state, entry, parent, parts.failure === '' ? 'succeeded' : 'failed');
 }

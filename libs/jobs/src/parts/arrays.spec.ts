@@ -40,6 +40,15 @@ describe('an array', () => {
     expect(driver.states(id)).toBe('running: ready succeeded ready waiting waiting');
   });
 
+  it('runs one index again, though others have reached maxFailed and its time has expired', () => {
+    const driver = new PartsDriver();
+    const jobId = driver.submitOne({ ...anArray(2, 1, 1), expiresAtMs: driver.nowMs + 10 });
+    driver.pass(20);
+    driver.command({ type: 'retryJob', jobId, part: 1, ifRevision: undefined });
+    driver.run(jobId, 1);
+    expect(driver.states(jobId)).toBe('failed: failed succeeded');
+  });
+
   it('is one job to notifications', () => {
     const driver = new PartsDriver();
     const notification = { to: ['mailto:a'], on: ['failed'], queue: '', schedule: '', labels: {} } as const;

@@ -19,6 +19,14 @@ export function judgeStep(parts: PartsEntry, index: number): Verdict {
   return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
 }
 
+/** The length of the results that its condition and its loop read. */
+export function readUnitsOf(parts: PartsEntry, index: number): number {
+  const { when, forEach } = parts.steps[index] as Step;
+  const lengthOf = (path: ResultPath | undefined): number =>
+    path === undefined ? 0 : parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
+  return (when ? lengthOf(parseCondition(when)) : 0) + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
+}
+
 /** A failure that it didn't ask for weighs more than one that it asked for in vain. */
 function byNeeds({ steps, states }: PartsEntry, { needs }: Step, index: number): NotRun | undefined {
   let skipped: NotRun | undefined;

@@ -1,12 +1,12 @@
 import { createJob } from '../create-job.js';
 import type { EntryContext } from '../entry-context.js';
-import type { Step } from '../job.js';
+import type { JobSpec, Step } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { SharedSpec } from '../state/shared-specs.js';
 import { beginJob, failJob } from '../transitions.js';
 import { workerFits } from '../worker-fit.js';
-import { judgeStep } from './judge-step.js';
+import { judgeStep, readUnitsOf } from './judge-step.js';
 import type { ParentEntry } from './parents.js';
 import { indexSpec, pinnedSpec, stepSpec } from './part-specs.js';
 import type { PartStates } from './part-states.js';
@@ -22,27 +22,48 @@ const MAX_READY_INDEXES = 2_048;
 const FIRST_INDEXES = 32;
 /** A log entry that has made this many jobs makes no more parts, so that an apply stays short. */
 const MAX_JOBS_BEFORE_PARTS = 10_000;
+/** Nor does one that has read this many characters of results. */
+const MAX_READ_UNITS = 2 ** 19;
+/** Each loop has its own copy of its items. When those of a workflow have read this much, the next waits for one to end. */
+const MAX_LOOP_UNITS = 2 ** 22;
 /** Until a parent looks again for room in the cluster, or a broadcast for workers. */
 const LOOK_AGAIN_MS = 1_000;
 
 /** Makes a job of each step whose turn has come, or ends it without one. */
 export function makeSteps(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, jobId } = parent;
+  let loopUnits: number | undefined;
   while (mayMake(state, entry, parent)) {
     const index = parts.dueStep();
     if (index === undefined) return;
+    const step = parts.steps[index] as Step;
+    if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
+    const units = readUnitsOf(parts, index);
+    entry.readUnits = (entry.readUnits ?? 0) + units;
     const verdict = judgeStep(parts, index);
     if (verdict.state !== 'ready') {
       parts.end(index, verdict.state, verdict.reason);
       continue;
     }
-    const step = parts.steps[index] as Step;
-    const spec = state.specs.share(stepSpec(parent.spec, step));
+    if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
+    const spec = state.specs.share(forThisRun(parent, stepSpec(parent.spec, step)));
     const job = makePart(state, entry, parent, spec, { parent: jobId, index, step: step.name });
     parts.note(index, { jobId: job.jobId });
     if (verdict.items !== undefined) job.parts?.setItems(verdict.items);
     beginJob(state, entry, job);
   }
+}
+
+function unitsOfLoops({ parts }: ParentEntry): number {
+  const loops = [...parts.live.keys()].filter((index) => parts.steps[index]?.forEach !== undefined);
+  return loops.reduce((sum, index) => sum + readUnitsOf(parts, index), 0);
+}
+
+/** As with any job, a time of expiry doesn't hold once somebody has retried it. */
+function forThisRun({ retriedAtMs }: ParentEntry, spec: JobSpec): JobSpec {
+  if (!retriedAtMs) return spec;
+  const { expiresAtMs: _, ...lasting } = spec;
+  return lasting;
 }
 
 /** Makes jobs of the next indexes of an array or a broadcast. */
@@ -55,7 +76,7 @@ export function makeIndexes(state: JobsState, entry: EntryContext, parent: Paren
   while (parts.live.size < maxLive && counts.ready < maxReady && mayMake(state, entry, parent)) {
     const index = parts.states.firstWaiting();
     const workerId = spec.broadcast && parts.items[index];
-    parts.indexSpec ??= state.specs.share(indexSpec(spec));
+    parts.indexSpec ??= state.specs.share(forThisRun(parent, indexSpec(spec)));
     const shared =
       workerId === undefined ? parts.indexSpec : state.specs.share(pinnedSpec(parts.indexSpec.spec, workerId));
     const place: PartPlace =
@@ -99,7 +120,8 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
 function mayMake({ jobs, options }: JobsState, entry: EntryContext, { parts }: ParentEntry): boolean {
   if (parts.states.counts.waiting === 0) return false;
   if (jobs.unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + LOOK_AGAIN_MS;
-  else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_PARTS) parts.resumeAtMs = entry.timeMs + 1;
+  else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_PARTS || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
+    parts.resumeAtMs = entry.timeMs + 1;
   return parts.resumeAtMs === 0;
 }
 

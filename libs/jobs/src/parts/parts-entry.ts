@@ -13,7 +13,7 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
 }
 
 interface StepOrder {
-  /** By step, how many of those that it needs have not ended. */
+  /** By step, how many of those that it needs have not ended, or were cancelled before their turn and it hasn't come. */
   readonly unmet: number[];
   /** Steps with none left, lowest first: the same order on a replica that restored an image. */
   readonly due: Heap<number>;
@@ -27,6 +27,7 @@ export class PartsEntry {
   failure: string;
   resumeAtMs: number;
   deadlineMs: number;
+  failedBefore: number;
   /** Parts that are jobs and have not ended, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
@@ -42,6 +43,7 @@ export class PartsEntry {
     this.failure = record?.failure ?? '';
     this.resumeAtMs = record?.resumeAtMs ?? 0;
     this.deadlineMs = record?.deadlineMs ?? 0;
+    this.failedBefore = record?.failedBefore ?? 0;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
@@ -72,12 +74,7 @@ export class PartsEntry {
     this.states.set(index, state);
     this.live.delete(index);
     if (reason !== '' && this.steps.length > 0) this.note(index, { reason });
-    if (this.order === undefined) return;
-    const { unmet, due } = this.order;
-    for (const next of graphOf(this.steps).behind[index] ?? []) {
-      unmet[next] = (unmet[next] as number) - 1;
-      if (unmet[next] === 0) due.push(next);
-    }
+    if (this.order?.unmet[index] === 0) this.reach(this.order, [index]);
   }
 
   /** The first waiting step whose needs have all ended. */
@@ -102,6 +99,7 @@ export class PartsEntry {
     this.failure = '';
     if (steps.length === 0 && from === undefined) {
       for (const state of again) states.replace(state, 'waiting');
+      this.failedBefore = 0;
       return;
     }
     const first = from === undefined ? [...steps.keys()].filter((index) => again.includes(states.get(index))) : [from];
@@ -110,19 +108,33 @@ export class PartsEntry {
       this.resultUnits -= this.noteOf(index).result.length;
       this.notes.delete(index);
     }
+    this.failedBefore = states.counts.failed;
   }
 
   toRecord(): PartsRecord {
-    const { states, items, failure, resumeAtMs, deadlineMs } = this;
+    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore } = this;
     const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
-    return { size: states.size, states: states.write(), notes, items, failure, resumeAtMs, deadlineMs };
+    return { size: states.size, states: states.write(), notes, items, failure, resumeAtMs, deadlineMs, failedBefore };
   }
 
   private orderOfSteps(): StepOrder {
-    const isOpen = (index: number): boolean => !hasEnded(this.states.get(index));
-    const unmet = graphOf(this.steps).before.map((needed) => needed.filter(isOpen).length);
-    const due = new Heap<number>((left, right) => left < right);
-    for (const [index, count] of unmet.entries()) if (count === 0) due.push(index);
-    return { unmet, due };
+    const unmet = graphOf(this.steps).before.map(({ length }) => length);
+    const order = { unmet, due: new Heap<number>((left, right) => left < right) };
+    this.reach(
+      order,
+      [...unmet.keys()].filter((index) => unmet[index] === 0),
+    );
+    return order;
+  }
+
+  /** The turn of these steps has come. Those that have ended pass it on. */
+  private reach({ unmet, due }: StepOrder, reached: number[]): void {
+    const { behind } = graphOf(this.steps);
+    for (const index of reached) {
+      if (!hasEnded(this.states.get(index))) due.push(index);
+      else
+        for (const next of behind[index] ?? [])
+          if ((unmet[next] = (unmet[next] as number) - 1) === 0) reached.push(next);
+    }
   }
 }

@@ -63,6 +63,8 @@ export const partsRecord = record({
   resumeAtMs: count,
   /** When a workflow runs out of time; 0: never. */
   deadlineMs: count,
+  /** Indexes that stayed failed when another was retried: they don't count towards `maxFailed`. */
+  failedBefore: count,
 });
 /** How far the parts of a parent are. */
 export type PartsRecord = ValueOf<typeof partsRecord>;

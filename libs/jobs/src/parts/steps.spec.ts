@@ -20,6 +20,53 @@ describe('a workflow', () => {
     expect(driver.states(id)).toBe('succeeded: succeeded succeeded');
   });
 
+  it('keeps its order when a step is cancelled before its turn', () => {
+    const jobId = driver.submitOne(aWorkflow(aStep('a'), aStep('b', AFTER_A), aStep('tidy', { b: 'finished' })));
+    driver.command({ type: 'cancelJob', jobId, part: 1, reason: '' });
+    expect(driver.states(jobId)).toBe('running: ready cancelled waiting');
+    driver.run(jobId, 0);
+    expect(driver.states(jobId)).toBe('running: succeeded cancelled ready');
+  });
+
+  it('has succeeded when its cancellation came too late for all steps', () => {
+    const jobId = driver.submitOne(aWorkflow(aStep('a')));
+    const attempt = driver.assign(driver.part(jobId, 0), 'w1');
+    driver.command({ type: 'cancelJob', jobId, reason: '' });
+    driver.finish('w1', attempt);
+    expect(driver.states(jobId)).toBe('succeeded: succeeded');
+  });
+
+  it('judges many conditions on a large result over several entries', () => {
+    const readers = Array.from({ length: 12 }, (_, at) => aStep(`r${at}`, AFTER_A, { when: 'a == no' }));
+    const jobId = driver.submitOne(aWorkflow(aStep('a'), ...readers));
+    driver.run(jobId, 0, 'succeeded', 'x'.repeat(60_000));
+    expect(driver.states(jobId)).toMatch(/^running.* skipped waiting/);
+    driver.pass(1);
+    expect(driver.job(jobId).state).toBe('succeeded');
+  });
+
+  it('is not redriven by a token that lacks the queue of a step', () => {
+    const token = {
+      tokenId: 't',
+      name: '',
+      hash: '',
+      role: 'operator',
+      queues: ['default'],
+      expiresAtMs: 2 ** 50,
+    } as const;
+    driver.command({ type: 'createToken', token });
+    driver.run(
+      driver.submitOne(aWorkflow(aStep('a', {}, { job: aSpec({ queue: 'prod' }) as InnerSpec }))),
+      0,
+      'failed',
+    );
+    const redrive = { type: 'redriveQueue', queue: 'default', limit: 9 } as const;
+    const { replies } = driver.apply(
+      driver.envelope(redrive, { caller: { tokenId: 't', address: '', trusted: false } }),
+    );
+    expect([...replies, driver.command(redrive)]).toMatchObject([{ redriven: 0 }, { redriven: 1 }]);
+  });
+
   it('is refused below level 8, and no older worker gets its steps', () => {
     const older = new Driver();
     older.raiseLevel(7);

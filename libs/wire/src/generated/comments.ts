@@ -395,6 +395,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WatchEventsRequest.queue": "Only events of this queue and its jobs.",
   "WatchEventsRequest.schedule": "Only events of this schedule and its jobs.",
   "WatchEventsRequest.everyMs": "Merges changes, for those who show a state: at most one answer in this time (100 to 60,000), with the last event of each job, worker, queue and schedule. Beyond 50 of them, an event of the type changesOmitted says that there were others.",
+  "WatchEventsRequest.parent": "Only events of this workflow or array, and of its parts.",
   "WatchEventsResponse.cursor": "Sent at once when the watch stands, and now and then: go on from here after a reconnection.",
   "CheckFenceResponse.current": "It is the token of the job's newest attempt, and that has not ended.",
   "CheckFenceResponse.newestToken": "Of the newest attempt; unset before the first.",

@@ -4085,6 +4085,10 @@ const schema: unknown = {
                 "everyMs": {
                   "type": "uint32",
                   "id": 6
+                },
+                "parent": {
+                  "type": "string",
+                  "id": 7
                 }
               }
             },

@@ -65,7 +65,7 @@ function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
       'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
     query: {
       ...{ cursor: parameter('cursor'), jobIds: parameter('jobIds') },
-      ...{ queue: parameter('queue'), schedule: parameter('schedule') },
+      ...{ queue: parameter('queue'), schedule: parameter('schedule'), parent: parameter('parent') },
       types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },

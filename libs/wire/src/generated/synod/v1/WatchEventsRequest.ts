@@ -8,6 +8,7 @@ export interface WatchEventsRequest {
   'queue'?: (string) | undefined;
   'schedule'?: (string) | undefined;
   'everyMs'?: (number) | undefined;
+  'parent'?: (string) | undefined;
 }
 
 export interface WatchEventsRequest__Output {
@@ -17,4 +18,5 @@ export interface WatchEventsRequest__Output {
   'queue': (string);
   'schedule': (string);
   'everyMs': (number);
+  'parent': (string);
 }
