@@ -110,10 +110,12 @@ function provideConsul() {
   }
 }
 
-/** The tests of the console skip themselves without a browser. */
+/** The tests of the console skip themselves without a browser; in CI its absence is a failure. */
 function provideChromium() {
   const { reason } = findChromium();
-  if (reason !== undefined) results.missing.set('chromium', reason);
+  if (reason === undefined) return;
+  results.missing.set('chromium', reason);
+  if (IN_CI) results.fail(`chromium: ${reason}`);
 }
 
 /** Tests with other real servers find them in the cache, to which this brings them. */

@@ -11,7 +11,13 @@ export const PARTS_MUTANTS = [
     id: 'p25-first-need-is-enough',
     title: 'a step begins when one of its needs has ended',
     quietBecause: 'in a chain each step has one need',
-    edits: [edit(jobs('parts/parts-entry.ts'), 'if (unmet[next] === 0) due.push(next);', 'due.push(next);')],
+    edits: [
+      edit(
+        jobs('parts/parts-entry.ts'),
+        'before.map(({ length }) => length)',
+        'before.map(({ length }) => Math.min(1, length))',
+      ),
+    ],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -57,7 +63,7 @@ export const PARTS_MUTANTS = [
     id: 'p25-max-failed-one-late',
     title: 'an array goes on after maxFailed',
     quietBecause: 'no index fails',
-    edits: [edit(jobs('parts/advance-parents.ts'), 'failed >= maxFailed', 'failed > maxFailed')],
+    edits: [edit(jobs('parts/advance-parents.ts'), 'failedBefore >= maxFailed', 'failedBefore > maxFailed')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
