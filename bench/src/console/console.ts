@@ -18,9 +18,9 @@ const RECORDED_JOBS = 2_500;
 export interface ConsoleOptions {
   /** In the cluster when the first page is opened, and of each run for the CPU figure. */
   readonly jobs?: number | undefined;
-  /** Of the CPU figure; 0 leaves it out. */
+  /** Of the CPU figure. */
   readonly rounds?: number | undefined;
-  /** Size of the large log; 0 leaves it out. */
+  /** Size of the large log. */
   readonly logMib?: number | undefined;
 }
 
@@ -34,7 +34,7 @@ export async function measureConsole({ jobs = 100_000, rounds = 5, logMib = 1_02
     const figures = [
       ...(await withCluster(browser, recording, jobs, rounds)),
       ...(await measureFlood(browser, recording)),
-      ...(logMib > 0 ? await measureLargeLog(browser, logMib) : []),
+      ...(await measureLargeLog(browser, logMib)),
     ];
     return figures.map((figure) => ({ scenario: 'console', ...figure }));
   } finally {
@@ -52,7 +52,7 @@ async function withCluster(browser: Browser, recording: Recording, jobs: number,
     await run(jobs);
     const finished = await measureFirstPage(browser, base, `${jobs} finished jobs`);
     await recording.record(browser, base, () => run(RECORDED_JOBS));
-    const cpu = rounds > 0 ? await measureCpu(browser, cluster, rounds, () => run(jobs)) : [];
+    const cpu = await measureCpu(browser, cluster, rounds, () => run(jobs));
     for (let sent = 0; sent < jobs; sent += MAX_UNENDED)
       await cluster.client.submitMany(
         Array.from({ length: Math.min(MAX_UNENDED, jobs - sent) }, () => ({ handler: { handler: 'unserved' } })),

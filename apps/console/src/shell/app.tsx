@@ -29,7 +29,7 @@ export function App() {
 
 function Console() {
   const { pathname } = address.value;
-  // Each member hashes what has changed for this answer, so a busy cluster is asked less often than a quiet one.
+  // This answer takes a call to each member, so a busy cluster is asked less often than a quiet one.
   const cluster = useLive('cluster', ['jobs', 'workers'], { idleMs: 6_000, busyMs: 15_000, load: loadCluster });
   useLive('me', [], { idleMs: 60_000, load: async (stop) => (caller.value = await read<Caller>('/v1/me', stop)) });
   useEffect(() => closeDialog, [pathname]);
