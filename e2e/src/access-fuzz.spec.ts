@@ -40,7 +40,8 @@ describe('mutated messages at every method and route', () => {
           jobs: (await cluster.status()).jobsByState,
           tokens: await access.tokens(),
           newest: await access.audit().next(),
-          queues: await cluster.client.queues.list(),
+          // The age of a ready job grows by itself.
+          queues: (await cluster.client.queues.list()).map((queue) => ({ ...queue, oldestReadyMs: 0 })),
         });
         const before = await state();
         const [wrong, memory, statuses] = [[] as string[], [] as unknown[], {} as Record<string, number>];

@@ -255,6 +255,10 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     await follow(graph, /^convert failed/);
     await see(page, '3 succeeded', 'Failed indexes: 2');
     await follow(page.getByRole('table'), '2');
+    await page.waitForURL(/\.2$/);
+    await press(page, 'Retry');
+    await see(page, `synod workflow retry ${jobId} --from convert`);
+    await page.goto(`${base}/jobs/${jobId}.convert`);
     const [retried] = await Promise.all([page.waitForResponse(/:retry$/), press(page, 'Retry')]);
     expect(retried.status()).toBe(200);
   });

@@ -76,7 +76,10 @@ describe('a job starts after the change that explain names', () => {
 
   it('a licence that is taken; a step that it needs; the limit of its array', async () => {
     const { client } = cluster;
-    const handlers = { hold: async ({ signal }: HandlerContext) => once(signal, 'abort') };
+    // A handler that returns has succeeded, cancelled or not.
+    const handlers = {
+      hold: ({ signal }: HandlerContext) => once(signal, 'abort').then(() => signal.throwIfAborted()),
+    };
     await startWorker({ handlers, resources: { licence: 1 } });
     const hold = { handler: { handler: 'hold' }, resources: { licence: 1 } };
     const flow = workflow()
