@@ -1,7 +1,8 @@
 import { invalid } from '../convert/checks.js';
 import type { HandlerJob, JobOptions } from '../types.js';
 import type { NamedHandler } from './runner.js';
-import { issuesText, whenThere, type PayloadSchema, type PayloadVerdict } from './schema.js';
+import { isPromiseLike, whenThere } from './promises.js';
+import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
 
 /** What is the same for all jobs of a handler: any options of a job, and schemas. */
@@ -23,7 +24,7 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
   ): HandlerJob<Result>;
   /** The function that runs its jobs, for `handlers` of a {@link SynodWorker}. */
-  handler(run: (context: TypedContext<Payload>) => Result | Promise<Result>): NamedHandler;
+  handler(run: (context: TypedContext<Payload>) => Result | PromiseLike<Result>): NamedHandler;
 }
 
 /** Takes everything. */
@@ -58,7 +59,7 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
 function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): void {
   const seen: unknown = payload === undefined ? undefined : JSON.parse(JSON.stringify(payload));
   const verdict = schema['~standard'].validate(seen);
-  if (!(verdict instanceof Promise) && verdict.issues !== undefined)
+  if (!isPromiseLike(verdict) && verdict.issues !== undefined)
     throw invalid('payload', `is not what ${name} takes: ${issuesText(verdict.issues)}`);
 }
 

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
 import type { EndCause, HeldAttempt } from './attempt.js';
@@ -9,7 +10,7 @@ export type HandlerResult = unknown;
 
 function encodeResult(result: HandlerResult): Uint8Array | undefined {
   if (result === undefined || result === null) return undefined;
-  if (result instanceof Uint8Array) return result;
+  if (types.isUint8Array(result)) return result;
   return encoder.encode(typeof result === 'string' ? result : JSON.stringify(result));
 }
 
@@ -37,7 +38,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 /** The end of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
-  if (!(error instanceof Error)) return failed(String(error));
+  if (!isError(error)) return failed(String(error));
   return {
     ...failed(error.message || error.name),
     // What a retry policy may name: a class of its own for what is not worth another try.
@@ -45,6 +46,11 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
     // As a process leaves it when it dies of an error.
     stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
   };
+}
+
+/** Also one of another context, as Node's own are under jest. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value);
 }
 
 /** Below 4 KiB, at which readers take the end of an output for cut. */
@@ -55,7 +61,7 @@ const MAX_CAUSES = 3;
 function stackOf(error: Error, causes = MAX_CAUSES): string {
   const frames = error.stack?.match(/^ +at .*$/gm) ?? [];
   const stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
-  return causes > 0 && error.cause instanceof Error ? `${stack}\ncaused by ${stackOf(error.cause, causes - 1)}` : stack;
+  return causes > 0 && isError(error.cause) ? `${stack}\ncaused by ${stackOf(error.cause, causes - 1)}` : stack;
 }
 
 /** The end of an attempt that was told to end. */

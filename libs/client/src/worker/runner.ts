@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import type { Clock } from '@synod/base';
 import type { WorkerLease } from '@synod/rpc';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
@@ -6,6 +7,7 @@ import { HeldAttempt, type HandlerContext } from './attempt.js';
 import type { AttemptLog } from './attempt-log.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
+import { isPromiseLike } from './promises.js';
 
 /** Runs one attempt of a job. What it throws fails the attempt. It must heed `context.signal`. */
 export type Handler = (context: HandlerContext) => HandlerResult;
@@ -88,8 +90,8 @@ export class AttemptRunner {
       this.end(attempt, endOfError(attempt, error));
       return;
     }
-    if (result instanceof Promise)
-      result.then(
+    if (isPromiseLike(result))
+      Promise.resolve(result).then(
         (value) => this.end(attempt, endOfResult(attempt, value)),
         (error: unknown) => this.end(attempt, endOfError(attempt, error)),
       );
@@ -99,7 +101,7 @@ export class AttemptRunner {
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     if (attempt.ended) return;
     attempt.ended = true;
-    if (end.stderrTail instanceof Uint8Array) attempt.readableLog().close(end.stderrTail);
+    if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
     else attempt.writtenLog?.close();
     if (attempt.endCause === 'outdated') this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));

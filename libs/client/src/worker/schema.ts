@@ -32,8 +32,3 @@ export function issuesText(issues: readonly PayloadIssue[]): string {
   const more = issues.length - told.length;
   return `${told.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
-
-/** `next` of a value that is there, or comes later. */
-export function whenThere<Value, Next>(value: Value | Promise<Value>, next: (value: Value) => Next) {
-  return value instanceof Promise ? value.then(next) : next(value);
-}

@@ -1,7 +1,8 @@
 import type { HandlerContext } from './attempt.js';
 import type { HandlerResult } from './outcome.js';
+import { whenThere } from './promises.js';
 import type { Handler } from './runner.js';
-import { issuesText, whenThere, type PayloadSchema, type PayloadVerdict } from './schema.js';
+import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 
 /** What a typed handler is given: a {@link HandlerContext} whose payload was read as JSON and checked. */
 export interface TypedContext<Payload> extends Omit<HandlerContext, 'payload'> {
