@@ -181,3 +181,18 @@ describe('the tries of one call', () => {
     expect(Math.round(time.monotonicMs() / 100)).toBe(300);
   });
 });
+
+it.each([
+  ['is too late each time gets the whole time', Infinity, 30_000],
+  ['was too late once, and whose connections fail since, counts as not there', 1, 3_000],
+])('a coordinator that %s', async (_what, lateTries, givenUpAtMs) => {
+  const time = new VirtualClock();
+  let tries = 0;
+  const call = callsOn(['c1'], withoutPauses(time)).withFailover(async (_coordinator, { deadlineMs }) => {
+    if (++tries > lateTries) throw rpcError('UNAVAILABLE', 'UNREACHABLE', 'Connection dropped');
+    time.advance(deadlineMs);
+    throw rpcError('DEADLINE_EXCEEDED', 'DEADLINE_EXCEEDED', 'no answer in time');
+  });
+  await expect(call).rejects.toMatchObject({ code: 'unavailable' });
+  expect(time.monotonicMs()).toBeCloseTo(givenUpAtMs, -2);
+});

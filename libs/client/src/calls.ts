@@ -166,8 +166,8 @@ export class Outage {
   private timedOutTries = 0;
   /** The last answer of a coordinator that was there: those that are gone must not hide it. */
   private said: SynodClientError | undefined;
-  /** A coordinator took a request and was too late with its answer: it is there, and busy. */
-  private isBusy = false;
+  /** Addresses that took a request and were too late with the answer: somebody is there, and busy, until a connection to it fails. */
+  private readonly busy = new Set<string>();
   private readonly backoff: Backoff;
 
   constructor(
@@ -197,7 +197,7 @@ export class Outage {
     this.failedTries = 0;
     this.timedOutTries = 0;
     this.said = undefined;
-    this.isBusy = false;
+    this.busy.clear();
     this.backoff.reset();
   }
 
@@ -209,8 +209,8 @@ export class Outage {
     this.failedTries += 1;
     if (fault.code === 'deadlineExceeded') {
       this.timedOutTries += 1;
-      this.isBusy ||= mayBeDone(fault);
-    }
+      if (mayBeDone(fault)) this.busy.add(coordinator.address);
+    } else this.busy.delete(coordinator.address);
     if (!isUnreachable(fault)) this.said = fault;
     const sinceMs = this.time.monotonicMs() - this.startedAtMs;
     const { addresses } = this.channels;
@@ -219,7 +219,7 @@ export class Outage {
     this.channels.moveOnFrom(coordinator);
     // The first try also pays for this process's own start, which on a busy host may take all of the time.
     const isAllTried = this.failedTries > addresses.length;
-    const unreachable = isAllTried && !this.everAnswered() && this.said === undefined && !this.isBusy;
+    const unreachable = isAllTried && !this.everAnswered() && this.said === undefined && this.busy.size === 0;
     const giveUpMs = unreachable ? Math.min(this.deadlineMs, this.settings.connectDeadlineMs) : this.deadlineMs;
     const leftMs = giveUpMs - sinceMs;
     if (leftMs <= 0) throw this.givenUp(this.said ?? fault);
