@@ -1,5 +1,8 @@
 import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../lib/workspace.mjs';
+
+const LINES_OF_CAUSE = 12;
 
 /** What passed, failed and was skipped, in all steps together. */
 export class Results {
@@ -28,14 +31,14 @@ export class Results {
       const file = relative(ROOT, name);
       if (outcome === 'failed' && !assertionResults.some((it) => it.status === 'failed'))
         this.fail(`${file} (did not run)`);
-      for (const test of assertionResults) this.#addTest(`${file} > ${test.fullName}`, test.status);
+      for (const test of assertionResults) this.#addTest(`${file} > ${test.fullName}`, test);
     }
     if (status !== 0 && this.#failures.length === before) this.fail(`jest ended with status ${status}`);
   }
 
-  #addTest(name, outcome) {
+  #addTest(name, { status: outcome, failureMessages }) {
     if (outcome === 'passed') this.pass();
-    else if (outcome === 'failed') this.fail(name);
+    else if (outcome === 'failed') this.fail([name, ...causeIn(failureMessages?.[0] ?? '')].join('\n         '));
     else this.skip(name, this.#reasonToSkip(name, outcome));
   }
 
@@ -56,4 +59,10 @@ export class Results {
   get ok() {
     return this.#failures.length === 0;
   }
+}
+
+/** The beginning of a test's error, for the summary: of a long run, people and CI systems often keep only the end. */
+function causeIn(message) {
+  const lines = stripVTControlCharacters(message).split('\n');
+  return lines.filter((line) => !/^\s*(at .*)?$/.test(line)).slice(0, LINES_OF_CAUSE);
 }
