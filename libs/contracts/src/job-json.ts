@@ -1,10 +1,13 @@
 import { jobRecord, jobWithoutSecrets, readAll } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
+import { RepeatingJson } from './repeating-json.js';
+
+const json = new RepeatingJson();
 
 /** A finished job as one JSON object, with the names of the state: for stores that other programs read too, and so without its secrets. */
 export function encodeJobJson(record: JobRecord): Uint8Array {
-  return Buffer.from(JSON.stringify(jobWithoutSecrets(record)));
+  return Buffer.from(json.write(jobWithoutSecrets(record)));
 }
 
 /** Throws `damagedRecord` for bytes that are no such object. What a newer program added is left out. */

@@ -11,6 +11,7 @@ import type {
   TaskRecord,
   TaskStoreStats,
 } from '../task-store.js';
+import { packRecords } from './pack-records.js';
 import { parseRedisUrl } from './redis-address.js';
 import { RedisConnection } from './redis-connection.js';
 import type { RedisArgument } from './redis-connection.js';
@@ -52,7 +53,7 @@ class RedisTaskStore implements FedTaskStore {
   }
 
   async putRecords(records: readonly TaskRecord[]): Promise<void> {
-    await this.#run(PUT_RECORDS, 'jobs', ...this.#argumentsOf(records));
+    await this.#run(PUT_RECORDS, 'jobs', this.#pack(records));
   }
 
   async position(): Promise<string> {
@@ -60,7 +61,7 @@ class RedisTaskStore implements FedTaskStore {
   }
 
   async feed(records: readonly TaskRecord[], from: string, to: string): Promise<string> {
-    return textOf(await this.#run(FEED, 'position', from, to, ...this.#argumentsOf(records)));
+    return textOf(await this.#run(FEED, 'position', from, to, this.#pack(records)));
   }
 
   async getRecord(jobId: string): Promise<Uint8Array | undefined> {
@@ -139,13 +140,9 @@ class RedisTaskStore implements FedTaskStore {
     return this.redis.call('EVAL', script, 1, this.#key(key), this.#prefix, ...args);
   }
 
-  #argumentsOf(records: readonly TaskRecord[]): readonly RedisArgument[] {
-    return records.flatMap((record) => {
-      checkRecord(record, this.options.maxRecordBytes);
-      const { buffer, byteOffset, length } = record.bytes;
-      const goesAtMs = record.finishedAtMs + this.options.keptForMs;
-      return [record.jobId, record.finishedAtMs, goesAtMs, Buffer.from(buffer, byteOffset, length)];
-    });
+  #pack(records: readonly TaskRecord[]): Buffer {
+    for (const record of records) checkRecord(record, this.options.maxRecordBytes);
+    return packRecords(records, this.options.keptForMs);
   }
 }
 

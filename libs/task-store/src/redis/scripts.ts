@@ -1,19 +1,20 @@
 // What must happen as one, as scripts that run in Redis. All keys of a store have one hash tag, so that a Redis Cluster has them in one place.
 
-/** Puts records, of which ARGV has id, finishedAtMs, when it goes and bytes from `first` on, and adds them to both lists. */
+/** Puts the records that `packRecords` has made one argument of, and adds them to both lists. */
 const PUT = `
-local function put(prefix, first)
-  local byId, byFinish = {}, {}
-  for at = first, #ARGV, 4 do
-    redis.call('SET', prefix .. 'job:' .. ARGV[at], ARGV[at + 3], 'PXAT', ARGV[at + 2])
-    byId[#byId + 1] = 0
-    byId[#byId + 1] = ARGV[at]
-    byFinish[#byFinish + 1] = ARGV[at + 1]
-    byFinish[#byFinish + 1] = ARGV[at]
-    if #byId == 1000 or at + 4 > #ARGV then
-      redis.call('ZADD', prefix .. 'jobs', unpack(byId))
-      redis.call('ZADD', prefix .. 'finished', unpack(byFinish))
-      byId, byFinish = {}, {}
+local function put(prefix, packed)
+  local byId, byFinish, count, at = {}, {}, 0, 1
+  local id, finishedAtMs, goesAtMs, bytes
+  while at <= #packed do
+    id, finishedAtMs, goesAtMs, bytes, at = struct.unpack('>sssI4c0', packed, at)
+    redis.call('SET', prefix .. 'job:' .. id, bytes, 'PXAT', goesAtMs)
+    byId[count + 1], byId[count + 2] = '0', id
+    byFinish[count + 1], byFinish[count + 2] = finishedAtMs, id
+    count = count + 2
+    if count == 1000 or at > #packed then
+      redis.call('ZADD', prefix .. 'jobs', unpack(byId, 1, count))
+      redis.call('ZADD', prefix .. 'finished', unpack(byFinish, 1, count))
+      count = 0
     end
   end
 end
@@ -21,7 +22,7 @@ end
 
 /** KEYS: the job list. ARGV: prefix, then the records. */
 export const PUT_RECORDS = `${PUT}
-put(ARGV[1], 2)
+put(ARGV[1], ARGV[2])
 `;
 
 /**
@@ -31,7 +32,7 @@ put(ARGV[1], 2)
 export const FEED = `${PUT}
 local position = redis.call('GET', KEYS[1]) or ''
 if position ~= ARGV[2] then return position end
-put(ARGV[1], 4)
+put(ARGV[1], ARGV[4])
 redis.call('SET', KEYS[1], ARGV[3])
 return ARGV[3]
 `;

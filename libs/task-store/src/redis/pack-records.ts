@@ -1,0 +1,24 @@
+import type { TaskRecord } from '../task-store.js';
+
+const LENGTH_BYTES = 4;
+
+/**
+ * Records as one argument of a script: the client library takes longer over each argument than Redis over a record. Each has its id, its end and
+ * its expiry as texts that end in a zero, then the length of its bytes, then those.
+ */
+export function packRecords(records: readonly TaskRecord[], keptForMs: number): Buffer {
+  const parts = records.map(({ jobId, finishedAtMs, bytes }) => ({
+    head: `${jobId}\0${String(finishedAtMs)}\0${String(finishedAtMs + keptForMs)}\0`,
+    bytes,
+  }));
+  const size = parts.reduce((sum, { head, bytes }) => sum + Buffer.byteLength(head) + LENGTH_BYTES + bytes.length, 0);
+  const packed = Buffer.allocUnsafe(size);
+  let at = 0;
+  for (const { head, bytes } of parts) {
+    at += packed.write(head, at);
+    at = packed.writeUInt32BE(bytes.length, at);
+    packed.set(bytes, at);
+    at += bytes.length;
+  }
+  return packed;
+}
