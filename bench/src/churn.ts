@@ -31,7 +31,7 @@ export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
     await members.change();
     const perS = Math.round((await mostJobsPerS(cluster.addresses)) / 2);
     await members.change();
-    const load = await LoadUnderTest.start(cluster, 1_000 / perS);
+    const load = await LoadUnderTest.start(cluster, { intervalMs: 1_000 / perS, maxUnanswered: Infinity });
     await pause(WARM_UP_MS);
     const rows: Row[] = [];
     const measure = async (scenario: string, work: () => Promise<void>): Promise<void> => {

@@ -40,7 +40,7 @@ const LOST_AFTER_MS = 60_000;
     const spec = { exec: { command: 'sh', args: ['-c', `echo $SYNOD_JOB_ID >> ${ran}`] } };
     commands = new SteadyLoad({ addresses: cluster.addresses, clients: 1, intervalMs: 500, spec });
     commands.start();
-    const load = await LoadUnderTest.start(cluster, 100);
+    const load = await LoadUnderTest.start(cluster, { intervalMs: 100 });
     await load.servesAgain();
 
     const last = await cluster.leader();

@@ -2,13 +2,15 @@ import { SynodWorker } from '@synod/client';
 import type { Job } from '@synod/client';
 import type { LocalCluster } from './cluster.js';
 import { FreshReads } from './fresh-reads.js';
-import { SteadyLoad } from './steady-load.js';
+import { SteadyLoad, type SteadyLoadOptions } from './steady-load.js';
 
 const CLIENTS = 4;
 const SUBMIT_INTERVAL_MS = 20;
 /** Each coordinator is read from once in so many submissions, and no more often than this: reads only check, they are not the load. */
 const SUBMISSIONS_PER_READ = 1.5;
 const READ_INTERVAL_MS = 30;
+/** Of each client. Without a bound, a busy machine is given more than it can ever answer, and a test of safety would fail for its speed. */
+const MAX_UNANSWERED = 8;
 const CONCURRENT_WAITS = 24;
 
 /** What a run of load came to. */
@@ -27,6 +29,8 @@ export interface LoadOutcome {
   readonly stateHashes: number;
 }
 
+type Pace = Partial<Pick<SteadyLoadOptions, 'intervalMs' | 'maxUnanswered'>>;
+
 const running = new Set<LoadUnderTest>();
 
 /** A steady, light load on a cluster, with reads at every coordinator; its handler runs in this process. */
@@ -40,11 +44,11 @@ export class LoadUnderTest {
 
   private constructor(
     private readonly cluster: LocalCluster,
-    intervalMs: number,
+    { intervalMs = SUBMIT_INTERVAL_MS, maxUnanswered = MAX_UNANSWERED }: Pace,
   ) {
     const { addresses } = cluster;
     const spec = { handler: { handler: 'noop' } };
-    this.load = new SteadyLoad({ addresses, clients: CLIENTS, intervalMs, spec });
+    this.load = new SteadyLoad({ addresses, clients: CLIENTS, intervalMs, maxUnanswered, spec });
     const acknowledged = () => this.load.jobIds;
     const readIntervalMs = Math.max(READ_INTERVAL_MS, SUBMISSIONS_PER_READ * intervalMs);
     this.reads = new FreshReads({ addresses, acknowledged, intervalMs: readIntervalMs });
@@ -73,8 +77,8 @@ export class LoadUnderTest {
   }
 
   /** A test with much else to do takes a longer interval between submissions. */
-  static async start(cluster: LocalCluster, intervalMs = SUBMIT_INTERVAL_MS): Promise<LoadUnderTest> {
-    const load = new LoadUnderTest(cluster, intervalMs);
+  static async start(cluster: LocalCluster, pace: Pace = {}): Promise<LoadUnderTest> {
+    const load = new LoadUnderTest(cluster, pace);
     running.add(load);
     await load.worker.start();
     load.load.start();

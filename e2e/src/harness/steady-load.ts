@@ -15,6 +15,8 @@ export interface SteadyLoadOptions {
   readonly clients: number;
   /** Time between two submissions of all clients together. */
   readonly intervalMs: number;
+  /** A client with this many submissions unanswered leaves out its turn; default: none does. */
+  readonly maxUnanswered?: number;
   readonly spec: JobSpec;
   readonly security?: ClientSecurity;
   readonly token?: string;
@@ -33,6 +35,7 @@ export class SteadyLoad {
   readonly failures: string[] = [];
   private readonly clients: readonly SynodClient[];
   private readonly underWay = new Set<Promise<void>>();
+  private readonly unanswered = new Map<SynodClient, number>();
   private readonly waiters = new Set<() => void>();
   private timer: NodeJS.Timeout | undefined;
   private sent = 0;
@@ -89,6 +92,9 @@ export class SteadyLoad {
     this.sent += 1;
     const client = this.clients[index];
     if (client === undefined) return;
+    const unanswered = (): number => this.unanswered.get(client) ?? 0;
+    if (unanswered() >= (this.options.maxUnanswered ?? Infinity)) return;
+    this.unanswered.set(client, unanswered() + 1);
     const sentAtMs = performance.now();
     const answered = client.submit(this.options.spec).then(
       ({ jobId }) => {
@@ -102,6 +108,9 @@ export class SteadyLoad {
       },
     );
     this.underWay.add(answered);
-    void answered.finally(() => this.underWay.delete(answered));
+    void answered.finally(() => {
+      this.underWay.delete(answered);
+      this.unanswered.set(client, unanswered() - 1);
+    });
   }
 }
