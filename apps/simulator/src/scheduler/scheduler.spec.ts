@@ -2,7 +2,7 @@ import { overridePlan } from '../world.js';
 import { BROKEN_PARTS } from './broken-parts.spec-support.js';
 import { schedulerWorld } from './world.js';
 
-// A run takes a second or two of a processor, and a busy machine gives little of one.
+// A run takes some seconds of a processor, and a busy machine gives little of one.
 jest.setTimeout(300_000);
 
 const world = schedulerWorld();
@@ -65,10 +65,10 @@ describe('the simulated scheduler', () => {
 
 describe('a broken part is found', () => {
   const found: readonly [name: string, firstSeed: number, invariant: string][] = [
-    ['a guard that lets no lease lapse', 13, 'oneLiveHolder: no two live holders'],
-    ['a leader that acknowledges heartbeats without a quorum (P8)', 1, 'P8 no lease is extended by a deposed leader'],
-    ['a leader that counts workers as lost after half the time', 24, 'oneLiveHolder: no two live holders'],
-    ['reports that count whatever their token', 24, 'a report with an old token is refused'],
+    ['a guard that lets no lease lapse', 14, 'oneLiveHolder: no two live holders'],
+    ['a leader that acknowledges heartbeats without a quorum (P8)', 3, 'P8 no lease is extended by a deposed leader'],
+    ['a leader that counts workers as lost after half the time', 26, 'oneLiveHolder: no two live holders'],
+    ['reports that count whatever their token', 25, 'a report with an old token is refused'],
     ['a state machine that forgets idempotency keys', 1, 'one submission for one key'],
     ['reads that ask no quorum (P7)', 1, 'no client is answered by anything but success or try again'],
     ['atMostOnce that is run again', 1, 'atMostOnce never starts twice'],
