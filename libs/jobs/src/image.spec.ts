@@ -93,6 +93,7 @@ class World {
 
   apply(commands: readonly CommandEnvelope[]): void {
     this.log.push(commands);
+    for (const { machine } of this.replicas) machine.prepareChanges(this.log.length % 4);
     const applied = applyToAll(this.replicas, commands);
     for (const { type } of applied?.replies ?? []) this.seen.add(type);
     this.retired.push(...(applied?.retired ?? []));

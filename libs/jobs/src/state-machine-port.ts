@@ -215,10 +215,10 @@ export interface JobsStateMachine extends JobsView {
   /** A version, a colon and 16 hexadecimal digits over the whole active state; equal on replicas with equal `appliedSlot` (I11). */
   stateHash(): string;
   /**
-   * Does a part of what `stateHash` has to do when much has changed: for so many rows at the most. True when nothing is left. It changes no
-   * answer, only how long the next hash takes.
+   * Does a part of what `stateHash` and `takeChanges` have to do when much has changed: for about this many rows. True when nothing is left. It changes no
+   * answer, only how long those two take.
    */
-  settle(atMost: number): boolean;
+  prepareChanges(rowCount: number): boolean;
   /**
    * What changed since the last call, each key once and in no order, with the record as it is now: applied to an image of the
    * state at the last call it gives the image of the state now. On a restored machine: since it was restored. The cost follows

@@ -186,8 +186,8 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.digest();
   }
 
-  settle(atMost: number): boolean {
-    return this.state.settle(atMost);
+  prepareChanges(rowCount: number): boolean {
+    return this.state.prepareChanges(rowCount);
   }
 
   takeChanges(): readonly StateChange[] {

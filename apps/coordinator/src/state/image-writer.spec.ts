@@ -26,9 +26,9 @@ class Harness {
         source: () => ({
           appliedSlot: this.appliedSlot,
           changedCount: this.changed.size,
-          settle: (atMost) => {
+          prepareChanges: (atMost) => {
             this.hashed.push(atMost);
-            return this.hashed.length * atMost >= this.changed.size;
+            return this.hashed.reduce((sum, rows) => sum + rows) >= this.changed.size;
           },
           stateHash: () => `hash-${String(this.appliedSlot)}`,
           takeChanges: (): readonly StateChange[] => {
@@ -129,6 +129,20 @@ describe('image writer', () => {
     written();
     await settled();
     expect(harness.written).toHaveLength(1);
+  });
+
+  it.each([
+    ['once', 1],
+    ['without end, and more quickly than they are prepared at first', Infinity],
+  ])('rows that come while a batch is prepared are not left to its cut: %s', async (_how, bursts) => {
+    const harness = new Harness();
+    for (let turn = 0; harness.hashed.length === 0 || harness.changed.size > 0; turn += 1) {
+      if (turn <= bursts) harness.apply(...Array.from({ length: 40 }, (_, key) => `${turn}.${key}`));
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    await harness.writer.written();
+    const prepared = harness.hashed.reduce((sum, rows) => sum + rows);
+    expect(prepared / harness.writer.stats.lastBatchRecords).toBeGreaterThan(0.85);
   });
 
   it('paused, it ends the batch under way and cuts none; resumed, it goes on', async () => {

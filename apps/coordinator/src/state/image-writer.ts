@@ -5,8 +5,8 @@ import type { ImageChange, ImageStore } from '@synod/storage';
 
 export interface ImageWriterOptions {
   /**
-   * Rows to write that make a batch at once: the changed ones, and those that share a record with them. Taking them holds the event loop, for
-   * about 2 µs each. More write less: most jobs that have ended by then are never written.
+   * Rows to write that make a batch at once: the changed ones, and those that share a record with them. More write less:
+   * most jobs that have ended by then are never written.
    */
   readonly maxChanges: number;
   /** Otherwise a batch is cut this long after the first change. It bounds what a restart replays. */
@@ -29,8 +29,8 @@ export interface ImageSource {
   readonly appliedSlot: Slot;
   /** Records that changed since changes were last taken. */
   readonly changedCount: number;
-  /** Prepares the state hash, for so many rows at the most; true when nothing is left. */
-  settle(atMost: number): boolean;
+  /** Prepares the state hash and the changes, for about this many rows; true when nothing is left. */
+  prepareChanges(rowCount: number): boolean;
   takeChanges(): readonly StateChange[];
   stateHash(): string;
 }
@@ -66,6 +66,8 @@ export interface ImageWriterStats {
   /** Longest that a cut held the event loop. */
   readonly longestCutMs: number;
 }
+
+const SLICE_GROWTH = 0.02;
 
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
@@ -176,7 +178,7 @@ export class ImageWriter {
 
   private async write(): Promise<void> {
     const { clock, source, store, flushed, failed, prepared } = this.modules;
-    await this.settle();
+    await this.prepare();
     const startedMs = clock.monotonicMs();
     const state = source();
     const slot = state.appliedSlot;
@@ -199,12 +201,14 @@ export class ImageWriter {
     flushed(slot);
   }
 
-  /** What changes meanwhile is left to the cut: it is little. */
-  private async settle(): Promise<void> {
-    const { hashSlice } = this.options;
-    const source = this.modules.source();
-    for (let left = source.changedCount; left > hashSlice && !source.settle(hashSlice); left -= hashSlice) {
-      await this.modules.rest();
+  /** Also rows that come meanwhile: in a burst they are most. Slices grow, so that this ends however quickly rows come. */
+  private async prepare(): Promise<void> {
+    const { source, rest } = this.modules;
+    for (let done = 0; ;) {
+      const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
+      done += slice;
+      if (done >= source().changedCount || source().prepareChanges(slice)) return;
+      await rest();
     }
   }
 

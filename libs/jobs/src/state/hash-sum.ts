@@ -11,15 +11,15 @@ export class HashSum {
   private b = 0;
   private readonly lanes = new HashLanes();
 
-  /** The row's term is that of its present state. */
-  add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
-    const { a, b } = this.hashOf(kind, row);
+  /** The row's term is that of its present value. */
+  add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Row, value: Value): void {
+    const { a, b } = this.hashOf(kind, value);
     this.replace(row, a, b);
   }
 
   /** Adds the row's hash without a note in the row. */
   mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
-    const { a, b } = this.hashOf(kind, row);
+    const { a, b } = this.hashOf(kind, kind.valueOf(row));
     this.a = (this.a + a) | 0;
     this.b = (this.b + b) | 0;
   }
@@ -38,8 +38,8 @@ export class HashSum {
     return stateHashOf(lanes.finish());
   }
 
-  private hashOf<Entry extends Row, Value>({ letter, shape, valueOf }: RowKind<Entry, Value>, row: Entry): HashLanes {
-    shape.mix(this.lanes.begin(letter.charCodeAt(0)), valueOf(row));
+  private hashOf<Entry extends Row, Value>({ letter, shape }: RowKind<Entry, Value>, value: Value): HashLanes {
+    shape.mix(this.lanes.begin(letter.charCodeAt(0)), value);
     return this.lanes.finish();
   }
 }

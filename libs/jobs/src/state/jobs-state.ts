@@ -69,8 +69,10 @@ export class JobsState {
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
   };
-  private readonly allRows: readonly Pick<RowTable, 'settle' | 'take' | 'records' | 'addAllTo' | 'changedCount'>[] =
-    Object.values(this.rows);
+  private readonly allRows: readonly Pick<
+    RowTable,
+    'settle' | 'prepare' | 'take' | 'records' | 'addAllTo' | 'changedCount'
+  >[] = Object.values(this.rows);
 
   readonly specs = new SharedSpecs();
   readonly timers = new TimerIndex();
@@ -196,9 +198,9 @@ export class JobsState {
     return count;
   }
 
-  settle(atMost: number): boolean {
-    let left = atMost;
-    for (const rows of this.allRows) left -= rows.settle(left);
+  prepareChanges(rowCount: number): boolean {
+    let left = rowCount;
+    for (const rows of this.allRows) left -= rows.prepare(left);
     return left > 0;
   }
 

@@ -111,9 +111,19 @@ describe('rows', () => {
     expect(new Table().rows.restore(1, value, ({ name, size }) => new Note(name, size))).toBe(false);
   });
 
+  it('that were prepared are not read again for the hash or the image', () => {
+    const table = new Table();
+    table.add(...'abcdefghij'.split(''));
+    expect([4, 4, 4, 4].map((rows) => table.rows.prepare(rows))).toEqual([4, 4, 2, 0]);
+    const valueOf = jest.spyOn(KIND, 'valueOf');
+    expect(table.take()).toHaveLength(3);
+    expect(valueOf).not.toHaveBeenCalled();
+    valueOf.mockRestore();
+  });
+
   it('are the same by image, by hash and by count after any changes, and go on so when they are restored', () => {
     const step = fc.record({
-      do: fc.constantFrom('add', 'add', 'change', 'remove', 'remove', 'settle', 'take', 'restore'),
+      do: fc.constantFrom('add', 'add', 'change', 'remove', 'remove', 'prepare', 'take', 'restore'),
       pick: fc.nat(),
     });
     fc.assert(
@@ -132,7 +142,7 @@ describe('rows', () => {
             table.rows.remove(note);
             notes.splice(place, 1);
           }
-          if (it.do === 'settle') expect(table.rows.settle(2)).toBeLessThanOrEqual(2);
+          if (it.do === 'prepare') expect(table.rows.prepare(2)).toBeLessThan(2 + KIND.rowsPerPage);
           if (it.do === 'take' || it.do === 'restore') {
             const atMost = table.rows.changedCount;
             expect(table.take().length).toBeLessThanOrEqual(atMost);

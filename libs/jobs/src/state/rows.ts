@@ -68,6 +68,8 @@ export class Page {
   isChanged = false;
   /** The image has a record of it: its end has to be told. */
   isImaged = false;
+  /** Values of its rows for the next image, all hashed; dropped when one changes. */
+  prepared: readonly unknown[] | undefined = undefined;
 
   constructor(readonly number: number) {}
 }
@@ -79,6 +81,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private lastNumber = 0;
   private changed: Page[] = [];
   private changedRows = 0;
+  /** Of those that changed, from the first on. Each is prepared once: what changes again may never stop. */
+  private preparedPages = 0;
 
   constructor(
     private readonly kind: RowKind<Entry, Value>,
@@ -129,7 +133,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     }
     row.page = undefined;
     if (page.isChanged) this.changedRows -= 1;
-    else this.changePage(page);
+    this.changePage(page);
     if (page.rows.length === 0 && page !== this.open) this.pages.delete(page.number);
   }
 
@@ -145,24 +149,37 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     for (const it of readAll(this.kind.shape, column, size as number)) {
       const row = make(it);
       this.put(page, row);
-      this.sum.add(this.kind, row);
+      this.hash(row, this.kind.valueOf(row));
     }
     return true;
   }
 
-  /** Brings the state hash up to date for so many rows at the most. Gives how many there were. */
-  settle(atMost = Infinity): number {
-    let settled = 0;
-    for (const { rows } of this.changed) {
-      for (const row of rows) {
-        if (!row.isChanged) continue;
-        if (settled === atMost) return settled;
-        row.isChanged = false;
-        this.sum.add(this.kind, row as Entry);
-        settled += 1;
-      }
+  /** Brings the state hash up to date. */
+  settle(): void {
+    for (const { rows, prepared } of this.changed) {
+      if (prepared !== undefined) continue;
+      for (const row of rows) if (row.isChanged) this.hash(row, this.kind.valueOf(row as Entry));
     }
-    return settled;
+  }
+
+  /** Does the work of `settle` and `take` for the next changed pages, until it has done `wanted` rows. Gives how many it did. */
+  prepare(wanted: number): number {
+    let done = 0;
+    while (done < wanted && this.preparedPages < this.changed.length) {
+      const page = this.changed[this.preparedPages++] as Page;
+      page.prepared = page.rows.map((row) => {
+        const value = this.kind.valueOf(row as Entry);
+        if (row.isChanged) this.hash(row, value);
+        return value;
+      });
+      done += page.rows.length;
+    }
+    return done;
+  }
+
+  private hash(row: Row, value: Value): void {
+    row.isChanged = false;
+    this.sum.add(this.kind, row, value);
   }
 
   /** What changed since the last call; the state hash is up to date. */
@@ -172,9 +189,11 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       if (page.rows.length > 0) changes.push(this.recordOf(page));
       else if (page.isImaged) changes.push({ key: imageKey(this.kind.letter, page.number), value: undefined });
       page.isImaged = page.rows.length > 0;
+      page.prepared = undefined;
     }
     this.changed = [];
     this.changedRows = 0;
+    this.preparedPages = 0;
   }
 
   /** All pages as an image has them, by number. */
@@ -189,9 +208,9 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   /** The rows as they are now, written when the record is read: ten thousand at once would hold up everything else. */
-  private recordOf({ number, rows }: Page): StateRecord {
+  private recordOf({ number, rows, prepared }: Page): StateRecord {
     const { letter, shape, valueOf } = this.kind;
-    const values = (rows as Entry[]).map(valueOf);
+    const values = (prepared as readonly Value[] | undefined) ?? (rows as Entry[]).map(valueOf);
     return {
       key: imageKey(letter, number),
       get value() {
@@ -217,6 +236,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   }
 
   private changePage(page: Page): void {
+    page.prepared = undefined;
     if (page.isChanged) return;
     page.isChanged = true;
     this.changed.push(page);
