@@ -77,6 +77,7 @@ const NEVER_SENT = /No connection established|Name resolution failed|Waiting for
 export function mayBeDone({ code, facts, message }: SynodClientError): boolean {
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (
-    !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CONNECT_TIMEOUT'].includes(facts.reason) && !NEVER_SENT.test(message)
+    !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(facts.reason) &&
+    !NEVER_SENT.test(message)
   );
 }

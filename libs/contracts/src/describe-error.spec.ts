@@ -21,6 +21,7 @@ const requests: [RequestRefusal, string][] = [
   [{ code: 'notLeader', leaderId: '' }, 'FAILED_PRECONDITION NOT_LEADER'],
   [{ code: 'outcomeUnknown' }, 'UNAVAILABLE OUTCOME_UNKNOWN'],
   [{ code: 'shuttingDown' }, 'UNAVAILABLE SHUTTING_DOWN'],
+  [{ code: 'catchingUp' }, 'UNAVAILABLE CATCHING_UP'],
   [{ code: 'diskFull' }, 'UNAVAILABLE DISK_FULL'],
   [{ code: 'deadlineExceeded' }, 'DEADLINE_EXCEEDED DEADLINE_EXCEEDED'],
   [{ code: 'jobUnknown', jobId: 'j' }, 'NOT_FOUND JOB_UNKNOWN'],

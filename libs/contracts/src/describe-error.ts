@@ -285,6 +285,8 @@ function describeUnready(refusal: Unready): StatusDescription {
       );
     case 'shuttingDown':
       return status('UNAVAILABLE', 'SHUTTING_DOWN', 'This coordinator is stopping: ask another one.');
+    case 'catchingUp':
+      return status('UNAVAILABLE', 'CATCHING_UP', 'This coordinator is still joining its cluster: ask another one.');
     case 'diskFull':
       return status(
         'UNAVAILABLE',

@@ -48,6 +48,8 @@ export type RequestRefusal =
   | { readonly code: 'shuttingDown' }
   /** This coordinator can write nothing, and so answers nothing; others can. */
   | { readonly code: 'diskFull' }
+  /** This coordinator has just joined, and doesn't have the state yet. */
+  | { readonly code: 'catchingUp' }
   | { readonly code: 'deadlineExceeded' }
   | { readonly code: 'jobUnknown'; readonly jobId: string }
   | { readonly code: 'workerUnknown'; readonly workerId: string }

@@ -18,7 +18,7 @@ class TestGate {
   serving = false;
   diskIsFull = false;
   readonly gate = new ReadGate({
-    diskIsFull: () => this.diskIsFull,
+    refusal: () => (this.diskIsFull ? 'diskFull' : undefined),
     timers: this.clock,
     serving: () => this.serving,
     readHere: () => ask(this.here),

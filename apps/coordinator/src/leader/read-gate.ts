@@ -4,8 +4,8 @@ import { RequestRefusedError } from '@synod/contracts';
 
 export interface ReadGateModules {
   readonly timers: Timers;
-  /** Nothing is applied here, and no read would ever pass. */
-  readonly diskIsFull: () => boolean;
+  /** Why no read would pass here soon; undefined when one would. */
+  readonly refusal: () => 'diskFull' | 'catchingUp' | 'shuttingDown' | undefined;
   /** This node leads and serves. */
   readonly serving: () => boolean;
   /** Quorum-confirmed read point of this leader. */
@@ -46,10 +46,10 @@ export class ReadGate {
     return this.asking.size + this.gathering.size;
   }
 
-  /** Resolves when the local state may be read. Rejects with `noLeader` when no leader confirmed in time, `overloaded`, `diskFull`, `shuttingDown`. */
+  /** Resolves when the local state may be read. Rejects with `noLeader` when no leader confirmed in time, `overloaded`, or the `refusal`. */
   pass(patienceMs: number): Promise<void> {
-    if (this.stopped) return Promise.reject(new RequestRefusedError({ code: 'shuttingDown' }));
-    if (this.modules.diskIsFull()) return Promise.reject(new RequestRefusedError({ code: 'diskFull' }));
+    const code = this.stopped ? 'shuttingDown' : this.modules.refusal();
+    if (code !== undefined) return Promise.reject(new RequestRefusedError({ code }));
     if (this.waitingCount >= MAX_WAITING) {
       return Promise.reject(new RequestRefusedError({ code: 'overloaded', retryAfterMs: RETRY_AFTER_MS }));
     }

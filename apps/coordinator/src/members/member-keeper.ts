@@ -28,7 +28,7 @@ const RETRY_MS = 20;
 /** A change is a round trip or two; with less patience one would be reported that still happens. */
 const CHANGE_PATIENCE_MS = 10_000;
 /** A member that joins gets its vote when no more than this is missing in its log: it has it before the next answer. */
-const CAUGHT_UP_SLOTS = 200;
+export const CAUGHT_UP_SLOTS = 200;
 
 /** The leader's part in who is a member: lets coordinators join and leave, and gives those their vote that have caught up. */
 export class MemberKeeper {

@@ -14,9 +14,10 @@ import { LeaderLink } from '../leader/leader-link.js';
 import type { ForwardCall } from '../leader/leader-link.js';
 import { FeatureLevels } from '../leader/feature-levels.js';
 import { LeadershipBoard } from '../leader/leadership-board.js';
-import { ReadGate } from '../leader/read-gate.js';
+import { ReadGate, type ReadGateModules } from '../leader/read-gate.js';
 import { StampClock } from '../leader/stamp-clock.js';
 import { membersOf } from '../members/roster.js';
+import { whyTurnAway } from '../members/turn-away.js';
 import type { Roster } from '../members/roster.js';
 import { LogTrimmer } from '../replica/log-trimmer.js';
 import { NodeHealth } from '../replica/node-health.js';
@@ -103,8 +104,8 @@ export function buildReplication(modules: ReplicationModules): Replication {
       gateway.routeChanged(leaderLinkRoute(link));
     },
   });
-  const diskIsFull = (): boolean => modules.diskLevel() === 'full';
-  const propose = proposer(gateway, state, diskIsFull);
+  const refusal: Refusal = () => refusalOf(modules, host);
+  const propose = proposer(gateway, state, refusal);
   const host = buildHost(modules, health, {
     applied: (slot, entry, proposalIds) => {
       state.apply(slot, entry);
@@ -122,7 +123,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     },
   });
   const { stampClock, proposals } = buildProposals(modules, { state, host, board });
-  const reads = buildReads(timers, { state, host, link, board }, diskIsFull);
+  const reads = buildReads(timers, { state, host, link, board }, refusal);
   const behind = buildBehind(modules, { state, host, link, propose });
   state.onApplied((applied, envelopes) => {
     for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
@@ -180,13 +181,19 @@ function buildProposals(
   return { stampClock, proposals: new LeaderProposals({ clock: stampClock, stamp: stampCommand, propose }) };
 }
 
+type Refusal = ReadGateModules['refusal'];
+
+function refusalOf({ diskLevel, roster }: ReplicationModules, host: ReplicaHost): ReturnType<Refusal> {
+  return diskLevel() === 'full' ? 'diskFull' : whyTurnAway(roster.get(roster.selfId), () => host.status());
+}
+
 function buildReads(
   timers: Timers,
   { state, host, link, board }: Pick<Replication, 'state' | 'host' | 'link' | 'board'>,
-  diskIsFull: () => boolean,
+  refusal: Refusal,
 ): ReadGate {
   return new ReadGate({
-    ...{ timers, diskIsFull },
+    ...{ timers, refusal },
     serving: () => host.serving,
     readHere: () => host.read(),
     readAtLeader: () => link.readIndex(),
@@ -199,9 +206,11 @@ function buildReads(
  * A member of an older version stops at a command that it can't read: one above the group's level stays out of the log. On a full disk nothing is
  * applied, and no reply would ever be found.
  */
-function proposer(gateway: CommandGateway, state: ReplicatedState, diskIsFull: () => boolean): Replication['propose'] {
+function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
-    if (diskIsFull()) return Promise.reject(new RequestRefusedError({ code: 'diskFull' }));
+    const code = refusal();
+    // Only submissions are sent on to others: this member's own commands have no other way.
+    if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const [needed, level] = [neededFeatureLevel(command), state.view.featureLevel];
     if (needed <= level) return gateway.propose(command, options);
     return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
