@@ -18,6 +18,8 @@ const CHANGE_EVERY_MS = 10_000;
 const KILL_EVERY_MS = 15_000;
 /** Kills without any change, for comparison: as many as of the leader and of others. */
 const PLAIN_KILLS = 20;
+/** At each place. Reads come on top of the load, which is to stay near half of what the cluster carries. */
+const READ_EVERY_MS = 500;
 const WARM_UP_MS = 5_000;
 
 /**
@@ -31,7 +33,11 @@ export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
     await members.change();
     const perS = Math.round((await mostJobsPerS(cluster.addresses)) / 2);
     await members.change();
-    const load = await LoadUnderTest.start(cluster, { intervalMs: 1_000 / perS, maxUnanswered: Infinity });
+    const load = await LoadUnderTest.start(cluster, {
+      intervalMs: 1_000 / perS,
+      maxUnanswered: Infinity,
+      readEveryMs: READ_EVERY_MS,
+    });
     await pause(WARM_UP_MS);
     const rows: Row[] = [];
     const measure = async (scenario: string, work: () => Promise<void>): Promise<void> => {

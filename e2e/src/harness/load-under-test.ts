@@ -29,7 +29,7 @@ export interface LoadOutcome {
   readonly stateHashes: number;
 }
 
-type Pace = Partial<Pick<SteadyLoadOptions, 'intervalMs' | 'maxUnanswered'>>;
+type Pace = Partial<Pick<SteadyLoadOptions, 'intervalMs' | 'maxUnanswered'>> & { readonly readEveryMs?: number };
 
 const running = new Set<LoadUnderTest>();
 
@@ -44,13 +44,13 @@ export class LoadUnderTest {
 
   private constructor(
     private readonly cluster: LocalCluster,
-    { intervalMs = SUBMIT_INTERVAL_MS, maxUnanswered = MAX_UNANSWERED }: Pace,
+    { intervalMs = SUBMIT_INTERVAL_MS, maxUnanswered = MAX_UNANSWERED, readEveryMs = READ_INTERVAL_MS }: Pace,
   ) {
     const { addresses } = cluster;
     const spec = { handler: { handler: 'noop' } };
     this.load = new SteadyLoad({ addresses, clients: CLIENTS, intervalMs, maxUnanswered, spec });
     const acknowledged = () => this.load.jobIds;
-    const readIntervalMs = Math.max(READ_INTERVAL_MS, SUBMISSIONS_PER_READ * intervalMs);
+    const readIntervalMs = Math.max(readEveryMs, SUBMISSIONS_PER_READ * intervalMs);
     this.reads = new FreshReads({ addresses, acknowledged, intervalMs: readIntervalMs });
     this.worker = new SynodWorker({
       addresses,

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-const LOOK_EVERY_MS = 50;
+/** A look that took long met a busy machine, and made it busier: the pause after it is longer. */
+const PAUSE_MS = { least: 50, most: 300, perMsOfLook: 4 };
 const DEFAULT_LIMIT_MS = 30_000;
 
 /**
@@ -15,6 +16,7 @@ export async function until<T>(
   const deadline = Date.now() + limitMs;
   let cause: unknown;
   while (Date.now() < deadline) {
+    const lookedAt = Date.now();
     try {
       const found = await look();
       if (found !== undefined) return found;
@@ -22,7 +24,7 @@ export async function until<T>(
     } catch (error) {
       cause = error;
     }
-    await pause(LOOK_EVERY_MS);
+    await pause(Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_MS.perMsOfLook * (Date.now() - lookedAt))));
   }
   throw new Error(`waited ${String(limitMs)} ms in vain for ${what}`, { cause });
 }
