@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LocalCluster } from '@synod/e2e';
+import { LocalCluster, until } from '@synod/e2e';
 import { imagesWritten, submitSeparate } from './backlog/separate-jobs.js';
 import { longestHoldMs } from './event-loop.js';
 import { quantile, timed } from './report.js';
@@ -61,7 +61,7 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     ownDisk = diskInMemory(cluster.dataOf(NEW_MEMBER));
     await during('a lost member replaced', async () => {
       await cluster.joinCoordinator(NEW_MEMBER, lost);
-      await cluster.voters(...others, NEW_MEMBER);
+      await until(`${NEW_MEMBER} has its vote`, () => hasVote(cluster), LIMIT_MS);
     });
     await load.stop();
 
@@ -73,6 +73,11 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     await cluster.stop();
     ownDisk();
   }
+}
+
+async function hasVote(cluster: LocalCluster): Promise<true | undefined> {
+  const { members } = await cluster.status();
+  return members.some(({ id, learner }) => id === NEW_MEMBER && !learner) || undefined;
 }
 
 /** The new member would have a disk of its own, too: here it writes to memory, where there is room. Gives what takes it away. */
