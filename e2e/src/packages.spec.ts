@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
-import { AppProcess } from './harness/processes.js';
+import { AppProcess, ownEnv } from './harness/processes.js';
 import { freePorts, ROOT, runToEnd } from './index.js';
 import type { Finished } from './index.js';
 import { FOLLOWED } from './harness/pages.js';
@@ -56,7 +56,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'synod-packages-'));
-    env = { ...process.env, npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
+    env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
     const installed = await command('npm', ['install', '--no-audit', '--no-fund', archive('client'), archive('cli')]);
     expect(installed).toMatchObject({ status: 0 });
   });

@@ -1,6 +1,6 @@
 import { LocalCluster, mountMissing, SmallDisk, until } from './index.js';
 import { FOLLOWED } from './harness/pages.js';
-import { appMain } from './harness/processes.js';
+import { appMain, ownEnv } from './harness/processes.js';
 import { SnippetRun, type Arrange } from './harness/snippets.js';
 
 const DISK_MIB = 512;
@@ -20,7 +20,7 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     const synod = `${process.execPath} ${JSON.stringify(appMain('cli'))}`;
     run = new SnippetRun({
       directory: cluster.directory,
-      env: { ...process.env, SYNOD_ADDRESS: cluster.addresses.join(',') },
+      env: { ...ownEnv(), SYNOD_ADDRESS: cluster.addresses.join(',') },
       prelude: `synod() { ${synod} "$@"; }`,
     });
   });

@@ -8,7 +8,7 @@ import { resultOf, SynodClient, workflow } from '@synod/client';
 import type { Job, JobFilter } from '@synod/client';
 import { LocalCluster } from './harness/cluster.js';
 import { FOLLOWED } from './harness/pages.js';
-import { ROOT } from './harness/processes.js';
+import { ROOT, ownEnv } from './harness/processes.js';
 import { SnippetRun } from './harness/snippets.js';
 
 const EXAMPLES = join(ROOT, 'examples/workflows');
@@ -109,7 +109,7 @@ describe('examples/workflows', () => {
 });
 
 it('the manual can be followed', async () => {
-  const env = { ...process.env, SYNOD_ADDRESS: cluster.addresses.join() };
+  const env = { ...ownEnv(), SYNOD_ADDRESS: cluster.addresses.join() };
   const prelude = `synod() { "${process.execPath}" "${ROOT}/dist/apps/cli/main.cjs" "$@"; }`;
   const run = new SnippetRun({ directory: cluster.directory, env, prelude });
   expect(await run.follow(FOLLOWED['workflow-files.spec.ts'][0])).toBe(1);

@@ -32,13 +32,13 @@ export class Step {
   }
 
   /** Each test counts. */
-  async jest(config, args) {
+  async jest(config, args, env = {}) {
     const folder = mkdtempSync(join(tmpdir(), 'synod-test-'));
     const json = join(folder, 'results.json');
     const all = ['--config', config, '--json', '--outputFile', json, '--passWithNoTests', ...args];
     try {
       // What jest prints for people goes to stderr; stdout repeats the file of results.
-      const { status } = await this.#run(join(ROOT, 'node_modules/jest/bin/jest.js'), all, { stdout: false });
+      const { status } = await this.#run(join(ROOT, 'node_modules/jest/bin/jest.js'), all, { stdout: false, env });
       if (existsSync(json)) this.results.addJest(readJson(json), status);
       else this.results.fail(`jest ${config}: ended with status ${status} and no results`);
     } finally {

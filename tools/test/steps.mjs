@@ -29,8 +29,7 @@ export const STEPS = {
   build: (step) => step.projects('build', BUILT),
   lint,
   typecheck: (step) => step.program('tsc --build', 'node_modules/@typescript/native/bin/tsc', ['--build']),
-  unit: (step, filters) =>
-    step.jest('jest.config.cjs', [`--maxWorkers=${availableParallelism()}`, '--testTimeout=60000', ...filters]),
+  unit,
   simulation,
   mutants: async (step) => {
     await step.program('mutants: anchors', 'tools/mutants.mjs', ['--anchors']);
@@ -61,6 +60,12 @@ async function lint(step) {
   await step.program('oxlint', 'node_modules/oxlint/bin/oxlint', folders);
   const args = ['--config', 'tools/eslint/whole.config.mjs', ...folders];
   await step.program('eslint', 'node_modules/eslint/bin/eslint.js', args, NX_ENV);
+}
+
+function unit(step, filters) {
+  const args = [`--maxWorkers=${availableParallelism()}`, '--testTimeout=60000', ...filters];
+  // They call nothing outside, and each Node process that they start would read these certificates.
+  return step.jest('jest.config.cjs', args, { NODE_EXTRA_CA_CERTS: undefined });
 }
 
 async function simulation(step) {

@@ -143,6 +143,6 @@ export function runToEnd(
 }
 
 /** Our programs call nothing outside. With further authorities to trust, Node reads all that it knows at each start. */
-function ownEnv(): NodeJS.ProcessEnv {
+export function ownEnv(): NodeJS.ProcessEnv {
   return { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 }
