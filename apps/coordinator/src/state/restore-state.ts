@@ -10,8 +10,6 @@ export interface RestoreModules<Record = ImageRecord> {
 
 /** How long the event loop is held at once: heartbeats and polls of this node must go on meanwhile. */
 const SLICE_MS = 4;
-/** Records between two looks at the clock. */
-const RECORDS_PER_LOOK = 32;
 
 /**
  * A state machine from the records of an image or a snapshot, in slices. Rejects with `imageDamaged` when they are not those of the
@@ -26,8 +24,8 @@ export async function restoreState<Record>(
   const restore = begin(of.slot);
   let sliceEndMs = clock.monotonicMs() + SLICE_MS;
   for await (const chunk of chunks) {
-    for (let from = 0; from < chunk.length; from += RECORDS_PER_LOOK) {
-      restore.add(chunk.slice(from, from + RECORDS_PER_LOOK).map(decode));
+    for (const record of chunk) {
+      restore.add([decode(record)]);
       if (clock.monotonicMs() < sliceEndMs) continue;
       await new Promise((resolve) => setImmediate(resolve));
       sliceEndMs = clock.monotonicMs() + SLICE_MS;

@@ -40,10 +40,12 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
 class DeclaredRecord implements Shape<AnyRecord> {
   private readonly all: readonly Field[];
   private readonly rowOf: RowMaker;
+  readonly mix: Shape<AnyRecord>['mix'];
 
   constructor(readonly fields: Fields) {
     this.all = Object.entries(fields).map(([name, shape]) => ({ name, shape, ...accessTo(name) }));
     this.rowOf = rowMaker(fields);
+    this.mix = mixer(fields);
   }
 
   write(values: readonly AnyRecord[]): unknown {
@@ -62,10 +64,6 @@ class DeclaredRecord implements Shape<AnyRecord> {
     return rows;
   }
 
-  mix(lanes: HashLanes, value: AnyRecord): void {
-    for (const { valueOf, shape } of this.all) shape.mix(lanes, valueOf(value));
-  }
-
   equal(left: AnyRecord, right: AnyRecord): boolean {
     return left === right || this.all.every(({ valueOf, shape }) => shape.equal(valueOf(left), valueOf(right)));
   }
@@ -73,7 +71,7 @@ class DeclaredRecord implements Shape<AnyRecord> {
 
 type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRecord;
 
-// Functions made of text, so that each has the names of its fields in it: V8 then knows where they lie, which makes encoding and decoding several
+// Functions made of text, so that each has the names of its fields in it: V8 then knows where they lie, which makes encoding, decoding and hashing several
 // times as quick. The names are those of declarations in this library.
 /* eslint-disable no-restricted-globals */
 /* oxlint-disable typescript/no-implied-eval */
@@ -84,6 +82,13 @@ function accessTo(name: string): Pick<Field, 'columnOf' | 'valueOf'> {
     columnOf: new Function('values', `return values.map((value) => ${field})`) as Field['columnOf'],
     valueOf: new Function('value', `return ${field}`) as Field['valueOf'],
   };
+}
+
+function mixer(fields: Fields): Shape<AnyRecord>['mix'] {
+  const names = Object.keys(fields);
+  const calls = names.map((name, at) => `shape${at}.mix(lanes, value[${JSON.stringify(name)}]);`);
+  const make = new Function(...names.map((_, at) => `shape${at}`), `return (lanes, value) => { ${calls.join(' ')} }`);
+  return (make as (...shapes: unknown[]) => Shape<AnyRecord>['mix'])(...Object.values(fields));
 }
 
 /** A column with one cell has it for all rows. */
