@@ -99,7 +99,7 @@ describe('image writer', () => {
     await new Promise((resolve) => setImmediate(resolve));
     harness.apply('late');
     await harness.writer.written();
-    expect(harness.hashed).toEqual([10, 10]);
+    expect(harness.hashed).toEqual([10, 10, 10]);
     expect(harness.written).toMatchObject([{ slot: 2 }]);
     expect(keysOf(harness.written[0])).toContain('late');
   });

@@ -207,7 +207,7 @@ export class ImageWriter {
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      if (done >= source().changedCount || source().prepareChanges(slice)) return;
+      if (source().changedCount <= slice || source().prepareChanges(slice)) return;
       await rest();
     }
   }
