@@ -1,3 +1,4 @@
+import { whyTurnAway } from '../members/turn-away.js';
 import { isHeard } from '../replica/fitness.js';
 import { hearsMajority } from '../services/member-status.js';
 import type { OwnStatus } from '../services/member-status.js';
@@ -31,7 +32,7 @@ export function liveness(modules: HealthModules): Health {
 /** Whether requests may be sent here: it knows a leader, has its state, and can write. */
 export function readiness(modules: HealthModules): Health {
   const own = modules.own();
-  return outcome([processCheck(modules), leaderCheck(modules, own), stateCheck(own), diskCheck(own)]);
+  return outcome([processCheck(modules), leaderCheck(modules, own), stateCheck(modules, own), diskCheck(own)]);
 }
 
 function outcome(checks: readonly HealthCheck[]): Health {
@@ -72,11 +73,15 @@ function hears({ replica, nowMs }: OwnStatus, leader: string): boolean {
   return replica?.peers.some((peer) => peer.nodeId === leader && isHeard(peer, nowMs)) === true;
 }
 
-function stateCheck({ replica, snapshot, appliedSlot }: OwnStatus): HealthCheck {
+function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appliedSlot }: OwnStatus): HealthCheck {
   const name = 'state';
   if (replica === undefined) return { name, ok: false, message: 'the state is being loaded' };
   if (replica.needsSnapshot || replica.installingSnapshot || snapshot !== undefined) {
     return { name, ok: false, message: 'the state waits for a snapshot of another coordinator' };
+  }
+  const self = replica.set.members.find(({ nodeId }) => nodeId === coordinatorId);
+  if (whyTurnAway(self, () => replica) !== undefined) {
+    return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and catches up' };
   }
   return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };
 }
