@@ -314,7 +314,7 @@ function submissionOf({ requestId, idempotencyKey, units }: Batch, submitter: st
 /** Of all texts and buffers in it; text counts as it would with three bytes a character, the most there is for one of UTF-16. */
 function textBytes(value: unknown): number {
   if (typeof value === 'string') return 3 * value.length;
-  if (value instanceof Uint8Array) return value.byteLength;
+  if (ArrayBuffer.isView(value)) return value.byteLength;
   if (typeof value !== 'object' || value === null) return 8;
   let bytes = 8;
   for (const key in value) bytes += key.length + textBytes((value as Record<string, unknown>)[key]);
