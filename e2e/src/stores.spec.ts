@@ -73,7 +73,10 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
       const endsAt = Date.now() + CATCH_UP_MS;
       await until('all jobs are in Redis', async () => (await inRedis()) >= outcome.acknowledged || undefined);
       expect([Date.now() < endsAt, await inRedis()]).toEqual([true, outcome.acknowledged]);
-      await until('all is well', async () => (await problems()).length === 0 || undefined);
+      await until('all is well', async () => {
+        expect(await problems()).toEqual([]);
+        return true;
+      });
     },
     120_000 + OUTAGE_MS,
   );

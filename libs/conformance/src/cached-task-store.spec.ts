@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { cacheRecords, openRedisTaskStore } from '@synod/task-store';
 import { findServer, memcachedKind, RealServer, redisKind } from './real-server.js';
 import { taskStoreConformance } from './task-store-conformance.js';
@@ -57,6 +58,17 @@ if (missing.length > 0) {
     expect([lost > 200, lost < 400, await readAll()]).toEqual([true, true, lost]);
     expect(store.cacheProblem()).toContain(`127.0.0.1:${String(caches[1]?.port)}`);
     await caches[1]?.start();
+    await store.close();
+  });
+
+  test('servers that are back are said to be well, though nothing is read', async () => {
+    const { store } = open('back');
+    await Promise.all(caches.map((cache) => cache.kill()));
+    await store.getRecord('a');
+    expect(store.cacheProblem()).not.toBe('');
+    await Promise.all(caches.map((cache) => cache.start()));
+    for (let looks = 0; looks < 400 && store.cacheProblem() !== ''; looks += 1) await pause(50);
+    expect(store.cacheProblem()).toBe('');
     await store.close();
   });
 

@@ -6,7 +6,7 @@ type Waiter = (value: Buffer | undefined) => void;
 
 /** Whoever waits for longer is better served by the store behind the cache. */
 const PATIENCE_MS = 100;
-/** A server that failed is left alone for so long. */
+/** A server that failed is left alone this long, then asked whether it is back. */
 const REST_MS = 1_000;
 /** What a slow server may leave in memory. */
 const MAX_UNSENT_BYTES = 16 * 2 ** 20;
@@ -18,7 +18,8 @@ const LINE_END = '\r\n';
  */
 export class MemcachedConnection {
   private socket: Socket | undefined;
-  private failedAtMs = -Infinity;
+  /** Set while the server is left alone, and after `close`. */
+  private rest: NodeJS.Timeout | undefined;
   private received: Buffer = Buffer.alloc(0);
   /** In the order of their questions, which is that of the answers. */
   private waiters: Waiter[] = [];
@@ -49,11 +50,12 @@ export class MemcachedConnection {
 
   close(): void {
     this.drop('closed');
+    clearTimeout(this.rest);
   }
 
   /** False when nobody would answer. */
   private write(data: string | Buffer): boolean {
-    if (this.socket === undefined && performance.now() - this.failedAtMs < REST_MS) return false;
+    if (this.rest !== undefined) return false;
     this.socket ??= this.open();
     if (this.socket.writableLength > MAX_UNSENT_BYTES) return false;
     this.socket.write(data);
@@ -64,7 +66,6 @@ export class MemcachedConnection {
     const socket = connect({ ...this.server, noDelay: true });
     this.received = Buffer.alloc(0);
     socket.unref();
-    socket.on('connect', () => (this.problem = ''));
     socket.on('data', (data) => this.take(data));
     const ended = (reason: string): void => {
       if (this.socket === socket) this.drop(reason);
@@ -90,6 +91,7 @@ export class MemcachedConnection {
       // A copy, as the rest may be large.
       const value = length === undefined ? undefined : Buffer.from(this.received.subarray(from, to));
       this.received = this.received.subarray(end);
+      this.problem = '';
       this.waiters.shift()?.(value);
     }
   }
@@ -98,7 +100,12 @@ export class MemcachedConnection {
     this.socket?.destroy();
     this.socket = undefined;
     this.problem = problem;
-    this.failedAtMs = performance.now();
+    clearTimeout(this.rest);
+    // Without a question of its own, a coordinator that has no use for the cache would call it away for ever.
+    this.rest = setTimeout(() => {
+      this.rest = undefined;
+      void this.get('synod:probe');
+    }, REST_MS).unref();
     for (const answer of this.waiters.splice(0)) answer(undefined);
   }
 }
