@@ -96,14 +96,16 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await load.servesAgain();
 
       disk?.leaveFree(0);
-      const full = await until('c1 to say that its disk is full', async () => {
+      await until('c1 to say that its disk is full', async () => {
         const said = await member('c1');
         return said?.diskState === 'full' || said?.role === 'unreachable' ? said : undefined;
       });
       await load.servesAgain();
       expect(await cluster.leader()).not.toBe('c1');
-      // Seen in time it takes no part; a write that meets the full disk first ends it.
-      expect(full.role === 'unreachable').toBe(!cluster.process('c1').isRunning);
+      // Seen in time it takes no part; a write that is under way ends it, also just after it has said so. It never hangs.
+      expect(await member('c1')).toMatchObject(
+        cluster.process('c1').isRunning ? { diskState: 'full' } : { role: 'unreachable' },
+      );
 
       disk?.leaveFree(ROOMY_BYTES);
       if (!cluster.process('c1').isRunning) await cluster.startCoordinator('c1');

@@ -3,13 +3,13 @@ import { SynodWorker } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { LocalCluster, SteadyLoad, until } from './index.js';
 
-const WORK_MS = 250;
+const WORK_MS = 500;
 const SLOWED = 4;
 /**
- * 40 jobs a second: an eighth of what both workers could do together. Light, and of long work, so that also on a host that is short of
+ * 20 jobs a second: an eighth of what both workers could do together. Light, and of long work, so that also on a host that is short of
  * CPU the pace is that of the work: where all capacity is in use, or most time passes between jobs, there is nothing to choose.
  */
-const INTERVAL_MS = 25;
+const INTERVAL_MS = 50;
 const CAPACITY = 40;
 const WINDOW_MS = 3_000;
 /** Fewer attempts in a window say nothing. */

@@ -71,7 +71,7 @@ export class LoadUnderTest {
     for (const load of running) {
       load.load.abort();
       load.reads.abort();
-      void load.worker.stop();
+      void load.worker.stop({ graceMs: 0 });
     }
     running.clear();
   }
