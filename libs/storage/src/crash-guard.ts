@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
@@ -20,6 +20,9 @@ process.exit(0);
 /** By these a process ends that follows a damaged pointer. Any other signal, such as that of a service manager, says nothing of the file. */
 const CRASHES: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGBUS', 'SIGSEGV', 'SIGABRT']);
 
+/** The same damage may make LMDB loop for ever. This is far more than a slow disk needs to read a whole file. */
+const READ_LIMIT_MS = { least: 30_000, perMib: 3_000 };
+
 /**
  * Some flipped bits make LMDB crash the process that reads, by a signal: at each start again, and with no word of the cause. So there is a mark
  * while a file is new to the process. Who finds the mark of a process that ended so lets another one read the file first.
@@ -35,12 +38,15 @@ export class CrashGuard {
     this.mark = join(path, 'being-read');
   }
 
-  /** False when reading the environment in `path` crashes a process. */
+  /** False when reading the environment in `path` crashes a process, or never ends. */
   mayRead(): boolean {
     if (!existsSync(this.mark)) return true;
     const lmdb = createRequire(__filename).resolve('lmdb');
-    const { signal } = spawnSync(process.execPath, ['-e', READ_ALL, lmdb, this.path, String(this.mapSizeBytes)]);
-    return !CRASHES.has(signal);
+    const bytes = statSync(join(this.path, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
+    const timeout = Math.ceil(READ_LIMIT_MS.least + (READ_LIMIT_MS.perMib * bytes) / 2 ** 20);
+    const args = ['-e', READ_ALL, lmdb, this.path, String(this.mapSizeBytes)];
+    const { signal, error } = spawnSync(process.execPath, args, { timeout, killSignal: 'SIGKILL' });
+    return !CRASHES.has(signal) && (error as NodeJS.ErrnoException | undefined)?.code !== 'ETIMEDOUT';
   }
 
   begin(): void {
