@@ -30,7 +30,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       hosts.start(host, command.replace('--id c1', `--id ${id}`).replace('--advertise a', `--advertise ${host}`));
     const startAgain = (host: string, id: string) => start(host, id, first.replace(/ --initial-members \S+/, ''));
     const joinAs = async (host: string, id: string, more = '') => {
-      const word = (await hosts.run(commandOf(OPERATIONS, 'synod cluster invite'))).trim();
+      // On a busy machine a notice comes before it.
+      const word = (await hosts.run(commandOf(OPERATIONS, 'synod cluster invite'))).replace(/^synod: .*$/gm, '').trim();
       const command = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c4').replace('WORD', word);
       await hosts.start(host, command.replace('--id c4', `--id ${id}`).replace('d:7401', `${host}:7401`) + more);
     };
