@@ -8,6 +8,7 @@ const REPLICA = {
   stopped: false,
   needsSnapshot: false,
   installingSnapshot: false,
+  set: { members: [{ nodeId: 'c1', votes: true }] },
   peers: [peer('c2', NOW_MS - 100), peer('c3', NOW_MS - 5_000)],
 } as unknown as OwnStatus['replica'];
 
