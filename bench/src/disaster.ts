@@ -62,6 +62,7 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     await during('a lost member replaced', async () => {
       await cluster.joinCoordinator(NEW_MEMBER, lost);
       await until(`${NEW_MEMBER} has its vote`, () => hasVote(cluster), LIMIT_MS);
+      await cluster.voters(...others, NEW_MEMBER);
     });
     await load.stop();
 
