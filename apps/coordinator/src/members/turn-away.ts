@@ -6,7 +6,7 @@ type Progress = Pick<ReplicaStatus, 'needsSnapshot' | 'appliedSlot' | 'highestKn
 
 /**
  * A member answers once it has applied what was asked. One that is joining may need a minute for that, and one that was removed never gets there:
- * they send callers on at once. Undefined: this one serves.
+ * they refuse at once, so that callers ask another. Undefined: this one serves.
  */
 export function whyTurnAway(
   self: Pick<RosterMember, 'votes'> | undefined,

@@ -209,7 +209,7 @@ function buildReads(
 function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
   return (command, options = { sheddable: false }) => {
     const code = refusal();
-    // Only submissions are sent on to others. The rest waits: this member's own commands are among it.
+    // Only submissions are turned away. The rest waits: this member's own commands are among it.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
     const [needed, level] = [neededFeatureLevel(command), state.view.featureLevel];
     if (needed <= level) return gateway.propose(command, options);

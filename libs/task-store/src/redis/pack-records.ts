@@ -3,7 +3,7 @@ import type { TaskRecord } from '../task-store.js';
 const LENGTH_BYTES = 4;
 
 /**
- * Records as one argument of a script: the client library takes longer over each argument than Redis over a record. Each has its id, its end and
+ * Records as one argument of a script: four arguments for each cost the client library more than twice as much. Each has its id, its end and
  * its expiry as texts that end in a zero, then the length of its bytes, then those.
  */
 export function packRecords(records: readonly TaskRecord[], keptForMs: number): Buffer {
