@@ -100,6 +100,12 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `That would be more than ${refusal.limit} jobs at once, the cluster's limit: try again later.`,
         TOO_MANY_JOBS_RETRY_MS,
       );
+    case 'stagedJobsLost':
+      return status(
+        'UNAVAILABLE',
+        'SUBMISSION_INTERRUPTED',
+        'The submission was interrupted, and none of its jobs was accepted: send it again.',
+      );
     case 'idempotencyKeyReused':
       return keyReused(refusal.idempotencyKey);
     case 'revisionMismatch':

@@ -2,7 +2,7 @@ import type { Command, InnerSpec } from '@synod/jobs';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
-const PLAIN: InnerSpec = {
+export const PLAIN: InnerSpec = {
   task: { kind: 'handler', handler: 'h', payload: '' },
   ...{ queue: 'q', labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' },
   ...{ lostAfterMs: 3_000, startToCloseTimeoutMs: 0, killGraceMs: 1, maxLostAttempts: 2 },

@@ -13,6 +13,7 @@ import { GOLDEN_LEVEL_5_COMMANDS } from './golden-level-5.spec-support.js';
 import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
+import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
@@ -25,6 +26,7 @@ const GOLDEN = [
   ...GOLDEN_LEVEL_7_COMMANDS,
   ...GOLDEN_NOTIFICATION_COMMANDS,
   ...GOLDEN_PARTS_COMMANDS,
+  ...GOLDEN_STAGING_COMMANDS,
 ];
 /** What `encodeCommand` gave for these when the format began, a line each. */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')

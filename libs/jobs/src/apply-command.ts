@@ -23,6 +23,7 @@ import { reportAttempts } from './handlers/report-attempts.js';
 import { backfillSchedule, deleteSchedule, pauseSchedule, setSchedule, triggerSchedule } from './handlers/schedules.js';
 import { setFeatureLevel } from './handlers/set-feature-level.js';
 import { setWorkerScheduling } from './handlers/set-worker-scheduling.js';
+import { stageJobs } from './handlers/staged-jobs.js';
 import { submitJobs } from './handlers/submit-jobs.js';
 import { isNotificationCommand } from './notifications/commands.js';
 import type { JobsState } from './state/jobs-state.js';
@@ -48,6 +49,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
   switch (body.type) {
     case 'submitJobs':
       return submitJobs(state, entry, body, envelope);
+    case 'stageJobs':
+      return stageJobs(state, entry, body);
     case 'cancelJob':
       return cancelJob(state, entry, body);
     case 'openAgentSession':

@@ -21,8 +21,17 @@ const submitJobs = record({
   idempotencyKeyLifetimeMs: optional(count),
   /** Of all of them. From feature level 7. */
   source: optional(jobSource),
+  /**
+   * Further jobs, behind `specs`, that `stageJobs` has brought. The hash is of all specs, these and those: under a key that is known, no slice
+   * needs to be there. From feature level 9.
+   */
+  staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
+
+const stageJobs = record({ type: only('stageJobs'), stagingId: text, specs: list(jobSpec) });
+/** The next slice of a large submission. Nothing comes of it unless a `SubmitJobs` names it. From feature level 9. */
+export type StageJobs = ValueOf<typeof stageJobs>;
 
 const cancelJob = record({
   type: only('cancelJob'),
@@ -281,7 +290,7 @@ export type RevokeToken = ValueOf<typeof revokeToken>;
 const noteRequest = record({ type: only('noteRequest'), request: text, target: text });
 
 export const COMMANDS = {
-  ...{ submitJobs, cancelJob, retryJob, changeJob },
+  ...{ submitJobs, stageJobs, cancelJob, retryJob, changeJob },
   ...{ setQueue, pauseQueue, resetQueue, redriveQueue },
   ...{ openAgentSession, closeWorker, setWorkerScheduling, evictWorker },
   ...{ assignJobs, reportAttempts, loseAttempts },

@@ -33,6 +33,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts:
       'notifications; schedules keep their last result, and may be late; workflows, arrays, resources and constraints',
   },
+  { level: 9, starts: 'a large submission goes through the log in slices' },
 ];
 
 /** The level that every group begins at, without a command. */
@@ -70,6 +71,9 @@ export const NOTIFICATIONS_LEVEL = 8;
 /** The level from which a job may have parts, resources and constraints. */
 const PARTS_LEVEL = 8;
 
+/** The level from which a submission may be staged in slices. */
+export const STAGING_LEVEL = 9;
+
 function needsPartsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
   return spec.onFailure !== undefined && needsPartsLevel(spec.onFailure);
@@ -77,6 +81,7 @@ function needsPartsLevel(spec: JobSpec): boolean {
 
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
 export function neededFeatureLevel(command: Command): number {
+  if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;
   if (command.type === 'submitJobs' && command.specs.some(needsPartsLevel)) return PARTS_LEVEL;
@@ -91,4 +96,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest level that this program supports. */
-export const MAX_FEATURE_LEVEL = 8;
+export const MAX_FEATURE_LEVEL = 9;

@@ -49,8 +49,8 @@ function meet(
   { scheduleId }: ScheduleEntry,
   { overlap }: WantedFiring,
 ): FiringReason {
-  const { schedules, jobs, options } = state;
-  if (jobs.unfinishedCount >= options.maxUnfinishedJobs) return 'tooManyJobs';
+  const { schedules, options } = state;
+  if (state.unfinishedCount >= options.maxUnfinishedJobs) return 'tooManyJobs';
   const isAlone = schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) === 0;
   if (isAlone) return 'due';
   switch (overlap) {

@@ -49,6 +49,7 @@ export {
   FIRST_FEATURE_LEVEL,
   MAX_FEATURE_LEVEL,
   MEMBERS_CHANGE_LEVEL,
+  STAGING_LEVEL,
   neededFeatureLevel,
 } from './feature-levels.js';
 export type { Hold } from './state/hold-row.js';
@@ -180,3 +181,5 @@ export type { WorkerChoice } from './placement.js';
 export { freeAmount, hasResources, offeredResources, offerLabels, visibleLabels, withResources } from './resources.js';
 export type { Resources } from './resources.js';
 export { jobSpec } from './job.js';
+export { SpecsHasher } from './specs-hash.js';
+export type { SpecsHash } from './specs-hash.js';

@@ -248,7 +248,8 @@ function checkBounds(state: JobsState): void {
   assert(deadLetters.size <= options.maxDeadLetters, 'J8 dead letters are bounded');
   assert(deadLetters.textUnits <= options.maxDeadLetterTextUnits, 'J8 text of dead letters is bounded');
   assert(state.queues.setupCount <= options.maxQueues, 'J8 queues are bounded');
-  assert(jobs.unfinishedCount <= options.maxUnfinishedJobs, 'J8 unfinished jobs are bounded');
+  assert(state.unfinishedCount <= options.maxUnfinishedJobs, 'J8 unfinished jobs are bounded');
+  assert(state.staged.jobCount <= options.maxStagedJobs, 'J8 staged jobs are bounded');
   assert(workers.offlineCount <= options.maxOfflineWorkers, 'J8 offline workers are bounded');
   assert(Math.max(...keys.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');
   assert(nodes.size <= options.maxNodes, 'J8 nodes are bounded');

@@ -20,6 +20,8 @@ export interface JobsOptions {
   readonly maxJobsPerCommand: number;
   /** Jobs submitted by one log entry. 1 to 500,000, the default. Above, its further submissions are refused: there are no more ids. */
   readonly maxJobsPerEntry: number;
+  /** Jobs in the slices of large submissions that are under way. Default 200,000. Above, further slices are refused. */
+  readonly maxStagedJobs: number;
   /** Jobs that have not finished. Default 2,000,000. Above, submissions are refused; all else goes on. */
   readonly maxUnfinishedJobs: number;
   /** Finished jobs kept in the active state: those of which an attempt may still be reported, and retried ones. Default 50,000. */
@@ -55,6 +57,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   generation: 0,
   maxJobsPerCommand: 10_000,
   maxJobsPerEntry: 500_000,
+  maxStagedJobs: 200_000,
   maxUnfinishedJobs: 2_000_000,
   maxFinishedJobs: 50_000,
   maxFinishedTextUnits: 64 * 2 ** 20,
@@ -87,6 +90,7 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   generation: [0, 65_535],
   maxJobsPerCommand: [1, 100_000],
   maxJobsPerEntry: [1, 500_000],
+  maxStagedJobs: [1, 10_000_000],
   maxUnfinishedJobs: [1, 100_000_000],
   maxFinishedJobs: [0, 10_000_000],
   maxFinishedTextUnits: [0, 2 ** 40],

@@ -45,6 +45,8 @@ const commandRefusal = choice('code', {
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
+  /** Slices of the submission were dropped before it came. Nothing was submitted. */
+  stagedJobsLost: record({ code: only('stagedJobsLost') }),
   idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
   /** What is asked begins with a feature level that the group hasn't reached: some member runs an older program. */
   featureLevelTooLow: record({ code: only('featureLevelTooLow'), needed: count, level: count }),
@@ -67,6 +69,7 @@ export type CommandRefusal = ValueOf<typeof commandRefusal>;
 export const storedReply = choice('type', {
   /** The jobs of one submission: those of `slot` from `firstIndex` on. */
   submittedRange: record({ type: only('submittedRange'), slot: count, firstIndex: count, count, replayed: flag }),
+  jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),

@@ -68,6 +68,10 @@ export interface JobsView {
   /** When something is due next, in applied time: then `advanceTime` is to be proposed. Undefined: nothing waits for time. */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;
+  /** Whether a submission was accepted under this idempotency key, and is still remembered. */
+  knowsKey(idempotencyKey: string): boolean;
+  /** Whether this id belongs to a large submission that is accepted, and whose job is still to be made. */
+  isStillStaged(jobId: JobId): boolean;
   /** Newest first, from below `beforeJobId` (exclusive; undefined: from the newest). */
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[];
   /** The same for who lets others get between: it looks at `maxLooked` jobs at the most. */

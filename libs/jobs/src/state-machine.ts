@@ -13,9 +13,9 @@ import type { EntryContext } from './entry-context.js';
 import type { StateChange, StateRecord } from './image.js';
 import { StateRestore } from './image/restore-state.js';
 import { checkInvariants } from './invariants.js';
-import { mintJobId } from './job-id.js';
+import { mintJobId, parseJobId } from './job-id.js';
 import { FINAL_JOB_STATES } from './job.js';
-import type { FencingToken, JobId, JobRecord, JobState } from './job.js';
+import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from './job.js';
 import { levelUnsupported } from './jobs-error.js';
 import type { GroupMembers } from './members.js';
 import type { NotificationsView } from './notifications/records.js';
@@ -126,7 +126,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   get nextDueMs(): number | undefined {
-    return this.state.hold === undefined ? this.state.timers.nextDueMs : undefined;
+    return this.state.hold === undefined ? this.state.nextDueMs : undefined;
   }
 
   get members(): GroupMembers | undefined {
@@ -175,10 +175,12 @@ class StateMachine implements CheckedJobsStateMachine {
     state.beginAnew(base);
     if (restoredAtMs === undefined) return;
     let lostAfterMs = 0;
-    for (const { spec, state: of } of state.jobs.values()) {
-      if (FINAL_JOB_STATES.has(of)) continue;
-      lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs, ...stepsOf(spec).map(({ job }) => job.lostAfterMs));
-    }
+    const mayRun = (spec: JobSpec): void => {
+      lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs);
+      for (const { job } of stepsOf(spec)) lostAfterMs = Math.max(lostAfterMs, job.lostAfterMs);
+    };
+    for (const job of state.jobs.values()) if (!FINAL_JOB_STATES.has(job.state)) mayRun(job.spec);
+    for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) specs.forEach(mayRun);
     state.held.begin({ backupMs: state.timeMs, restoredAtMs, lostAfterMs });
   }
 
@@ -208,6 +210,15 @@ class StateMachine implements CheckedJobsStateMachine {
 
   job(jobId: JobId): JobRecord | undefined {
     return this.state.jobs.find(jobId)?.toRecord();
+  }
+
+  knowsKey(idempotencyKey: string): boolean {
+    return this.state.keys.has(idempotencyKey, this.state.timeMs);
+  }
+
+  isStillStaged(jobId: JobId): boolean {
+    const id = this.state.staged.acceptedJobCount === 0 ? undefined : parseJobId(jobId);
+    return id !== undefined && this.state.staged.awaits(id.slot, id.index);
   }
 
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[] {

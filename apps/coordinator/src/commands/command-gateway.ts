@@ -83,7 +83,7 @@ export class CommandGateway {
       const bytes = this.encode(body, options, sequence);
       this.nextSequence += 1;
       const cancelTimeout = (): void => undefined;
-      const jobs = body.type === 'submitJobs' ? body.specs.length : 0;
+      const jobs = 'specs' in body ? body.specs.length : 0;
       this.add({ sequence, bytes, jobs, options, resolve, reject, cancelTimeout, sentAtMs: 0, batch: 0, sends: 0 });
     });
   }
@@ -311,7 +311,7 @@ function refused(code: 'outcomeUnknown' | 'shuttingDown'): RequestRefusedError {
   return new RequestRefusedError({ code });
 }
 
-function overloaded(): RequestRefusedError {
+export function overloaded(): RequestRefusedError {
   return new RequestRefusedError({ code: 'overloaded', retryAfterMs: RETRY_AFTER_MS });
 }
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { loadWire, messageShape } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { WORD_OF, wordsOf } from './enum-words.js';
@@ -7,11 +8,8 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Exactly what the gRPC door would hand over: through the bytes and back, so that both doors fill in and drop the same. */
 function asReceived(message: string, value: object): Values {
-  return codecOf(message).deserialize(encoded(message, value)) as Values;
-}
-
-export function encoded(message: string, value: object): Buffer {
-  return codecOf(message).serialize(value);
+  const codec = codecOf(message);
+  return codec.deserialize(codec.serialize(value)) as Values;
 }
 
 function codecOf(message: string): Codec {
@@ -28,6 +26,22 @@ interface Codec {
 /** A message as a gRPC handler takes it, from JSON that its schema has let through. */
 export function wireFromJson(message: string, json: Values): Values {
   return asReceived(message, toWire(message, json));
+}
+
+/** Items of a long list that are encoded before others get their turn. */
+const SLICE_ITEMS = 100;
+
+/** The same as bytes, for a handler that takes those. The list `field` may be long, and is encoded in slices: messages in a row are one message. */
+export async function bytesFromJson(message: string, json: Values, field: string): Promise<Buffer> {
+  const codec = codecOf(message);
+  const { [field]: list, ...rest } = json;
+  const items = list as readonly unknown[];
+  const parts = [codec.serialize(toWire(message, rest))];
+  for (let from = 0; from < items.length; from += SLICE_ITEMS) {
+    if (from > 0) await nextTurn();
+    parts.push(codec.serialize(toWire(message, { [field]: items.slice(from, from + SLICE_ITEMS) })));
+  }
+  return Buffer.concat(parts);
 }
 
 function toWire(message: string, json: Values): Values {

@@ -1,7 +1,7 @@
 import type { UnaryHandler } from '@synod/rpc';
 import { commentOf, methodShape, messageShape } from '@synod/wire';
 import { inJsonWords } from './enum-words.js';
-import { encoded, jsonFromWire, wireFromJson } from './message-json.js';
+import { jsonFromWire, wireFromJson } from './message-json.js';
 import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
@@ -78,12 +78,11 @@ export class UnaryRoutes {
     };
   }
 
-  /** Calls the handler that answers this method over gRPC. */
+  /** Calls the handler that answers this method over gRPC, with the request as that takes it: decoded, or as bytes. */
   async call(service: string, rpc: string, request: object, input: RouteInput): Promise<object> {
     const handler = this.services[service]?.[rpc] as UnaryHandler<object, object> | undefined;
     if (handler?.kind !== 'unary') throw new TypeError(`${service}.${rpc} answers no single request`);
-    const asked = handler.takesBytes ? encoded(methodShape(service, nameInSchema(rpc)).request, request) : request;
-    return handler.handle(asked, input.call);
+    return handler.handle(request, input.call);
   }
 
   private bodyOf(spec: UnaryRoute, request: string): JsonSchema | undefined {

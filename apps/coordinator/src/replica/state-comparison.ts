@@ -17,12 +17,16 @@ export interface StateComparisonModules {
   readonly leading: () => boolean;
   /** Tells the leader these, and resolves with what a majority agrees on. */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
+  /** Does a part of the work that the next hash would take all at once. */
+  readonly prepareHash?: () => void;
   /** A majority has another state at this slot than this replica (I11). */
   readonly differs: (own: StateAt, agreed: StateAt) => void;
 }
 
 /** States are compared at multiples of this. */
 export const COMPARED_EVERY_SLOTS = 1_000;
+/** The hash is prepared after each of this many slots before one that is compared. */
+const PREPARING_SLOTS = 40;
 /** Slots remembered: the last eight thousand slots, so that members a little apart still meet. */
 const MAX_REMEMBERED = 8;
 const ASK_INTERVAL_MS = 1_000;
@@ -54,7 +58,11 @@ export class StateComparison {
 
   /** Called after each applied entry. */
   applied(slot: Slot, hash: () => string): void {
-    if (slot % COMPARED_EVERY_SLOTS !== 0) return;
+    const slotsLeft = (COMPARED_EVERY_SLOTS - (slot % COMPARED_EVERY_SLOTS)) % COMPARED_EVERY_SLOTS;
+    if (slotsLeft > 0) {
+      if (slotsLeft <= PREPARING_SLOTS) this.modules.prepareHash?.();
+      return;
+    }
     this.own.set(slot, hash());
     forgetOldest(this.own);
     this.note(this.modules.nodeId, [{ slot, hash: this.own.get(slot) ?? '' }]);

@@ -51,9 +51,11 @@ import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { checkStepsInSlices, readEncodedSubmission, readSubmission } from './read-submission.js';
 import { isRelayed, relayedMetadata } from './relayed.js';
-import { expectReply, patienceMs, readableBy } from './service-context.js';
+import { patienceMs, readableBy } from './service-context.js';
+import type { Submissions } from './submissions.js';
 
 export interface JobServiceModules extends FigureModules {
+  readonly submissions: Submissions;
   readonly jobLogs: JobLogs;
   readonly eventWatch: EventWatch;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
@@ -212,13 +214,11 @@ async function submit(
   call: CallContext,
   fieldOf = (index: number) => `specs[${index}]`,
 ): Promise<{ jobIds: string[]; replayed: boolean }> {
-  const options = { sheddable: true, timeoutMs: patienceMs(call.remainingMs) };
   if (submission.specs.some(hasDemands)) {
-    await modules.reads.pass(options.timeoutMs);
+    await modules.reads.pass(patienceMs(call.remainingMs));
     await checkHoldable(modules.view, submission.specs, fieldOf);
   }
-  const reply = await modules.propose(readableBy(modules.view, submission), options, call);
-  const { jobIds, replayed } = expectReply(reply, 'jobsSubmitted');
+  const { jobIds, replayed } = await modules.submissions.submit(readableBy(modules.view, submission), call);
   return { jobIds: [...jobIds], replayed };
 }
 

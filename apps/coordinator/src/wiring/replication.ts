@@ -73,6 +73,8 @@ export interface Replication {
 
 /** An image is in no hurry: between its parts, of a millisecond or so each, it waits as long. */
 const IMAGE_REST_MS = 1;
+/** Changed rows that take a few milliseconds to hash. More are hashed in slices, ahead of a comparison. */
+const MAX_HASHED_AT_ONCE = 2_000;
 
 /** An empty state, as every member begins. */
 export function newMachine(featureLevel: number, base = 0): JobsStateMachine {
@@ -264,6 +266,10 @@ function buildBehind(
   const comparison = new StateComparison({
     ...{ nodeId, timers, logger, memberIds: () => roster.voters.map(({ id }) => id) },
     leading: () => host.serving,
+    prepareHash: () => {
+      if (state.machine.changedCount > MAX_HASHED_AT_ONCE)
+        state.machine.prepareChanges(DEFAULT_IMAGE_WRITER_OPTIONS.hashSlice);
+    },
     askLeader: (hashes) => link.compareStates(nodeId, hashes),
     differs: (own, agreed) => void stopDiffering(modules, { host, imageWriter }, own, agreed),
   });

@@ -39,6 +39,7 @@ import { queueServiceHandlers } from '../services/queue-service.js';
 import { isRelayed, relayedMetadata } from '../services/relayed.js';
 import type { ServiceContext } from '../services/service-context.js';
 import { scheduleServiceHandlers } from '../services/schedule-service.js';
+import { Submissions } from '../services/submissions.js';
 import { workerServiceHandlers } from '../services/worker-service.js';
 import type { Signer } from '../signing/signer.js';
 import type { History } from '../state/history.js';
@@ -133,8 +134,8 @@ function clientHandlers(
   modules: ServerModules,
   { context, eventWatch, describe }: Omit<ClientDoor, 'handlers'>,
 ): ClientHandlers {
-  const { agents, outcomes } = modules;
-  const wallMs = () => modules.clock.wallMs();
+  const { agents, outcomes, clock, timers } = modules;
+  const wallMs = () => clock.wallMs();
   return {
     JobService: jobServiceHandlers({
       ...context,
@@ -146,6 +147,7 @@ function clientHandlers(
         history: modules.outside.finished,
       },
       ...{ wallMs, stats: outcomes.stats, ownHistory: modules.history },
+      submissions: new Submissions({ ...context, jobChanges: agents.jobChanges, clock, timers }),
       heardWorkers: agents.heardWorkers,
       failed: (call, status) => modules.access.gate.failed(call, status),
       relayedElsewhere: () => (modules.catchUp.gap.isOpen ? completeClients(modules) : undefined),

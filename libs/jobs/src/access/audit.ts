@@ -35,6 +35,7 @@ export type Deed = Pick<AuditRecord, 'subject' | 'target' | 'action' | 'detail'>
 export function deedOf(command: Command): Deed | undefined {
   switch (command.type) {
     case 'submitJobs':
+    case 'stageJobs':
       return deed('submission', command.specs[0]?.queue ?? '', 'submitted');
     case 'cancelJob':
       return deed('job', command.jobId, 'cancelled', command.reason);

@@ -16,7 +16,7 @@ export function recordDeed(
   const former = formerOf(state, body);
   const reply = apply();
   if (changedNothing(reply)) return reply;
-  const count = body.type === 'submitJobs' ? body.specs.length : 1;
+  const count = reply.type === 'submittedRange' ? reply.count : 1;
   // The time of a restored group stands still until it is released.
   const atMs = Math.max(state.timeMs, stampMs);
   state.audit.add({ atMs, principal, address: caller.address, ...deed, count, ...former });
@@ -28,7 +28,7 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'accessChanged') return !reply.changed;
-  return reply.type === 'refused';
+  return reply.type === 'refused' || reply.type === 'jobsStaged';
 }
 
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {

@@ -6,15 +6,18 @@ import type { QueueSetup } from '../state/queue-setup.js';
 import type { StoredReply } from '../replies.js';
 import type { Timed } from '../state/timer-index.js';
 import { fireJobTimer } from '../transitions.js';
+import { endSlice } from './staged-jobs.js';
 
 /** Timers of one command: an apply stays short, however many are due. A change needs a feature level. */
 export const MAX_TIMERS_PER_COMMAND = 1_000;
 
 /**
- * Time has passed: what is due happens, in order of its time. The command's stamp is all that it says; what doesn't fit in one
+ * Time has passed: what is due happens, in order of its time, and one staged slice ends. The command's stamp is all that it says; what doesn't fit in one
  * command is for the next, which the reply asks for.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
+  const slice = state.staged.firstDue(entry.timeMs);
+  if (slice !== undefined) endSlice(state, entry, slice);
   let fired = 0;
   while (fired < MAX_TIMERS_PER_COMMAND) {
     const timed = state.timers.firstDue(entry.timeMs);
@@ -23,7 +26,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
     fired += 1;
     assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   }
-  return { type: 'timeAdvanced', fired, moreDue: state.timers.firstDue(entry.timeMs) !== undefined };
+  return { type: 'timeAdvanced', fired, moreDue: (state.nextDueMs ?? Infinity) <= entry.timeMs };
 }
 
 function fire(state: JobsState, entry: EntryContext, timed: Timed): void {

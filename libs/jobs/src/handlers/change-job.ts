@@ -69,8 +69,8 @@ function findJob(state: JobsState, { jobId, ifRevision }: RetryJob | ChangeJob):
   return ifRevision === undefined || ifRevision === job.revision ? job : revisionMismatch(job.revision);
 }
 
-function hasRoom({ jobs, options }: JobsState): boolean {
-  return jobs.unfinishedCount < options.maxUnfinishedJobs;
+function hasRoom({ unfinishedCount, options }: JobsState): boolean {
+  return unfinishedCount < options.maxUnfinishedJobs;
 }
 
 function tooManyJobs({ options }: JobsState): StoredReply {

@@ -51,7 +51,7 @@ export function redriveQueue(
 ): StoredReply {
   const token = state.access.token(tokenId);
   const { maxUnfinishedJobs, maxDeadLetters } = state.options;
-  const room = Math.min(limit, maxUnfinishedJobs - state.jobs.unfinishedCount, maxDeadLetters);
+  const room = Math.min(limit, maxUnfinishedJobs - state.unfinishedCount, maxDeadLetters);
   const found: JobEntry[] = [];
   let more = false;
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {

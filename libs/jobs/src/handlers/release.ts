@@ -7,10 +7,11 @@ import type { JobsState } from '../state/jobs-state.js';
 import type { StoredReply } from '../replies.js';
 import { finishJob } from '../transitions.js';
 import { passOver } from './schedules.js';
+import { endSlice } from './staged-jobs.js';
 
 /** What would start something, or let time pass: refused while the group is held. All else helps to look at it, and to put it right before. */
 const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
-  ...(['submitJobs', 'retryJob', 'assignJobs', 'redriveQueue'] as const),
+  ...(['submitJobs', 'stageJobs', 'retryJob', 'assignJobs', 'redriveQueue'] as const),
   ...(['fireSchedules', 'triggerSchedule', 'backfillSchedule', 'advanceTime'] as const),
 ]);
 
@@ -29,6 +30,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
+  // Accepted slices have become jobs since the backup, and those may have started like any other.
+  for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
     if (hasParts(job) && job.parts.states.size > 0) {

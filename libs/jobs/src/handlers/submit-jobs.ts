@@ -2,67 +2,83 @@ import type { CommandEnvelope, SubmitJobs } from '../commands.js';
 import { createJob } from '../create-job.js';
 import type { EntryContext } from '../entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../feature-levels.js';
-import { HashLanes } from '../record/hash-lanes.js';
 import type { StoredReply } from '../replies.js';
+import { SpecsHasher } from '../specs-hash.js';
+import type { SpecsHash } from '../specs-hash.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { SharedSpec } from '../state/shared-specs.js';
 import { beginJob } from '../transitions.js';
 
-/** All jobs of the command or none; a known idempotency key gives the jobs that were made under it. */
+const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
+
+/** All jobs of the command and of its staged slices, or none; a known idempotency key gives the jobs that were made under it. */
 export function submitJobs(
   state: JobsState,
   entry: EntryContext,
   command: SubmitJobs,
   { principal }: CommandEnvelope,
 ): StoredReply {
-  const { options, jobs } = state;
-  const { specs, idempotencyKey, source } = command;
-  if (specs.length > options.maxJobsPerCommand) return tooManyJobs(options.maxJobsPerCommand);
-
-  const shared = specs.map((spec) => state.specs.share(spec));
-  const { a: specsHashA, b: specsHashB } = hashOf(state, shared);
-  if (idempotencyKey !== '') {
-    const known = state.keys.find(idempotencyKey, entry.timeMs);
-    if (known !== undefined) {
-      const isFromBefore = known.specsHashA === 0 && known.specsHashB === 0;
-      const isEqual = isFromBefore || (known.specsHashA === specsHashA && known.specsHashB === specsHashB);
-      if (!isEqual || known.count !== specs.length) {
-        return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
-      }
-      const { slot, firstIndex, count } = known;
-      return { type: 'submittedRange', slot, firstIndex, count, replayed: true };
-    }
+  const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged } = command;
+  if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
+  const slices = staged === undefined ? [] : state.staged.unclaimed(staged.stagingId);
+  const own = command.specs.map((spec) => state.specs.share(spec));
+  const { specsHashA, specsHashB } = staged ?? hashOf(state, own);
+  const count = own.length + (staged?.jobCount ?? 0);
+  const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
+  const answer =
+    answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
+    (isWhole ? refusalByLimits(state, entry, count) : STAGED_JOBS_LOST);
+  if (answer !== undefined) {
+    for (const slice of slices) state.staged.delete(slice);
+    return answer;
   }
-  // After the key: an answer once given is given again, whatever the load is now.
-  if (jobs.unfinishedCount + specs.length > options.maxUnfinishedJobs) return tooManyJobs(options.maxUnfinishedJobs);
-  if (entry.nextJobIndex + specs.length > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
 
-  const { slot, nextJobIndex: firstIndex } = entry;
-  const origin = jobs.origins.of(principal, source);
-  for (const spec of shared) beginJob(state, entry, createJob(state, entry, spec, origin));
-  const range = { slot, firstIndex, count: specs.length };
+  const { slot, timeMs: atMs } = entry;
+  const range = { slot, firstIndex: entry.nextJobIndex, count };
+  const origin = state.jobs.origins.of(principal, source);
+  for (const spec of own) beginJob(state, entry, createJob(state, entry, spec, origin));
+  for (const slice of slices) {
+    const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
+    state.staged.set({ ...slice, atMs, accepted });
+    entry.nextJobIndex += slice.specs.length;
+  }
   if (idempotencyKey !== '') {
-    const { idempotencyKeyLifetimeMs: lifetimeMs } = command;
-    const keyed = {
-      key: idempotencyKey,
-      specsHashA,
-      specsHashB,
-      ...range,
-      atMs: entry.timeMs,
-      order: state.nextOrder(),
-    };
+    const keyed = { key: idempotencyKey, specsHashA, specsHashB, ...range, atMs, order: state.nextOrder() };
     state.keys.add(lifetimeMs === undefined ? keyed : { ...keyed, lifetimeMs });
   }
   return { type: 'submittedRange', ...range, replayed: false };
 }
 
-/** Of what is submitted. 0 and 0 stand for a key from before feature level 4, of which it isn't known. */
-function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): { readonly a: number; readonly b: number } {
-  if (featureLevel < SETTLED_JOBS_LEAVE_LEVEL) return { a: 0, b: 0 };
-  const lanes = new HashLanes().begin(0);
-  for (const { hashA, hashB } of specs) lanes.word(hashA).word(hashB);
-  const { a, b } = lanes.finish();
-  return { a: a | 1, b };
+/** What was answered under this key before, or the refusal of other jobs under it; undefined for a new key. Limits don't change it. */
+function answerOfKey(
+  state: JobsState,
+  entry: EntryContext,
+  idempotencyKey: string,
+  { specsHashA, specsHashB, count }: SpecsHash & { readonly count: number },
+): StoredReply | undefined {
+  const known = idempotencyKey === '' ? undefined : state.keys.find(idempotencyKey, entry.timeMs);
+  if (known === undefined) return undefined;
+  const isFromBefore = known.specsHashA === 0 && known.specsHashB === 0;
+  const isEqual = isFromBefore || (known.specsHashA === specsHashA && known.specsHashB === specsHashB);
+  if (!isEqual || known.count !== count) {
+    return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
+  }
+  return { type: 'submittedRange', slot: known.slot, firstIndex: known.firstIndex, count, replayed: true };
+}
+
+function refusalByLimits(state: JobsState, entry: EntryContext, count: number): StoredReply | undefined {
+  const { options } = state;
+  if (count > options.maxJobsPerCommand) return tooManyJobs(options.maxJobsPerCommand);
+  if (state.unfinishedCount + count > options.maxUnfinishedJobs) return tooManyJobs(options.maxUnfinishedJobs);
+  if (entry.nextJobIndex + count > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
+  return undefined;
+}
+
+function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {
+  if (featureLevel < SETTLED_JOBS_LEAVE_LEVEL) return { specsHashA: 0, specsHashB: 0 };
+  const hasher = new SpecsHasher();
+  for (const { hashA, hashB } of specs) hasher.addHashed(hashA, hashB);
+  return hasher.finish();
 }
 
 function tooManyJobs(limit: number): StoredReply {

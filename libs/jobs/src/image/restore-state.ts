@@ -60,7 +60,8 @@ export class StateRestore {
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
     this.finishParts();
-    for (const table of [state.audit, state.notifications, state.incidents, state.outbox]) table.finishRestore();
+    for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged])
+      table.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw imageDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -120,6 +121,8 @@ export class StateRestore {
           return rows.incidents.restore(number, value, (row) => there(this.state.incidents.restore(row)));
         case 'o':
           return rows.outbox.restore(number, value, (row) => there(this.state.outbox.restore(row)));
+        case 'p':
+          return rows.staged.restore(number, value, (row) => there(this.state.staged.restore(row)));
         case 'v':
           return rows.notifications.restore(number, value, (row) => there(this.state.notifications.restore(row)));
         case 'x':

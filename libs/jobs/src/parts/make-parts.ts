@@ -117,9 +117,9 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
 }
 
 /** Whether a part is waiting and there is room for it. Without room the parent gets a timer. */
-function mayMake({ jobs, options }: JobsState, entry: EntryContext, { parts }: ParentEntry): boolean {
+function mayMake({ unfinishedCount, options }: JobsState, entry: EntryContext, { parts }: ParentEntry): boolean {
   if (parts.states.counts.waiting === 0) return false;
-  if (jobs.unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + LOOK_AGAIN_MS;
+  if (unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + LOOK_AGAIN_MS;
   else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_PARTS || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
     parts.resumeAtMs = entry.timeMs + 1;
   return parts.resumeAtMs === 0;

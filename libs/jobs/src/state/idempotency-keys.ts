@@ -76,6 +76,11 @@ export class IdempotencyKeys {
     return this.byKey.get(key)?.submission;
   }
 
+  /** For readers: unlike `find`, it forgets nothing. */
+  has(key: string, nowMs: number): boolean {
+    return (this.byKey.get(key)?.dueMs ?? 0) > nowMs;
+  }
+
   /** The key must not be known; orders rise. */
   add(submission: KeyedSubmission): void {
     const entry = new KeyEntry(submission);

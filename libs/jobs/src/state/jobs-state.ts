@@ -29,6 +29,7 @@ import { RowTable } from './rows.js';
 import { SCHEDULE_ROWS } from './schedule-entry.js';
 import { ScheduleTable } from './schedule-table.js';
 import { SharedSpecs } from './shared-specs.js';
+import { STAGED_ROWS, StagedJobs } from './staged-jobs.js';
 import { TimerIndex } from './timer-index.js';
 import { WORKER_ROWS } from './worker-entry.js';
 import { WorkerTable } from './worker-table.js';
@@ -60,6 +61,7 @@ export class JobsState {
     members: new RowTable(MEMBERS_ROWS, this.hash),
     nodes: new RowTable(NODE_ROWS, this.hash),
     outbox: new RowTable(keyedRowKind('o', outboxMessage), this.hash),
+    staged: new RowTable(STAGED_ROWS, this.hash),
     queues: new RowTable(QUEUE_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
@@ -75,6 +77,7 @@ export class JobsState {
   >[] = Object.values(this.rows);
 
   readonly specs = new SharedSpecs();
+  readonly staged = new StagedJobs(this.rows.staged);
   readonly timers = new TimerIndex();
   readonly ready = new ReadyIndex();
   readonly queues: QueueTable;
@@ -123,6 +126,17 @@ export class JobsState {
   /** There while the group starts nothing. */
   get hold(): Hold | undefined {
     return this.held.hold;
+  }
+
+  /** Jobs that have not finished, and those that are accepted and still to be made. */
+  get unfinishedCount(): number {
+    return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
+  }
+
+  /** When time has to pass next; undefined: nothing waits for it. */
+  get nextDueMs(): number | undefined {
+    const [timerMs, sliceMs] = [this.timers.nextDueMs, this.staged.nextDueMs];
+    return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
   }
 
   /** Another life of the group begins after `base`, with other coordinators. */

@@ -2,6 +2,7 @@ import { jobSpec } from '../job.js';
 import type { JobSpec } from '../job.js';
 import { amountsText } from '../record/cells.js';
 import { HashLanes } from '../record/hash-lanes.js';
+import { hashSpec } from '../specs-hash.js';
 
 /** A spec with what follows from it, shared by jobs with equal specs where that is cheap to see. */
 export interface SharedSpec {
@@ -35,8 +36,7 @@ export class SharedSpecs {
   }
 
   private find(spec: JobSpec): SharedSpec {
-    jobSpec.mix(this.lanes.begin(0), spec);
-    const { a: hashA, b: hashB, textUnits } = this.lanes.finish();
+    const { a: hashA, b: hashB, textUnits } = hashSpec(this.lanes, spec);
     const place = hashA & (CACHE_SIZE - 1);
     const known = this.specs[place];
     if (known?.hashA === hashA && known.hashB === hashB && jobSpec.equal(known.spec, spec)) return known;

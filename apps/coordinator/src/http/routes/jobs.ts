@@ -1,5 +1,5 @@
 import { methodShape, IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
-import { jsonFromWire, wireFromJson } from '../message-json.js';
+import { bytesFromJson, jsonFromWire, wireFromJson } from '../message-json.js';
 import type { JsonSchema, MessageSchemas } from '../message-schemas.js';
 import type { Route, RouteAnswer, RouteInput } from '../route.js';
 import type { UnaryRoute, UnaryRoutes } from '../unary-route.js';
@@ -146,7 +146,9 @@ async function submit(unary: UnaryRoutes, input: RouteInput): Promise<RouteAnswe
   const isOne = !isSeveral(body);
   const rpc = isOne ? 'submitJob' : 'submitJobs';
   const { request, response } = methodShape('JobService', isOne ? 'SubmitJob' : 'SubmitJobs');
-  const wire = wireFromJson(request, { ...(isOne ? { spec: body } : { specs: body['jobs'] }), ...key });
+  const wire = isOne
+    ? wireFromJson(request, { spec: body, ...key })
+    : await bytesFromJson(request, { specs: body['jobs'], ...key }, 'specs');
   const json = jsonFromWire(response, await unary.call('JobService', rpc, wire, input));
   const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
   return {

@@ -1,0 +1,98 @@
+import type { JobSpec, SubmitJobs } from '@synod/jobs';
+import { STAGING_LEVEL } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import { aSpec, codeOf } from '../testing/basics.spec-support.js';
+import { TestGroup } from '../testing/group.spec-support.js';
+import type { TestNode } from '../testing/group.spec-support.js';
+import { Submissions } from './submissions.js';
+
+const JOBS = 2_000;
+const SPECS: readonly JobSpec[] = Array.from({ length: JOBS }, (_, at) => ({ ...aSpec(), labels: { at: String(at) } }));
+const LARGE: SubmitJobs = { type: 'submitJobs', specs: SPECS, idempotencyKey: 'k' };
+
+describe('a large submission (N=3)', () => {
+  let group: TestGroup;
+
+  beforeEach(async () => {
+    group = await TestGroup.start();
+    const isReady = (node: TestNode) => node.replication.state.view.featureLevel >= STAGING_LEVEL;
+    await group.until('the feature level', () => group.all.every(isReady));
+  });
+
+  afterEach(() => {
+    group.stop();
+    expect(group.deaths).toEqual([]);
+  });
+
+  function submit(node: TestNode, submission = LARGE, remainingMs = Infinity) {
+    const { clock } = group;
+    const submissions = new Submissions({
+      ...{ view: node.replication.state.view, jobChanges: node.agents.jobChanges, clock, timers: clock },
+      propose: (command, options) => node.replication.propose(command, options),
+    });
+    const call = { remainingMs, cancelled: false, signal: new AbortController().signal };
+    return submissions.submit(submission, call as CallContext);
+  }
+
+  const follower = () => group.followers()[0] as TestNode;
+  const ready = (node: TestNode) => node.replication.state.view.counts().ready;
+  const slicesStaged = (node: TestNode) =>
+    node.applied.flatMap(({ replies }) => replies).filter(({ type }) => type === 'jobsStaged').length;
+
+  it('is answered when all its jobs can be read, in their order, and no entry made more than a slice of them', async () => {
+    const node = follower();
+    const readable = submit(node).then(({ jobIds }) => jobIds.map((id) => node.replication.state.view.job(id)?.spec));
+    expect(await group.outcome('the ids', readable)).toEqual(SPECS);
+    expect(Math.max(...node.applied.map(({ events }) => events.length))).toBeLessThanOrEqual(JOBS / 4);
+  });
+
+  it('lets a single job through that comes after it has begun', async () => {
+    const node = follower();
+    const large = submit(node);
+    await group.until('a slice', () => slicesStaged(node) > 0);
+    await group.outcome('the single job', submit(node, { ...LARGE, specs: [aSpec()], idempotencyKey: '' }));
+    expect(ready(node)).toBeLessThan(JOBS);
+    await group.outcome('the ids', large);
+    expect(ready(node)).toBe(JOBS + 1);
+  });
+
+  it('leaves no job when its coordinator dies between two slices', async () => {
+    const node = follower();
+    const lost = submit(node).catch(codeOf);
+    await group.until('two slices', () => slicesStaged(node) === 2);
+    group.crash(node.id);
+    await lost;
+    await group.pass(61_000, 50);
+    expect(group.all.map(ready)).toEqual([0, 0]);
+    expect(group.theLeader().replication.state.view.nextDueMs).toBeUndefined();
+  });
+
+  it('is made whole by the next leader when its own dies after the first jobs, and is the same when it is sent again', async () => {
+    const node = group.theLeader();
+    void submit(node).catch(codeOf);
+    await group.until('the first jobs', () => ready(node) > 0);
+    expect(ready(node)).toBeLessThan(JOBS);
+    group.crash(node.id);
+    await group.until('all jobs', () => group.all.every((it) => ready(it) === JOBS));
+    const other = follower();
+    const before = slicesStaged(other);
+    const again = await group.outcome('the ids', submit(other));
+    expect(again.replayed).toBe(true);
+    expect(new Set(again.jobIds).size).toBe(JOBS);
+    expect([ready(other), slicesStaged(other)]).toEqual([JOBS, before]);
+  });
+
+  it('goes on when its caller has too little time, so that a later try finds it done', async () => {
+    const node = follower();
+    const tooShortMs = 100 + 12;
+    expect(await group.outcome('the first try', submit(node, LARGE, tooShortMs).catch(codeOf))).toBe('outcomeUnknown');
+    await group.until('all jobs', () => ready(node) === JOBS);
+    expect(await group.outcome('the next try', submit(node, LARGE, tooShortMs))).toMatchObject({ replayed: true });
+  });
+
+  it('is made once when two coordinators stage it under one key at the same time', async () => {
+    const [first, second] = await group.outcome('both', Promise.all(group.followers().map((node) => submit(node))));
+    expect(first?.jobIds).toEqual(second?.jobIds);
+    expect(ready(follower())).toBe(JOBS);
+  });
+});

@@ -1,0 +1,101 @@
+import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock, Timers } from '@synod/base';
+import { RequestRefusedError } from '@synod/contracts';
+import { SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
+import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
+import { Turnstile } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { overloaded } from '../commands/command-gateway.js';
+import type { JobChanges } from '../events/job-changes.js';
+import { expectReply, patienceMs } from './service-context.js';
+import type { ServiceContext } from './service-context.js';
+
+export interface SubmissionsModules extends Pick<ServiceContext, 'propose'> {
+  readonly view: Pick<JobsView, 'featureLevel' | 'knowsKey' | 'isStillStaged'>;
+  readonly jobChanges: Pick<JobChanges, 'next'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly timers: Timers;
+}
+
+export type Submitted = Extract<CommandReply, { readonly type: 'jobsSubmitted' }>;
+
+/** A submission of more jobs is staged. Up to here it is one command, which is quicker for its caller. */
+const MAX_UNSTAGED_JOBS = 1_000;
+/** Jobs of one slice: others wait for a few milliseconds while it is applied. */
+const SLICE_JOBS = 250;
+/** Submissions that this coordinator stages at a time; further ones wait for their turn. */
+const MAX_STAGING = 2;
+/** Staging is given up after this time, well before the state drops slices that nobody has claimed. */
+const STAGING_LIMIT_MS = 30_000;
+
+/** Brings submissions into the log: small ones as one command, large ones in slices between which others get their turn (ADR 0023). */
+export class Submissions {
+  private readonly turns = new Turnstile(MAX_STAGING);
+
+  constructor(private readonly modules: SubmissionsModules) {}
+
+  /** Resolves when all jobs are in the state of this replica. Rejects as `propose` does, or with the refusal. */
+  async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
+    const { view, clock } = this.modules;
+    const endMs = clock.monotonicMs() + patienceMs(call.remainingMs);
+    const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
+    const reply = await (isStaged ? this.stage(submission, call, endMs) : this.propose(submission, call, endMs));
+    const submitted = expectReply(reply, 'jobsSubmitted');
+    const lastJobId = submitted.jobIds.at(-1);
+    if (lastJobId !== undefined && view.isStillStaged(lastJobId)) await this.made(lastJobId, call, endMs);
+    return submitted;
+  }
+
+  /**
+   * Once the first slice is in the log, the others follow whether or not the caller still waits. Clients try again after a second, under the
+   * same key: if each try began anew, a submission that takes longer would never get through.
+   */
+  private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
+    const { view, clock, timers } = this.modules;
+    const { specs, idempotencyKey } = submission;
+    const leave = await this.turns.enter({ timers, atMostMs: this.leftMs(endMs), signal: call.signal });
+    if (leave === undefined) throw overloaded();
+    try {
+      const stagingId = randomUUID();
+      const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs)) };
+      const stagingEndMs = clock.monotonicMs() + STAGING_LIMIT_MS;
+      let untilMs = endMs;
+      // One after the other: several at once would be gathered into one entry again. The first slice goes with the submission itself.
+      for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
+        const slice = specs.slice(from, from + SLICE_JOBS);
+        expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
+        untilMs = stagingEndMs;
+      }
+      return await this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
+    } finally {
+      leave();
+    }
+  }
+
+  /** Ids are told only when their jobs can be read. */
+  private async made(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
+    const { view, clock, jobChanges } = this.modules;
+    while (view.isStillStaged(jobId)) {
+      if (call.cancelled || clock.monotonicMs() >= endMs) throw new RequestRefusedError({ code: 'outcomeUnknown' });
+      await jobChanges.next(jobId, call.signal, this.leftMs(endMs));
+    }
+  }
+
+  private propose(command: Command, call: CallContext, endMs: number): Promise<CommandReply> {
+    return this.modules.propose(command, { sheddable: true, timeoutMs: this.leftMs(endMs) }, call);
+  }
+
+  private leftMs(endMs: number): number {
+    return Math.max(1, Math.ceil(endMs - this.modules.clock.monotonicMs()));
+  }
+}
+
+async function hashInSlices(specs: readonly JobSpec[]): Promise<SpecsHash> {
+  const hasher = new SpecsHasher();
+  for (const [index, spec] of specs.entries()) {
+    if (index % SLICE_JOBS === 0) await nextTurn();
+    hasher.add(spec);
+  }
+  return hasher.finish();
+}

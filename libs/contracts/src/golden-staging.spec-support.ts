@@ -1,0 +1,15 @@
+import type { Command } from '@synod/jobs';
+import { PLAIN } from './golden-parts.spec-support.js';
+import { golden } from './golden.spec-support.js';
+import type { GoldenCommand } from './golden.spec-support.js';
+
+const staged = { stagingId: 's', jobCount: 1, specsHashA: -7, specsHashB: 9 };
+const BODIES: readonly Command[] = [
+  { type: 'stageJobs', stagingId: 's', specs: [PLAIN] },
+  { type: 'submitJobs', specs: [PLAIN], idempotencyKey: 'k', staged },
+];
+
+// Large submissions, of feature level 9; their bytes are in testdata/commands.txt.
+export const GOLDEN_STAGING_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
+  golden(body, JSON.stringify(body)),
+);
