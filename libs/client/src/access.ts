@@ -26,7 +26,7 @@ import { scheduleSpecOf } from './convert/schedule.js';
 import { clientError } from './errors.js';
 
 /** A try that is given up too soon leaves a token whose secret nobody has. */
-const PATIENT = { enoughMs: 10_000 };
+const PATIENT = { enoughMs: 5_000 };
 
 /** Tokens, whether they are needed, and who did what. */
 export class AccessClient {

@@ -60,8 +60,8 @@ describe('the tries of one call', () => {
   it('a call that carries much gets more time from its first try on', async () => {
     const given: number[] = [];
     const once = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => Promise.resolve(given.push(deadlineMs));
-    for (const enoughMs of [50, 3_000, 60_000]) await callsOn(['c1']).withFailover(once, { enoughMs });
-    expect(given).toEqual([1_000, 3_000, 5_000]);
+    for (const enoughMs of [50, 3_000, 8_000]) await callsOn(['c1']).withFailover(once, { enoughMs });
+    expect(given).toEqual([1_000, 3_000, 8_000]);
   });
 
   it('a coordinator that is late is asked again for as long as the call may take; where nobody is, it is said sooner', async () => {

@@ -119,7 +119,7 @@ export class Calls {
     const coordinator = this.channels.current();
     const triedAtMs = this.time.monotonicMs();
     try {
-      const deadlineMs = outage.tryMs(Math.max(enoughMs, this.answerTimes.enoughMs));
+      const deadlineMs = outage.tryMs(this.answerTimes.enoughMs, enoughMs);
       const answer = await unlessAborted(once(coordinator, { deadlineMs }), signal);
       this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
       this.answered();
@@ -185,10 +185,10 @@ export class Outage {
     return this.startedAtMs + this.deadlineMs - this.time.monotonicMs();
   }
 
-  /** How long the next try may take: `enoughMs` if that is more than what its number gives it. */
-  tryMs(enoughMs: number): number {
-    const wantedMs = Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, enoughMs);
-    return Math.max(1, Math.min(wantedMs, LONGEST_TRY_MS, this.leftMs()));
+  /** How long the next try may take: by its number, or by what calls have lately needed. What this call needs may be more than the longest. */
+  tryMs(latelyMs: number, neededMs = 0): number {
+    const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, latelyMs), LONGEST_TRY_MS);
+    return Math.max(1, Math.min(Math.max(usualMs, neededMs), this.leftMs()));
   }
 
   /** An answer came: the next outage begins anew. */

@@ -117,7 +117,7 @@ export interface SubmitResult {
 
 const DEFAULT_DEADLINE_MS = 30_000;
 /** A few times what a cluster needs that has little else to do: thousands of jobs that are sent again would keep a busy one busier. */
-const ENOUGH_MS_A_JOB = 0.5;
+const ENOUGH_MS_A_JOB = 1;
 
 /** The coordinators that stay may have to be heard first, and to catch up. */
 const REMOVAL_TRY_MS = 15_000;

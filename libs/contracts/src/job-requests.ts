@@ -74,6 +74,7 @@ export class SubmissionReader {
   private sizeBytes = 0;
   private measured = 0;
   private boundBytes = 0;
+  private lastBoundBytes = 0;
   /** Of whichever part has them. */
   idempotencyKey = '';
   idempotencyKeyLifetimeMs = '0';
@@ -103,8 +104,9 @@ export class SubmissionReader {
 
   /** Measures some specs at a time, and only once there are so many that it matters. */
   private take(spec: JobSpec): void {
+    if (spec !== this.specs.at(-1)) this.lastBoundBytes = specBytesBound(spec);
     this.specs.push(spec);
-    this.boundBytes += specBytesBound(spec);
+    this.boundBytes += this.lastBoundBytes;
     if (this.sizeBytes + this.boundBytes > SUBMIT_MAX_BYTES && !this.violations.any) this.measure();
   }
 

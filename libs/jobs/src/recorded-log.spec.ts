@@ -66,7 +66,7 @@ describe('the recorded log', () => {
   it('holds commands of every type that a running group has, at level 3 and at level 4', () => {
     const rise = entries.findIndex((commands) => commands.some(({ body }) => body.type === 'setFeatureLevel'));
     const typesOf = (part: typeof entries): string[] => [...new Set(part.flat().map(({ body }) => body.type))].sort();
-    const later = ['release', 'setAccess', 'createToken', 'revokeToken', 'noteRequest'];
+    const later = ['stageJobs', 'release', 'setAccess', 'createToken', 'revokeToken', 'noteRequest'];
     const others = Object.keys(COMMANDS)
       .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))
       .sort();

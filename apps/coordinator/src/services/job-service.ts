@@ -29,6 +29,7 @@ import type {
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../access/caller.js';
 import { visibleEvents } from '../access/visible-events.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
+import type { Pacing } from '../pacing.js';
 import { listParts } from '../parts/list-parts.js';
 import { untilEnded } from '../parts/until-ended.js';
 import type { History } from '../state/history.js';
@@ -56,6 +57,7 @@ import type { Submissions } from './submissions.js';
 
 export interface JobServiceModules extends FigureModules {
   readonly submissions: Submissions;
+  readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobLogs: JobLogs;
   readonly eventWatch: EventWatch;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
@@ -92,7 +94,7 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       return { jobId: jobIds[0] ?? '', replayed };
     }),
     submitJobs: encodedUnary(async (request, call) =>
-      submit(modules, await readEncodedSubmission(request, queueDefaults(modules.view)), call),
+      submit(modules, await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin()), call),
     ),
     submitStream: bidi((stream, call) =>
       answerEach(stream, call, {
@@ -229,7 +231,7 @@ async function answerOnStream(
 ): Promise<WireSubmissionAnswerInput> {
   const { requestId } = submission;
   try {
-    const command = await readSubmission(submission, queueDefaults(modules.view));
+    const command = await readSubmission(submission, queueDefaults(modules.view), modules.pacing.begin());
     return { requestId, ...(await submit(modules, command, call)) };
   } catch (error) {
     const status = modules.describe(error) ?? toRpcError(error).facts;

@@ -7,6 +7,7 @@ import { SubmissionPlan } from '@synod/scheduling';
 import { STEPS_MAX } from '@synod/wire';
 import type { services, WirePlannedJobInput } from '@synod/wire';
 import { checkSpec } from '../access/caller.js';
+import type { Pacing } from '../pacing.js';
 import { queueDefaults } from './explain-job.js';
 import { readSubmission } from './read-submission.js';
 import { patienceMs } from './service-context.js';
@@ -19,9 +20,16 @@ const LOOKED_AT_ONCE = 50;
 export function planJobsHandler({
   view,
   reads,
-}: Pick<ServiceContext, 'view' | 'reads'>): Handlers<(typeof services)['JobService']>['planJobs'] {
+  pacing,
+}: Pick<ServiceContext, 'view' | 'reads'> & { readonly pacing: Pick<Pacing, 'begin'> }): Handlers<
+  (typeof services)['JobService']
+>['planJobs'] {
   return unary(async (request, call) => {
-    const { specs } = await readSubmission({ specs: request.specs, idempotencyKey: '' }, queueDefaults(view));
+    const { specs } = await readSubmission(
+      { specs: request.specs, idempotencyKey: '' },
+      queueDefaults(view),
+      pacing.begin(),
+    );
     for (const spec of specs) checkSpec(call, spec);
     if (specs.reduce((sum, spec) => sum + (stepsOf(spec).length || 1), 0) > STEPS_MAX) {
       throw invalidArgument([

@@ -2,6 +2,8 @@ import { submitJobsFromWire } from '@synod/contracts';
 import { loadWire, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
 
+const pacer = { rest: () => new Promise<void>((resolve) => setImmediate(resolve)) };
+
 const codec = loadWire().messages.SubmitJobsRequest;
 const defaults = () => ({ lostAfterMs: LOST_AFTER_DEFAULT_MS });
 const same = (count: number) => Array.from({ length: count }, () => ({ exec: { command: 'true' } }));
@@ -13,7 +15,10 @@ async function readBothWays(specs: readonly object[]) {
   const request = codec.serialize({ specs: [...specs], idempotencyKey: 'k', idempotencyKeyLifetimeMs: '60000' });
   const decoded = codec.deserialize(request);
   const results = [];
-  for (const read of [() => readEncodedSubmission(request, defaults), () => readSubmission(decoded, defaults)]) {
+  for (const read of [
+    () => readEncodedSubmission(request, defaults, pacer),
+    () => readSubmission(decoded, defaults, pacer),
+  ]) {
     let turns = 0;
     const count = (): unknown => (turns += 1) && (counting = setImmediate(count));
     let counting = setImmediate(count);
@@ -41,7 +46,7 @@ describe('a submission', () => {
   it('that says its key twice has no job more', async () => {
     const key = codec.serialize({ idempotencyKey: 'k' });
     const request = Buffer.concat([codec.serialize({ specs: same(1) }), key, key]);
-    expect(await readEncodedSubmission(request, defaults)).toMatchObject({ idempotencyKey: 'k', specs: [{}] });
+    expect(await readEncodedSubmission(request, defaults, pacer)).toMatchObject({ idempotencyKey: 'k', specs: [{}] });
   });
 
   it.each([
@@ -67,7 +72,7 @@ it('a large workflow is read in slices, as the same that it is at once', async (
     turns += 1;
     next = setImmediate(count);
   });
-  const command = await readEncodedSubmission(bytes, () => ({ lostAfterMs: 10_000 })).finally(() =>
+  const command = await readEncodedSubmission(bytes, () => ({ lostAfterMs: 10_000 }), pacer).finally(() =>
     clearImmediate(next),
   );
   expect(command).toEqual(submitJobsFromWire(deserialize(bytes)));

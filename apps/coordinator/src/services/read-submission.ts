@@ -3,9 +3,13 @@ import type { SpecDefaults, WireSubmissionPart } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
 import { loadWire, messageFields, messageIn, STEPS_MAX } from '@synod/wire';
 import type { WireJobSpec, WireStep } from '@synod/wire';
+import type { Pacer } from '../pacing.js';
+import { MAX_UNSTAGED_JOBS } from './submissions.js';
 
 /** Jobs that are read before others get their turn, at about 10 µs each. */
 const SLICE_JOBS = 50;
+/** The same for jobs that are like the one before. */
+const SLICE_ALIKE_JOBS = 2_000;
 /** A job of this size may be a workflow of hundreds of steps. */
 const LARGE_JOB_BYTES = 8_192;
 /** Numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
@@ -16,19 +20,25 @@ const WORKFLOW_FIELD = 15;
  * A request of SubmitJobs, decoded and checked in slices. Of jobs that are alike and follow each other, as many files have them by the
  * thousand, one is read. Rejects with `invalidRequest`.
  */
-export async function readEncodedSubmission(request: Uint8Array, defaults: SpecDefaults): Promise<SubmitJobs> {
+export async function readEncodedSubmission(
+  request: Uint8Array,
+  defaults: SpecDefaults,
+  pacer: Pacer,
+): Promise<SubmitJobs> {
   const { deserialize } = loadWire().messages.SubmitJobsRequest;
   const reader = new SubmissionReader(defaults);
   let last: Buffer | undefined;
-  let read = 0;
+  let [read, alike] = [0, 0];
   for (const field of messageFields(request)) {
     const bytes = Buffer.from(field.buffer, field.byteOffset, field.length);
     if (last?.equals(bytes)) {
       reader.addSame();
+      alike += 1;
+      if (alike % SLICE_ALIKE_JOBS === 0) await pacer.rest();
       continue;
     }
     read += 1;
-    if (read % SLICE_JOBS === 0) await nextTurn();
+    if (read % SLICE_JOBS === 0) await pauseAfter(read, pacer);
     const large = bytes.length > LARGE_JOB_BYTES ? messageIn(bytes, SPECS_FIELD) : undefined;
     const part =
       large === undefined ? deserialize(bytes) : { specs: [await decodeInSlices(large)], idempotencyKey: '' };
@@ -40,11 +50,15 @@ export async function readEncodedSubmission(request: Uint8Array, defaults: SpecD
 }
 
 /** A submission that came decoded, checked in slices. Rejects with `invalidRequest`. */
-export async function readSubmission(submission: WireSubmissionPart, defaults: SpecDefaults): Promise<SubmitJobs> {
+export async function readSubmission(
+  submission: WireSubmissionPart,
+  defaults: SpecDefaults,
+  pacer: Pacer,
+): Promise<SubmitJobs> {
   const reader = new SubmissionReader(defaults);
   for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults);
   for (let from = 0; from === 0 || from < submission.specs.length; from += SLICE_JOBS) {
-    if (from > 0) await nextTurn();
+    if (from > 0) await pauseAfter(from, pacer);
     reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
   }
   return reader.finish();
@@ -69,6 +83,11 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
     await nextTurn();
   }
   return { ...spec, workflow: { steps } };
+}
+
+/** A submission that is small enough for one command is in a hurry; a larger one gives way. */
+function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
+  return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : nextTurn();
 }
 
 function nextTurn(): Promise<void> {

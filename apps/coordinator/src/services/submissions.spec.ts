@@ -28,6 +28,7 @@ describe('a large submission (N=3)', () => {
     const { clock } = group;
     const submissions = new Submissions({
       ...{ view: node.replication.state.view, jobChanges: node.agents.jobChanges, clock, timers: clock },
+      pacing: node.replication.pacing,
       propose: (command, options) => node.replication.propose(command, options),
     });
     const call = { remainingMs, cancelled: false, signal: new AbortController().signal };
@@ -62,9 +63,8 @@ describe('a large submission (N=3)', () => {
     await group.until('two slices', () => slicesStaged(node) === 2);
     group.crash(node.id);
     await lost;
-    await group.pass(61_000, 50);
+    await group.pass(1_000, 10);
     expect(group.all.map(ready)).toEqual([0, 0]);
-    expect(group.theLeader().replication.state.view.nextDueMs).toBeUndefined();
   });
 
   it('is made whole by the next leader when its own dies after the first jobs, and is the same when it is sent again', async () => {

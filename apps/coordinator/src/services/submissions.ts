@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import { SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
@@ -8,6 +7,7 @@ import { Turnstile } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { overloaded } from '../commands/command-gateway.js';
 import type { JobChanges } from '../events/job-changes.js';
+import type { Pacer, Pacing } from '../pacing.js';
 import { expectReply, patienceMs } from './service-context.js';
 import type { ServiceContext } from './service-context.js';
 
@@ -16,12 +16,13 @@ export interface SubmissionsModules extends Pick<ServiceContext, 'propose'> {
   readonly jobChanges: Pick<JobChanges, 'next'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
+  readonly pacing: Pick<Pacing, 'begin'>;
 }
 
 export type Submitted = Extract<CommandReply, { readonly type: 'jobsSubmitted' }>;
 
 /** A submission of more jobs is staged. Up to here it is one command, which is quicker for its caller. */
-const MAX_UNSTAGED_JOBS = 1_000;
+export const MAX_UNSTAGED_JOBS = 1_000;
 /** Jobs of one slice: others wait for a few milliseconds while it is applied. */
 const SLICE_JOBS = 250;
 /** Submissions that this coordinator stages at a time; further ones wait for their turn. */
@@ -57,8 +58,9 @@ export class Submissions {
     const leave = await this.turns.enter({ timers, atMostMs: this.leftMs(endMs), signal: call.signal });
     if (leave === undefined) throw overloaded();
     try {
+      const pacer = this.modules.pacing.begin();
       const stagingId = randomUUID();
-      const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs)) };
+      const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
       const stagingEndMs = clock.monotonicMs() + STAGING_LIMIT_MS;
       let untilMs = endMs;
       // One after the other: several at once would be gathered into one entry again. The first slice goes with the submission itself.
@@ -66,6 +68,7 @@ export class Submissions {
         const slice = specs.slice(from, from + SLICE_JOBS);
         expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
         untilMs = stagingEndMs;
+        await pacer.rest();
       }
       return await this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
     } finally {
@@ -91,10 +94,10 @@ export class Submissions {
   }
 }
 
-async function hashInSlices(specs: readonly JobSpec[]): Promise<SpecsHash> {
+async function hashInSlices(specs: readonly JobSpec[], pacer: Pacer): Promise<SpecsHash> {
   const hasher = new SpecsHasher();
   for (const [index, spec] of specs.entries()) {
-    if (index % SLICE_JOBS === 0) await nextTurn();
+    if (index % MAX_UNSTAGED_JOBS === 0) await pacer.rest();
     hasher.add(spec);
   }
   return hasher.finish();

@@ -46,7 +46,7 @@ class Harness {
         encode: ({ key, value }) => ({ key, bytes: Buffer.from(String(value)) }),
         prepared: () => this.history,
         mayWrite: () => this.mayWrite,
-        rest: () => new Promise((resolve) => setImmediate(resolve)),
+        newPacer: () => ({ rest: () => new Promise((resolve) => setImmediate(resolve)) }),
         flushed: (slot) => this.flushed.push(slot),
         failed: (error) => this.failures.push(error),
         clock: this.clock,

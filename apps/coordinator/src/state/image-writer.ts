@@ -2,6 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import type { StateChange } from '@synod/jobs';
 import type { ImageChange, ImageStore } from '@synod/storage';
+import type { Pacer } from '../pacing.js';
 
 export interface ImageWriterOptions {
   /**
@@ -49,8 +50,8 @@ export interface ImageWriterModules {
   readonly mayWrite: () => boolean;
   /** The image of this slot is durable. */
   readonly flushed: (slot: Slot) => void;
-  /** Resolves when others had their turn, also other processes of this host. */
-  readonly rest: () => Promise<unknown>;
+  /** Made for each batch. Its rests give others their turn, also other processes of this host. */
+  readonly newPacer: () => Pacer;
   /** A write failed: what is on the disk is not known. */
   readonly failed: (error: unknown) => void;
   readonly clock: Clock;
@@ -178,17 +179,20 @@ export class ImageWriter {
 
   private async write(): Promise<void> {
     const { clock, source, store, flushed, failed, prepared } = this.modules;
-    await this.prepare();
+    const pacer = this.modules.newPacer();
+    await this.prepare(pacer);
     const startedMs = clock.monotonicMs();
     const state = source();
     const slot = state.appliedSlot;
     const stateHash = state.stateHash();
     const taken = state.takeChanges();
+    // What made this batch due is in it.
+    this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
     try {
       const ready = prepared(slot);
-      const changes = await this.encodeAll(taken);
+      const changes = await this.encodeAll(taken, pacer);
       await ready;
       await store.write({ slot, stateHash, changes });
     } catch (error) {
@@ -202,21 +206,21 @@ export class ImageWriter {
   }
 
   /** Also rows that come meanwhile: in a burst they are most. Slices grow, so that this ends however quickly rows come. */
-  private async prepare(): Promise<void> {
-    const { source, rest } = this.modules;
+  private async prepare(pacer: Pacer): Promise<void> {
+    const { source } = this.modules;
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
       if (source().changedCount <= slice || source().prepareChanges(slice)) return;
-      await rest();
+      await pacer.rest();
     }
   }
 
-  private async encodeAll(taken: readonly StateChange[]): Promise<ImageChange[]> {
+  private async encodeAll(taken: readonly StateChange[], pacer: Pacer): Promise<ImageChange[]> {
     const { encodeSlice } = this.options;
     const changes: ImageChange[] = [];
     for (let from = 0; from < taken.length; from += encodeSlice) {
-      if (from > 0) await this.modules.rest();
+      if (from > 0) await pacer.rest();
       for (const change of taken.slice(from, from + encodeSlice)) changes.push(this.modules.encode(change));
     }
     return changes;

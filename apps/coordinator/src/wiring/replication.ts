@@ -19,6 +19,8 @@ import { StampClock } from '../leader/stamp-clock.js';
 import { membersOf } from '../members/roster.js';
 import { whyTurnAway } from '../members/turn-away.js';
 import type { Roster } from '../members/roster.js';
+import { Pacing } from '../pacing.js';
+import type { Pacer } from '../pacing.js';
 import { LogTrimmer } from '../replica/log-trimmer.js';
 import { NodeHealth } from '../replica/node-health.js';
 import { ReplicaHost } from '../replica/replica-host.js';
@@ -63,6 +65,7 @@ export interface Replication {
   readonly link: LeaderLink;
   readonly reads: ReadGate;
   readonly gateway: CommandGateway;
+  readonly pacing: Pacing;
   readonly imageWriter: ImageWriter;
   readonly comparison: StateComparison;
   readonly featureLevels: FeatureLevels;
@@ -71,8 +74,6 @@ export interface Replication {
   readonly start: (recovered: RecoveredLog) => void;
 }
 
-/** An image is in no hurry: between its parts, of a millisecond or so each, it waits as long. */
-const IMAGE_REST_MS = 1;
 /** Changed rows that take a few milliseconds to hash. More are hashed in slices, ahead of a comparison. */
 const MAX_HASHED_AT_ONCE = 2_000;
 
@@ -132,6 +133,8 @@ export function buildReplication(modules: ReplicationModules): Replication {
       gateway.settled(sequence, reply);
     behind.comparison.applied(applied.slot, () => state.stateHash());
     behind.imageWriter.applied();
+    // Who is in the log that a start replays does not wait here.
+    if (host.leadership !== undefined) behind.pacing.applied(envelopes);
   });
   state.onReplaced(() => {
     gateway.stateReplaced();
@@ -232,7 +235,7 @@ function buildHost(
 function buildBehind(
   modules: ReplicationModules,
   parts: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
-): Pick<Replication, 'imageWriter' | 'comparison' | 'featureLevels'> & { readonly trimmer: LogTrimmer } {
+): Pick<Replication, 'pacing' | 'imageWriter' | 'comparison' | 'featureLevels'> & { readonly trimmer: LogTrimmer } {
   const { clock, timers, logger, image, roster } = modules;
   const { state, host, link } = parts;
   const { nodeId } = modules.log.identity;
@@ -246,6 +249,7 @@ function buildBehind(
       host.trim(slot);
     },
   });
+  const pacing = new Pacing({ clock, timers });
   const imageWriter = new ImageWriter(DEFAULT_IMAGE_WRITER_OPTIONS, {
     ...{ clock, timers, logger, store: image, encode: encodeStateChange },
     prepared: async (slot) => {
@@ -253,7 +257,7 @@ function buildBehind(
     },
     source: () => state.machine,
     mayWrite: () => modules.diskLevel() !== 'full',
-    rest: () => new Promise<void>((resolve) => void timers.after(IMAGE_REST_MS, resolve)),
+    newPacer: () => imagePacer(pacing, state),
     flushed: (slot) => {
       host.imageFlushed(slot);
       trimmer.look(slot);
@@ -278,7 +282,16 @@ function buildBehind(
     peers: () => host.status()?.peers ?? [],
     propose: (command) => parts.propose(command, { sheddable: false, once: true }),
   });
-  return { imageWriter, comparison, featureLevels, trimmer };
+  return { pacing, imageWriter, comparison, featureLevels, trimmer };
+}
+
+/** An image is in no hurry, and all members write theirs at the same moment, maybe on one host. But one that has fallen behind must catch up. */
+function imagePacer(pacing: Pacing, state: ReplicatedState): Pacer {
+  let isBehind = false;
+  return pacing.begin(() => {
+    isBehind ||= state.machine.changedCount > 3 * DEFAULT_IMAGE_WRITER_OPTIONS.maxChanges;
+    return isBehind ? 1 : 1 / 8;
+  });
 }
 
 /** What the log knows to be chosen rides along with other writes and may lag: this one makes it durable. */

@@ -135,6 +135,7 @@ function clientHandlers(
   { context, eventWatch, describe }: Omit<ClientDoor, 'handlers'>,
 ): ClientHandlers {
   const { agents, outcomes, clock, timers } = modules;
+  const { pacing } = modules.replication;
   const wallMs = () => clock.wallMs();
   return {
     JobService: jobServiceHandlers({
@@ -147,7 +148,8 @@ function clientHandlers(
         history: modules.outside.finished,
       },
       ...{ wallMs, stats: outcomes.stats, ownHistory: modules.history },
-      submissions: new Submissions({ ...context, jobChanges: agents.jobChanges, clock, timers }),
+      submissions: new Submissions({ ...context, jobChanges: agents.jobChanges, clock, timers, pacing }),
+      pacing,
       heardWorkers: agents.heardWorkers,
       failed: (call, status) => modules.access.gate.failed(call, status),
       relayedElsewhere: () => (modules.catchUp.gap.isOpen ? completeClients(modules) : undefined),

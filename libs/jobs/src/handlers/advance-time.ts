@@ -26,7 +26,13 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
     fired += 1;
     assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   }
-  return { type: 'timeAdvanced', fired, moreDue: (state.nextDueMs ?? Infinity) <= entry.timeMs };
+  // The slices of one submission are in no hurry: the leader rests between them, and others get their turn.
+  const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
+  return {
+    type: 'timeAdvanced',
+    fired,
+    moreDue: areSlicesPilingUp || state.timers.firstDue(entry.timeMs) !== undefined,
+  };
 }
 
 function fire(state: JobsState, entry: EntryContext, timed: Timed): void {

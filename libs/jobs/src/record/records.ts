@@ -26,8 +26,6 @@ export interface RecordShape<Declared extends Fields> extends Shape<RecordOf<Dec
 interface Field {
   readonly name: string;
   readonly shape: Shape<unknown>;
-  /** Reads the field of each value. */
-  readonly columnOf: (values: readonly AnyRecord[]) => readonly unknown[];
   readonly valueOf: (value: AnyRecord) => unknown;
 }
 
@@ -40,19 +38,14 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
 class DeclaredRecord implements Shape<AnyRecord> {
   private readonly all: readonly Field[];
   private readonly rowOf: RowMaker;
+  readonly write: Shape<AnyRecord>['write'];
   readonly mix: Shape<AnyRecord>['mix'];
 
   constructor(readonly fields: Fields) {
-    this.all = Object.entries(fields).map(([name, shape]) => ({ name, shape, ...accessTo(name) }));
+    this.all = Object.entries(fields).map(([name, shape]) => ({ name, shape, valueOf: reader(name) }));
     this.rowOf = rowMaker(fields);
+    this.write = writer(fields);
     this.mix = mixer(fields);
-  }
-
-  write(values: readonly AnyRecord[]): unknown {
-    const different = areEqual(values, isSameObject) ? values.slice(0, 1) : values;
-    const columns = this.all.map(({ columnOf, shape }) => shape.write(columnOf(different)));
-    while (columns.length > 0 && columns[columns.length - 1] === ABSENT) columns.pop();
-    return columns;
   }
 
   read(column: unknown, count: number): readonly AnyRecord[] {
@@ -76,19 +69,35 @@ type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRe
 /* eslint-disable no-restricted-globals */
 /* oxlint-disable typescript/no-implied-eval */
 
-function accessTo(name: string): Pick<Field, 'columnOf' | 'valueOf'> {
-  const field = `value[${JSON.stringify(name)}]`;
-  return {
-    columnOf: new Function('values', `return values.map((value) => ${field})`) as Field['columnOf'],
-    valueOf: new Function('value', `return ${field}`) as Field['valueOf'],
-  };
+function reader(name: string): Field['valueOf'] {
+  return new Function('value', `return value[${JSON.stringify(name)}]`) as Field['valueOf'];
+}
+
+/** Most fields are the same in all values, or absent from all: those are written as one value, without a look at their parts. */
+function writer(fields: Fields): Shape<AnyRecord>['write'] {
+  const steps = Object.keys(fields).map((name, at) => {
+    const field = `[${JSON.stringify(name)}]`;
+    return `cell = values[0]${field};
+      for (same = 1; same < values.length && values[same]${field} === cell; ) same += 1;
+      if (same < values.length) columns.push(shape${at}.write(values.map((value) => value${field})));
+      else columns.push(cell === undefined ? ${ABSENT} : shape${at}.write([cell]));`;
+  });
+  const body = `const columns = []; let cell, same; ${steps.join(' ')}
+    while (columns.length > 0 && columns[columns.length - 1] === ${ABSENT}) columns.pop();
+    return columns;`;
+  return withShapes(fields, `(values) => { ${body} }`) as Shape<AnyRecord>['write'];
 }
 
 function mixer(fields: Fields): Shape<AnyRecord>['mix'] {
-  const names = Object.keys(fields);
-  const calls = names.map((name, at) => `shape${at}.mix(lanes, value[${JSON.stringify(name)}]);`);
-  const make = new Function(...names.map((_, at) => `shape${at}`), `return (lanes, value) => { ${calls.join(' ')} }`);
-  return (make as (...shapes: unknown[]) => Shape<AnyRecord>['mix'])(...Object.values(fields));
+  const calls = Object.keys(fields).map((name, at) => `shape${at}.mix(lanes, value[${JSON.stringify(name)}]);`);
+  return withShapes(fields, `(lanes, value) => { ${calls.join(' ')} }`) as Shape<AnyRecord>['mix'];
+}
+
+/** The function of this text, in which `shape0`, `shape1` and so on are the shapes of the fields. */
+function withShapes(fields: Fields, text: string): unknown {
+  const shapes = Object.values(fields);
+  const make = new Function(...shapes.map((_, at) => `shape${at}`), `return ${text}`);
+  return (make as (...shapes: unknown[]) => unknown)(...shapes);
 }
 
 /** A column with one cell has it for all rows. */
@@ -106,10 +115,6 @@ function rowMaker(fields: Fields): RowMaker {
 }
 /* oxlint-enable typescript/no-implied-eval */
 /* eslint-enable no-restricted-globals */
-
-function isSameObject(): boolean {
-  return false;
-}
 
 /** Records of several kinds, told apart by the field `tag`, which each declares as `only` its own word. */
 export function choice<Tag extends string, const Kinds extends Readonly<Record<string, Shape<unknown>>>>(
@@ -166,7 +171,8 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   return {
     write(values) {
       const different = areEqual(values, equal) ? values.slice(0, 1) : values;
-      const items = different.flatMap<Item>((it) => it);
+      const items: Item[] = [];
+      for (const value of different) for (const it of value) items.push(it);
       return [different.map(({ length }) => length), items.length === 0 ? ABSENT : item.write(items)];
     },
     read(column, count) {

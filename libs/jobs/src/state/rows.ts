@@ -68,7 +68,7 @@ export class Page {
   isChanged = false;
   /** The image has a record of it: its end has to be told. */
   isImaged = false;
-  /** Values of its rows for the next image, all hashed; dropped when one changes. */
+  /** Its value in the next image, with all rows hashed; dropped when one changes. */
   prepared: readonly unknown[] | undefined = undefined;
 
   constructor(readonly number: number) {}
@@ -167,11 +167,13 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     let done = 0;
     while (done < wanted && this.preparedPages < this.changed.length) {
       const page = this.changed[this.preparedPages++] as Page;
-      page.prepared = page.rows.map((row) => {
+      const values = page.rows.map((row) => {
         const value = this.kind.valueOf(row as Entry);
         if (row.isChanged) this.hash(row, value);
         return value;
       });
+      // As columns: the values of ten thousand rows would outlive several collections of garbage, and make each of them long.
+      if (values.length > 0) page.prepared = this.columnsOf(values);
       done += page.rows.length;
     }
     return done;
@@ -209,14 +211,20 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
 
   /** The rows as they are now, written when the record is read: ten thousand at once would hold up everything else. */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
-    const { letter, shape, valueOf } = this.kind;
-    const values = (prepared as readonly Value[] | undefined) ?? (rows as Entry[]).map(valueOf);
+    const key = imageKey(this.kind.letter, number);
+    if (prepared !== undefined) return { key, value: prepared };
+    const values = (rows as Entry[]).map(this.kind.valueOf);
+    const columns = () => this.columnsOf(values);
     return {
-      key: imageKey(letter, number),
+      key,
       get value() {
-        return [values.length, shape.write(values)];
+        return columns();
       },
     };
+  }
+
+  private columnsOf(values: readonly Value[]): readonly unknown[] {
+    return [values.length, this.kind.shape.write(values)];
   }
 
   private pageWithRoom(): Page {
