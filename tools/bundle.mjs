@@ -5,8 +5,10 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES, copyAssets, copyPackage, importedNativePackages, protoAssets } from './lib/bundle-assets.mjs';
+import { addCodeCache } from './lib/bundle-code-cache.mjs';
 import { bundleConsole } from './lib/bundle-console.mjs';
 import { LICENCES_FILE, licencesOf } from './lib/licences.mjs';
+import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, projects } from './lib/workspace.mjs';
 
 const [app] = process.argv.slice(2);
@@ -33,6 +35,8 @@ const { metafile } = await build({
   platform: 'node',
   format: 'cjs',
   target: 'node20',
+  // A script that is run from its code cache has no import().
+  supported: { 'dynamic-import': !PROGRAMS.includes(app) },
   sourcemap: 'linked',
   sourcesContent: false,
   metafile: true,
@@ -41,6 +45,8 @@ const { metafile } = await build({
   external: [...NATIVE_PACKAGES, 'playwright-core'],
   plugins: [protoAssets(outdir)],
 });
+
+if (PROGRAMS.includes(app)) for (const [out] of entries) addCodeCache(join(outdir, `${out}.cjs`));
 
 const copied = new Set();
 for (const name of importedNativePackages(metafile))

@@ -14,6 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, relative } from 'node:path';
+import { CODE_CACHE_SUFFIX } from './lib/bundle-code-cache.mjs';
 import { joinLicences, LICENCES_FILE } from './lib/licences.mjs';
 import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
@@ -35,7 +36,7 @@ rmSync(staging, { recursive: true, force: true });
 mkdirSync(staging, { recursive: true });
 try {
   if (app === 'cli') layCommandLine();
-  else cpSync(built(app), target, { recursive: true });
+  else cpSync(built(app), target, { recursive: true, filter: (path) => !path.endsWith(CODE_CACHE_SUFFIX) });
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
   // Unpacked by root, the files would else belong to whoever has the packer's user id there.
   const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0'] : [];
@@ -54,7 +55,7 @@ function layCommandLine() {
   for (const it of PROGRAMS) {
     cpSync(built(it), join(apps, it), {
       recursive: true,
-      filter: (path) => !path.endsWith('.map') && !path.endsWith(LICENCES_FILE),
+      filter: (path) => !['.map', LICENCES_FILE, CODE_CACHE_SUFFIX].some((end) => path.endsWith(end)),
     });
     const native = join(apps, it, 'node_modules');
     if (!existsSync(native)) continue;

@@ -1,0 +1,40 @@
+// A program starts a third sooner when V8 finds it compiled. Node 20 has no compile cache of its own, so the build leaves one beside the bundle.
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { Script } from 'node:vm';
+
+/** Of the files that only the Node that built them can use. Packages leave them out. */
+export const CODE_CACHE_SUFFIX = '.v8cache';
+
+const BEFORE = '(function (exports, require, module, __filename, __dirname) {';
+const AFTER = '\n})';
+
+/** Moves the bundle `X.cjs` to `X.bundle.cjs`, and puts a starter in its place that runs it with its cache. */
+export function addCodeCache(entry) {
+  const bundle = entry.replace(/\.cjs$/, '.bundle.cjs');
+  renameSync(entry, bundle);
+  // All functions, not only those at the top. V8 takes a cache only under the flags that it was saved with.
+  setFlagsFromString('--no-lazy');
+  const script = new Script(BEFORE + readFileSync(bundle, 'utf8') + AFTER, { filename: bundle });
+  setFlagsFromString('--lazy');
+  writeFileSync(bundle + CODE_CACHE_SUFFIX, script.createCachedData());
+  writeFileSync(entry, starterOf(basename(bundle)));
+}
+
+function starterOf(bundle) {
+  return `'use strict';
+// Runs ${bundle}, from its code cache if there is one. V8 ignores the cache of another Node.
+const { existsSync, readFileSync } = require('node:fs');
+const { Script } = require('node:vm');
+
+const filename = require('node:path').join(__dirname, '${bundle}');
+const cache = filename + '${CODE_CACHE_SUFFIX}';
+if (existsSync(cache) && !process.sourceMapsEnabled) {
+  const source = ${JSON.stringify(BEFORE)} + readFileSync(filename, 'utf8') + ${JSON.stringify(AFTER)};
+  new Script(source, { filename, cachedData: readFileSync(cache) }).runInThisContext()(exports, require, module, filename, __dirname);
+} else {
+  require(filename);
+}
+`;
+}
