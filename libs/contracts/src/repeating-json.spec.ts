@@ -10,3 +10,9 @@ it('writes what JSON.stringify writes, whatever came before', () => {
     }),
   );
 });
+
+it('leaves out the fields that have their usual value, at their own depth only', () => {
+  const json = new RepeatingJson({ a: 1, inner: { b: '' } });
+  expect(json.write({ a: 1, b: '', inner: { a: 1, b: '' } })).toBe('{"b":"","inner":{"a":1}}');
+  expect(json.write({ a: 2, inner: { b: '' } })).toBe('{"a":2,"inner":{}}');
+});

@@ -1,12 +1,19 @@
+/** Values by the name of their field; in place of a value, the same for the fields of an object. */
+export interface UsualValues {
+  readonly [name: string]: string | number | boolean | UsualValues;
+}
+
 /**
  * `JSON.stringify` for plain values that are much like the one before, as the jobs of a batch are: only what differs is written anew. The values
- * must never change.
+ * must never change. A field that has its usual value is left out.
  */
 export class RepeatingJson {
   private value: unknown = null;
   private text = 'null';
   /** By the place of each field or item in the value before. */
-  private readonly parts: { readonly name: string; readonly label: string; readonly json: RepeatingJson }[] = [];
+  private readonly parts: Part[] = [];
+
+  constructor(private readonly usual: UsualValues = {}) {}
 
   write(value: unknown): string {
     if (value === this.value) return this.text;
@@ -22,21 +29,31 @@ export class RepeatingJson {
   }
 
   private writeFields(fields: Readonly<Record<string, unknown>>): string {
-    let text = '{';
+    let text = '';
     let place = 0;
     for (const name in fields) {
       const value = fields[name];
       if (value === undefined) continue;
-      const { label, json } = this.part(place++, name);
-      text += label + json.write(value);
+      const { label, laterLabel, usual, json } = this.part(place++, name);
+      if (value !== usual) text += (text === '' ? label : laterLabel) + json.write(value);
     }
-    return `${text}}`;
+    return `{${text}}`;
   }
 
-  private part(place: number, name: string) {
+  private part(place: number, name: string): Part {
     const known = this.parts[place];
     if (known?.name === name) return known;
-    const label = `${place === 0 ? '' : ','}${JSON.stringify(name)}:`;
-    return (this.parts[place] = { name, label, json: new RepeatingJson() });
+    const label = `${JSON.stringify(name)}:`;
+    const usual = Object.hasOwn(this.usual, name) ? this.usual[name] : undefined;
+    const json = new RepeatingJson(typeof usual === 'object' ? usual : {});
+    return (this.parts[place] = { name, label, laterLabel: `,${label}`, usual, json });
   }
+}
+
+interface Part {
+  readonly name: string;
+  readonly label: string;
+  readonly laterLabel: string;
+  readonly usual: UsualValues[string] | undefined;
+  readonly json: RepeatingJson;
 }

@@ -27,7 +27,12 @@ const BATCH_BYTES = 128 * 1024;
 /** What ends within this time goes together. */
 const GATHER_MS = 100;
 const RETRY_MS = 1_000;
-const RECORDS_IN_A_TURN = 100;
+/**
+ * A batch ends with the block that reaches this many jobs: larger ones cost Redis and this process a fifth more for each job, and Redis serves
+ * nobody else meanwhile. Only a store that lags by more than `HURRY_MS` gets all that `BATCH_BYTES` hold.
+ */
+const BATCH_JOBS = 250;
+const HURRY_MS = 1_000;
 /** So often the store is asked for its position while no job ends: it may have lost everything. */
 const ASK_INTERVAL_MS = 5_000;
 const TIDY_INTERVAL_MS = 60_000;
@@ -51,6 +56,7 @@ export class TaskStoreFeed implements HistoryReader {
   private failure = '';
   private failingSinceMs: number | undefined;
   private lag = '';
+  private isInHurry = false;
   private evicted = '';
   private missedJobs = 0;
   /** Where the store stood when history last asked. */
@@ -132,15 +138,16 @@ export class TaskStoreFeed implements HistoryReader {
     this.position = this.fedThrough = from;
     await this.tidy();
     const blocks = this.blocksBehind(from);
-    const last = blocks.at(-1);
+    const { records, last } = await recordsIn(blocks, this.isInHurry ? Infinity : BATCH_JOBS, logger);
     if (last === undefined) return this.bringStaying();
-    const records = await recordsIn(blocks, logger);
     this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
     this.position = await store.feed(records, from, this.fedThrough);
     const latestMs = records.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0);
-    const isBehind = latestMs > 0 && clock.wallMs() - latestMs > BEHIND_MS;
-    this.lag = isBehind ? `catches up: has what ended before ${new Date(latestMs).toISOString()}` : '';
-    return blocks.reduce((bytes, block) => bytes + block.records.length, 0) > BATCH_BYTES / 2 || this.bringStaying();
+    const lagMs = latestMs === 0 ? 0 : clock.wallMs() - latestMs;
+    this.isInHurry = lagMs > HURRY_MS;
+    this.lag = lagMs > BEHIND_MS ? `catches up: has what ended before ${new Date(latestMs).toISOString()}` : '';
+    const bytes = blocks.reduce((sum, block) => sum + block.records.length, 0);
+    return last !== blocks.at(-1) || bytes > BATCH_BYTES / 2 || this.bringStaying();
   }
 
   /** After history, which may have an earlier end of the same job. True when there are more. */
@@ -200,19 +207,24 @@ function recordOf(job: JobRecord): TaskRecord {
   return { jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) };
 }
 
-async function recordsIn(blocks: readonly BlockRecords[], logger: Logger): Promise<readonly TaskRecord[]> {
+/** The records of the first blocks, until there are `wanted`, and the last of those blocks. */
+async function recordsIn(
+  blocks: readonly BlockRecords[],
+  wanted: number,
+  logger: Logger,
+): Promise<{ readonly records: readonly TaskRecord[]; readonly last: BlockKey | undefined }> {
   const records: TaskRecord[] = [];
-  let othersTurnAt = RECORDS_IN_A_TURN;
-  for (const { slot, records: bytes } of blocks) {
+  let othersTurnAt = BATCH_JOBS;
+  for (const block of blocks) {
     try {
-      for (const job of decodeJobRecords(bytes)) records.push(recordOf(job));
+      for (const job of decodeJobRecords(block.records)) records.push(recordOf(job));
     } catch (error) {
-      logger.warn({ error, slot }, 'records of finished jobs are damaged, and do not reach the task store');
+      logger.warn({ error, slot: block.slot }, 'records of finished jobs are damaged, and do not reach the task store');
     }
-    // A hundred take a millisecond or so.
+    if (records.length >= wanted) return { records, last: block };
     if (records.length < othersTurnAt) continue;
-    othersTurnAt = records.length + RECORDS_IN_A_TURN;
+    othersTurnAt = records.length + BATCH_JOBS;
     await new Promise((resolve) => setImmediate(resolve));
   }
-  return records;
+  return { records, last: blocks.at(-1) };
 }
