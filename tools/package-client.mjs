@@ -96,11 +96,10 @@ function bundleTypes() {
   const emitted = join(staging, 'emitted');
   const emitConfig = join(staging, 'tsconfig.emit.json');
   const rollConfig = join(staging, 'tsconfig.roll.json');
-  const shared = { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')], skipLibCheck: true };
   writeJson(emitConfig, {
     extends: join(ROOT, 'tsconfig.base.json'),
     compilerOptions: {
-      ...shared,
+      ...{ types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')], skipLibCheck: true },
       ...{ stripInternal: true, composite: false, incremental: false, declarationMap: false },
       ...{ outDir: emitted, rootDir: join(ROOT, 'libs') },
     },
@@ -108,16 +107,22 @@ function bundleTypes() {
       join(ROOT, 'libs', file),
     ),
   });
-  node('typescript/bin/tsc', '-p', emitConfig);
+  node('@typescript/native/bin/tsc', '-p', emitConfig);
   const declared = (lib) => join(emitted, lib, 'src/index.d.ts');
   const noWire = join(staging, 'wire.d.ts');
   writeFileSync(noWire, 'export {};\n');
   writeJson(rollConfig, {
     compilerOptions: {
-      ...shared,
+      // Nothing is checked here, and the generator walks every declaration that it finds: those of Node and gRPC would take it a minute.
+      ...{ types: [], lib: ['es2023'], skipLibCheck: true },
       ...{ target: 'es2023', module: 'nodenext', moduleResolution: 'nodenext', strict: true },
-      // Nothing of the wire is part of the API: it is empty here, and whatever names it is found below.
-      paths: { '@synod/base': [declared('base')], '@synod/rpc': [declared('rpc')], '@synod/wire': [noWire] },
+      // Nothing of the wire or of gRPC is part of the API: they are empty here, and whatever names them is found below.
+      paths: {
+        '@synod/base': [declared('base')],
+        '@synod/rpc': [declared('rpc')],
+        '@synod/wire': [noWire],
+        '@grpc/*': [noWire],
+      },
     },
     files: [declared('client')],
   });
