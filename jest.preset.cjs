@@ -5,7 +5,7 @@ const { join } = require('node:path');
 const esmOnlyPackages = ['temporal-polyfill', 'temporal-utils', 'temporal-spec', '@peculiar/[^/]+', 'asn1js'];
 
 module.exports = {
-  testEnvironment: 'node',
+  testEnvironment: join(__dirname, 'tools/test/environment.cjs'),
   // A test runs in a context of its own, where each look at a global goes through an interceptor: code that computes took four to twenty times
   // as long. These are given to modules as names of their own. Not among them: what fake timers replace, and what npm packages like to declare.
   sandboxInjectedGlobals: ['Math', 'Number', 'Object', 'Array', 'Map', 'Set', 'JSON', 'Uint32Array', 'Float64Array'],
