@@ -94,20 +94,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         'The coordinator lost its place in the log: whether an earlier try took effect is unknown. Look at the state, or repeat with an idempotency key.',
       );
     case 'tooManyJobs':
-      return tooMany(
-        'TOO_MANY_JOBS',
-        refusal.limit,
-        `That would be more than ${refusal.limit} jobs at once, the cluster's limit: try again later.`,
-        TOO_MANY_JOBS_RETRY_MS,
-      );
     case 'stagedJobsLost':
-      return status(
-        'UNAVAILABLE',
-        'SUBMISSION_INTERRUPTED',
-        'The submission was interrupted, and none of its jobs was accepted: send it again.',
-      );
     case 'idempotencyKeyReused':
-      return keyReused(refusal.idempotencyKey);
+      return describeSubmission(refusal);
     case 'revisionMismatch':
       return status(
         'ABORTED',
@@ -138,6 +127,30 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return describeHold(refusal);
     default:
       return describeAccess(refusal);
+  }
+}
+
+type SubmissionCode = 'tooManyJobs' | 'stagedJobsLost' | 'idempotencyKeyReused';
+
+function describeSubmission(refusal: Extract<CommandRefusal, { readonly code: SubmissionCode }>): StatusDescription {
+  switch (refusal.code) {
+    case 'tooManyJobs':
+      return tooMany(
+        'TOO_MANY_JOBS',
+        refusal.limit,
+        `That would be more than ${refusal.limit} jobs at once, the cluster's limit: try again later.`,
+        TOO_MANY_JOBS_RETRY_MS,
+      );
+    case 'stagedJobsLost':
+      return status(
+        'UNAVAILABLE',
+        'SUBMISSION_INTERRUPTED',
+        'The submission was interrupted, and none of its jobs was accepted: send it again.',
+      );
+    case 'idempotencyKeyReused':
+      return keyReused(refusal.idempotencyKey);
+    default:
+      return unreachable(refusal);
   }
 }
 

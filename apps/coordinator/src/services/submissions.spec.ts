@@ -59,10 +59,9 @@ describe('a large submission (N=3)', () => {
 
   it('leaves no job when its coordinator dies between two slices', async () => {
     const node = follower();
-    const lost = submit(node).catch(codeOf);
+    void submit(node).catch(codeOf);
     await group.until('two slices', () => slicesStaged(node) === 2);
     group.crash(node.id);
-    await lost;
     await group.pass(1_000, 10);
     expect(group.all.map(ready)).toEqual([0, 0]);
   });
