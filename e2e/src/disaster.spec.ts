@@ -1,3 +1,6 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobSpec } from '@synod/client';
 import { LocalCluster, until } from './index.js';
@@ -23,6 +26,19 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     new Set(await Promise.all(ids.map(async (id) => (await cluster.client.get(id)).state)));
   const killAll = (...ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
+  /** The backup comes through a pipe that withholds its last byte, so the restore has begun and can't end. */
+  async function killInRestore(id: string, file: string, args: readonly string[]): Promise<void> {
+    const fifo = cluster.dataOf('fifo');
+    execFileSync('mkfifo', [fifo]);
+    const started = cluster.startMember(id, ['--restore', fifo, ...args]).catch(() => 'killed');
+    const pipe = await open(fifo, 'w');
+    await pipe.writeFile(readFileSync(file).subarray(0, -1));
+    await until('the new directory', async () => existsSync(join(cluster.dataOf(id), 'history')) || undefined);
+    await killAll(id);
+    await pipe.close();
+    expect(await started).toBe('killed');
+  }
+
   it('goes on from a backup, which holds all that was acknowledged before it, once it is released', async () => {
     const done = await submit(50, QUICK);
     await Promise.all(done.map((id) => cluster.client.wait(id)));
@@ -37,7 +53,10 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     await killAll('c1', 'c2', 'c3');
 
     await expect(cluster.startMember('c4', ['--restore', file])).rejects.toThrow(/SYNOD_BACKUP_KEY/);
-    await cluster.startMember('c4', ['--restore', file, '--backup-key', env.SYNOD_BACKUP_KEY]);
+    const key = ['--backup-key', env.SYNOD_BACKUP_KEY];
+    await killInRestore('c4', file, key);
+    await expect(cluster.startMember('c4')).rejects.toThrow(/restore into .* was interrupted/);
+    await cluster.startMember('c4', ['--restore', file, ...key]);
     await expect(cluster.client.submit(QUICK)).rejects.toMatchObject({ facts: { code: 'failedPrecondition' } });
     expect(await statesOf(done)).toEqual(new Set(['succeeded']));
     expect(await statesOf([...later, ...once])).toEqual(new Set(['waiting']));

@@ -54,5 +54,5 @@ export { openSpool } from './spool.js';
 export type { Spool, SpoolEntry, SpoolOptions } from './spool.js';
 export { StorageError } from './storage-error.js';
 export type { StorageFacts } from './storage-error.js';
-export { renameDurably } from './durable-file.js';
+export { flushDirectory, renameDurably } from './durable-file.js';
 export { isFormatted } from './lmdb-log-open.js';

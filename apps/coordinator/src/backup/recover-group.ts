@@ -1,7 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, rename } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { succeed } from '@synod/consensus';
@@ -23,6 +20,7 @@ import { decodeCommand } from '@synod/contracts';
 import { beginWith } from './restore-backup.js';
 import { applyAll, inOrder, withSurvivors } from './survivors.js';
 import type { Survivor } from './survivors.js';
+import { recoverWhole } from './unfinished.js';
 
 export interface RecoverOptions extends DurableOptions {
   /** Data directories of others that are left. */
@@ -42,9 +40,6 @@ interface RecoverModules {
 /** The others have so long to say that they are there. */
 const ANSWER_DEADLINE_MS = 2_000;
 
-/** What ties a directory to a group; finished jobs and their output don't. */
-const OF_A_GROUP = ['first-start.json', 'log', 'image', 'snapshots'];
-
 /**
  * Makes a group of this one member, which has survived: it keeps all that it and other survivors ever accepted, as any of it may have been
  * acknowledged. The group has another name than before, and counts from above all that the old one used: nobody takes them for one.
@@ -61,20 +56,21 @@ export async function recoverGroup(options: RecoverOptions, modules: RecoverModu
     readFormer(options, others, modules),
   );
   const { clusterId, formerClusterIds = [] } = identity;
-  await setAside(directory);
-  const wallMs = modules.clock.wallMs();
-  const { storageId } = await firstStart(directory, wallMs);
-  const former = { clusterId, formerClusterIds, slot: state.appliedSlot, atMs: wallMs };
-  const identityIfNew = loneIdentity(options, storageId, former, wallMs);
-  const durableOptions = { ...options, initialMembers: undefined, identityIfNew };
-  const durable = await openDurable(durableOptions, modules);
-  await beginWith(durable, state.machine);
-  await closeDurable(durable);
+  const durableOptions = { ...options, initialMembers: undefined };
+  const newId = await recoverWhole(directory, async () => {
+    const wallMs = modules.clock.wallMs();
+    const { storageId } = await firstStart(directory, wallMs);
+    const former = { clusterId, formerClusterIds, slot: state.appliedSlot, atMs: wallMs };
+    const identityIfNew = loneIdentity(options, storageId, former, wallMs);
+    const durable = await openDurable({ ...durableOptions, identityIfNew }, modules);
+    await beginWith(durable, state.machine).finally(() => closeDurable(durable));
+    return identityIfNew.clusterId;
+  });
   modules.logger.warn(
-    { former: clusterId, clusterId: identityIfNew.clusterId },
+    { former: clusterId, clusterId: newId },
     'the group was made anew of this member alone: let others join, and never start its former members again',
   );
-  return openDurable(durableOptions, modules);
+  return { ...(await openDurable(durableOptions, modules)), imaged: state.machine };
 }
 
 /** A group of one that goes on with the state of another group, under a name that no other has. */
@@ -160,15 +156,4 @@ async function checkLost(
 export async function closeDurable({ log, image, snapshots, history, logArchive }: Durable): Promise<void> {
   await snapshots.close();
   await Promise.all([image.close(), history.stop(), logArchive?.stop(), log.close()]);
-}
-
-/** Nothing is deleted: should the recovery turn out to be a mistake, the old group is still there. */
-async function setAside(directory: string): Promise<void> {
-  let number = 1;
-  while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
-  const aside = join(directory, `before-recovery-${number}`);
-  await mkdir(aside);
-  for (const name of OF_A_GROUP) {
-    if (existsSync(join(directory, name))) await rename(join(directory, name), join(aside, name));
-  }
 }

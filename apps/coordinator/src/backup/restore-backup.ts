@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
-import { encodeStateChange } from '@synod/contracts';
+import { encodeStateRecord } from '@synod/contracts';
 import type { JobsStateMachine } from '@synod/jobs';
 import { decodeSnapshotChunk } from '@synod/storage';
 import type { ImageRecord } from '@synod/storage';
@@ -61,12 +61,12 @@ export class BackupReader {
 
   /**
    * Puts the state and the finished jobs into a directory that was just formatted: the group goes on with them after its `base`, and is held.
-   * The state has the hash that it had when the backup was made, or nothing is written.
+   * The state has the hash that it had when the backup was made, or nothing is written. Gives the state as the image has it.
    */
   async restoreInto(
     { image, history, log }: Pick<Durable, 'image' | 'history' | 'log'>,
     modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
-  ): Promise<void> {
+  ): Promise<JobsStateMachine> {
     const { header, parts } = this;
     const finished = new FinishedJobs(history);
     async function* records(): AsyncGenerator<readonly ImageRecord[]> {
@@ -84,6 +84,7 @@ export class BackupReader {
       { clusterId: header.clusterId, madeAtMs: header.madeAtMs, slot: header.slot },
       'the backup is restored: the cluster is held, and starts nothing before `synod cluster release`',
     );
+    return machine;
   }
 }
 
@@ -109,19 +110,15 @@ export async function beginWith(
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }
 
+/** The whole state. Its changes so far are in it, and are taken: the image writer goes on from here. */
 async function writeImage(image: Durable['image'], machine: JobsStateMachine): Promise<void> {
-  async function* encoded(): AsyncGenerator<readonly ImageRecord[]> {
-    let batch: ImageRecord[] = [];
-    for (const record of machine.records()) {
-      const { key, bytes } = encodeStateChange(record);
-      if (bytes !== undefined) batch.push({ key, bytes });
-      if (batch.length < RECORDS_PER_WRITE) continue;
-      yield batch;
-      batch = [];
-    }
-    if (batch.length > 0) yield batch;
+  machine.takeChanges();
+  const records: ImageRecord[] = [];
+  for (const record of machine.records()) records.push(encodeStateRecord(record));
+  async function* inBatches(): AsyncGenerator<readonly ImageRecord[]> {
+    for (let from = 0; from < records.length; from += RECORDS_PER_WRITE)
+      yield records.slice(from, from + RECORDS_PER_WRITE);
   }
-  let records = 0;
-  for (const _record of machine.records()) records += 1;
-  await image.replace({ slot: machine.appliedSlot, stateHash: machine.stateHash(), records }, encoded());
+  const state = { slot: machine.appliedSlot, stateHash: machine.stateHash(), records: records.length };
+  await image.replace(state, inBatches());
 }

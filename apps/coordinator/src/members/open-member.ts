@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@synod/base';
 import { UsageError } from '@synod/config';
@@ -8,6 +7,7 @@ import { foundedWithTokens } from '../access/access-options.js';
 import type { FoundingAccess } from '../access/access-options.js';
 import { closeDurable, loneIdentity, recoverGroup } from '../backup/recover-group.js';
 import { BackupReader } from '../backup/restore-backup.js';
+import { OF_A_MEMBER, restoreWhole, undoUnfinished } from '../backup/unfinished.js';
 import type { joining, recovering } from '../options.js';
 import { restoreModules } from '../wiring/catch-up.js';
 import { isMember, openDurable } from '../wiring/durable.js';
@@ -32,13 +32,17 @@ export interface OpenMemberOptions
   readonly featureLevel: number;
 }
 
-/** What a coordinator has in its directory once it is in a group. */
-const OF_A_MEMBER = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
-
 /** Opens the data directory; an empty one gets its place in a group first. */
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const { directory, members, restore, recovery } = options;
   const durableOptions = { ...options, initialMembers: undefined };
+  const undone = await undoUnfinished(directory);
+  if (undone === 'restore' && restore === undefined) {
+    const message = `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or remove the directory`;
+    throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
+  }
+  if (undone !== undefined)
+    options.logger.warn({ what: undone }, 'the last start was interrupted: what it did is taken back');
   if (recovery !== undefined) return recoverGroup({ ...durableOptions, ...recovery }, options);
   if (isMember(directory)) {
     const durable = await openDurable({ ...options, initialMembers: members }, options);
@@ -69,19 +73,14 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
   }
   const backup = await BackupReader.open(file, options.backupKey ?? '');
   const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
-  const wallMs = clock.wallMs();
-  const { storageId } = await firstStart(directory, wallMs);
-  const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);
-  const durableOptions = { ...options, initialMembers: undefined, identityIfNew };
-  const durable = await openDurable(durableOptions, options);
-  try {
-    await backup.restoreInto(durable, { ...options, ...restoreModules(clock, featureLevel) });
-    await closeDurable(durable);
-    return await openDurable(durableOptions, options);
-  } catch (error) {
-    // Half a group must not be taken for one at the next start.
-    await closeDurable(durable);
-    await Promise.all(OF_A_MEMBER.map((name) => rm(join(directory, name), { recursive: true, force: true })));
-    throw error;
-  }
+  const durableOptions = { ...options, initialMembers: undefined };
+  const imaged = await restoreWhole(directory, async () => {
+    const wallMs = clock.wallMs();
+    const { storageId } = await firstStart(directory, wallMs);
+    const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);
+    const durable = await openDurable({ ...durableOptions, identityIfNew }, options);
+    const modules = { ...options, ...restoreModules(clock, featureLevel) };
+    return backup.restoreInto(durable, modules).finally(() => closeDurable(durable));
+  });
+  return { ...(await openDurable(durableOptions, options)), imaged };
 }

@@ -57,6 +57,8 @@ export async function loadState(
 export interface RecoverModules extends RestoreModules {
   readonly log: Pick<LogStore, 'identity' | 'recover' | 'read'>;
   readonly image: Parameters<typeof loadState>[0];
+  /** What the image holds, where that is in memory already. */
+  readonly imaged?: JobsStateMachine | undefined;
   readonly state: Pick<ReplicatedState, 'replace' | 'apply'>;
   readonly logger: Logger;
   /** Resolves when what applying sets off is on the disk. */
@@ -65,8 +67,9 @@ export interface RecoverModules extends RestoreModules {
 
 /** Brings the state to where the disk has it: the image, and what the log has chosen behind it. For `Replication.start`. */
 export async function recoverState(modules: RecoverModules): Promise<RecoveredLog> {
-  const { log, image, state, logger, clock, written } = modules;
-  const { machine, imageSlot: loadedSlot } = await loadState(image, modules);
+  const { log, image, imaged, state, logger, clock, written } = modules;
+  const { machine, imageSlot: loadedSlot } =
+    imaged === undefined ? await loadState(image, modules) : { machine: imaged, imageSlot: imaged.appliedSlot };
   if (machine !== undefined) state.replace(machine);
   // Without an image the state is as empty as that of a new group.
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;

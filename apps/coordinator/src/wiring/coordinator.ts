@@ -134,7 +134,14 @@ export class Coordinator {
     if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
     catchUp.gap.begin();
     const recovered = await recoverState({
-      ...{ log, image, logger, state: replication.state, ...restoreModules(clock, featureLevel) },
+      ...{
+        log,
+        image,
+        imaged: durable.imaged,
+        logger,
+        state: replication.state,
+        ...restoreModules(clock, featureLevel),
+      },
       written: async () => {
         await Promise.all([history.written(), replication.imageWriter.written()]);
       },

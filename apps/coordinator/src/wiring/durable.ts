@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
+import type { JobsStateMachine } from '@synod/jobs';
 import {
   isFormatted,
   openHistoryStore,
@@ -49,6 +50,8 @@ export interface Durable {
   /** Logs that outlive their workers; undefined when none are kept. */
   readonly logArchive?: LogArchive | undefined;
   readonly roster: Roster;
+  /** The state that the image holds, where a restore or a recovery has just written it: it need not be read again. */
+  readonly imaged?: JobsStateMachine;
 }
 
 /** Groups of one process; there is one today. */

@@ -1,0 +1,94 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
+
+// A restore or a recovery makes a new group in several steps, and takes minutes with many jobs. Between them the directory looks like that of a
+// whole group without any job. So a note stands in it meanwhile, and the next start that finds the note takes all steps back.
+
+/** `aside`: the folder to which a recovery moves the files of the former group. */
+type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
+
+const NOTE = 'unfinished.json';
+/** What a coordinator has in its directory once it is in a group. */
+export const OF_A_MEMBER = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
+/** What ties a directory to a group; finished jobs and their output don't. */
+const OF_A_GROUP = ['first-start.json', 'log', 'image', 'snapshots'];
+
+/** Does the work of a restore into an empty directory, whole or not at all. */
+export function restoreWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+  return wholeOrNot(directory, { what: 'restore' }, work);
+}
+
+/** The same for a recovery. The files of the former group are put aside first: should it turn out to be a mistake, they are still there. */
+export function recoverWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+  let number = 1;
+  while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
+  const aside = `before-recovery-${number}`;
+  return wholeOrNot(directory, { what: 'recovery', aside }, async () => {
+    await mkdir(join(directory, aside));
+    await moveGroup(directory, join(directory, aside));
+    return work();
+  });
+}
+
+/**
+ * Takes back what a process that was killed has left, and says what that was; undefined: nothing. Throws `directoryLocked` while the process still
+ * works. The note of a restore stays until one is whole: without it, the empty directory could found an empty group.
+ */
+export async function undoUnfinished(directory: string): Promise<Unfinished['what'] | undefined> {
+  if (!existsSync(join(directory, NOTE))) return undefined;
+  const lock = lockDirectory(directory);
+  try {
+    const note = JSON.parse(await readFile(join(directory, NOTE), 'utf8')) as Unfinished;
+    await undo(directory, note);
+    if (note.what === 'recovery') await removeNote(directory);
+    return note.what;
+  } finally {
+    lock.release();
+  }
+}
+
+/** `work` closes all that it has opened, also when it rejects. */
+async function wholeOrNot<Result>(directory: string, note: Unfinished, work: () => Promise<Result>): Promise<Result> {
+  const lock = lockDirectory(directory);
+  const file = join(directory, NOTE);
+  try {
+    await writeFile(`${file}.new`, `${JSON.stringify(note)}\n`, { flush: true });
+    await renameDurably(`${file}.new`, file);
+    const result = await work().catch(async (error: unknown) => {
+      await undo(directory, note);
+      await removeNote(directory);
+      throw error;
+    });
+    await removeNote(directory);
+    return result;
+  } finally {
+    lock.release();
+  }
+}
+
+async function undo(directory: string, note: Unfinished): Promise<void> {
+  if (note.what === 'restore') {
+    for (const name of OF_A_MEMBER) await rm(join(directory, name), { recursive: true, force: true });
+    return;
+  }
+  const aside = join(directory, note.aside);
+  if (!existsSync(aside)) return;
+  await moveGroup(aside, directory);
+  await rm(aside, { recursive: true });
+}
+
+/** What `from` has of a group takes the place of the same in `to`. */
+async function moveGroup(from: string, to: string): Promise<void> {
+  for (const name of OF_A_GROUP.filter((it) => existsSync(join(from, it)))) {
+    await rm(join(to, name), { recursive: true, force: true });
+    await rename(join(from, name), join(to, name));
+  }
+  await Promise.all([flushDirectory(to), flushDirectory(from)]);
+}
+
+async function removeNote(directory: string): Promise<void> {
+  await rm(join(directory, NOTE));
+  await flushDirectory(directory);
+}
