@@ -89,6 +89,24 @@ describe('a large submission (N=3)', () => {
     expect(await group.outcome('the next try', submit(node, LARGE, tooShortMs))).toMatchObject({ replayed: true });
   });
 
+  it('without a key ends with its call, and leaves no job', async () => {
+    const node = follower();
+    const keyless = submit(node, { ...LARGE, idempotencyKey: '' }, 100 + 12).catch(codeOf);
+    expect(['outcomeUnknown', 'overloaded']).toContain(await group.outcome('the refusal', keyless));
+    await group.pass(500, 5);
+    expect([slicesStaged(node) > 0, ready(node)]).toEqual([true, 0]);
+  });
+
+  it('makes new jobs under a key that has expired while the log stood still', async () => {
+    const node = follower();
+    const shortLived = { ...LARGE, idempotencyKeyLifetimeMs: 1_000 };
+    await group.outcome('the first ids', submit(node, shortLived));
+    await group.pass(1_000, 10);
+    expect(node.replication.state.view.knowsKey('k')).toBe(true);
+    expect(await group.outcome('the second ids', submit(node, shortLived))).toMatchObject({ replayed: false });
+    expect(ready(node)).toBe(2 * JOBS);
+  });
+
   it('is made once when two coordinators stage it under one key at the same time', async () => {
     const [first, second] = await group.outcome('both', Promise.all(group.followers().map((node) => submit(node))));
     expect(first?.jobIds).toEqual(second?.jobIds);

@@ -41,39 +41,49 @@ export class Submissions {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + patienceMs(call.remainingMs);
     const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
-    const reply = await (isStaged ? this.stage(submission, call, endMs) : this.propose(submission, call, endMs));
+    const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');
     const lastJobId = submitted.jobIds.at(-1);
     if (lastJobId !== undefined && view.isStillStaged(lastJobId)) await this.made(lastJobId, call, endMs);
     return submitted;
   }
 
-  /**
-   * Once the first slice is in the log, the others follow whether or not the caller still waits. Clients try again after a second, under the
-   * same key: if each try began anew, a submission that takes longer would never get through.
-   */
-  private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
-    const { view, clock, timers } = this.modules;
-    const { specs, idempotencyKey } = submission;
+  private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
+    const { timers } = this.modules;
     const leave = await this.turns.enter({ timers, atMostMs: this.leftMs(endMs), signal: call.signal });
     if (leave === undefined) throw overloaded();
     try {
-      const pacer = this.modules.pacing.begin();
-      const stagingId = randomUUID();
-      const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
-      const stagingEndMs = clock.monotonicMs() + STAGING_LIMIT_MS;
-      let untilMs = endMs;
-      // One after the other: several at once would be gathered into one entry again. The first slice goes with the submission itself.
-      for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
-        const slice = specs.slice(from, from + SLICE_JOBS);
-        expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
-        untilMs = stagingEndMs;
-        await pacer.rest();
-      }
-      return await this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
+      const reply = await this.stage(submission, call, endMs);
+      // Slices were left out for a key that this replica knew, and the entry found it expired: time stands still in an idle log.
+      const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
+      return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
       leave();
     }
+  }
+
+  /**
+   * With a key, the slices go on after the first whether or not the caller still waits. Clients try again after a second, under the same key: if
+   * each try began anew, a submission that takes longer would never get through. Without a key nobody could find it again, so it ends with its call.
+   */
+  private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
+    const { view, clock, pacing } = this.modules;
+    const { specs, idempotencyKey } = submission;
+    const hasKey = idempotencyKey !== '';
+    const pacer = pacing.begin();
+    const stagingId = randomUUID();
+    const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
+    const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
+    let untilMs = endMs;
+    // One after the other: several at once would be gathered into one entry again. The first slice goes with the submission itself.
+    for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
+      const slice = specs.slice(from, from + SLICE_JOBS);
+      expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
+      await pacer.rest();
+      untilMs = laterEndMs;
+      if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
+    }
+    return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
   }
 
   /** Ids are told only when their jobs can be read. */
