@@ -37,6 +37,20 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     }
   }
 
+  it('10,000 jobs in one request are all there when their ids come, and another coordinator gives the same for the same key', async () => {
+    const jobs = Array.from({ length: 10_000 }, (_, at) => ({
+      handler: { handler: 'nobody' },
+      labels: { at: String(at) },
+    }));
+    const send = (id: string) => post(cluster.httpOf(id), '/v1/jobs', { jobs }, { 'idempotency-key': 'large' });
+    const first = await send('c1');
+    const { jobIds } = (await first.json()) as { jobIds: string[] };
+    expect([first.status, new Set(jobIds).size]).toEqual([201, 10_000]);
+    for (const at of [0, 4_999, 9_999])
+      expect((await cluster.client.get(jobIds[at] ?? '')).spec.labels).toEqual({ at: String(at) });
+    expect(await (await send('c2')).json()).toEqual({ jobIds, replayed: true });
+  });
+
   it('events and output are followed through the leader’s death by SIGKILL: no gap, no repetition', async () => {
     const leader = await cluster.leader();
     const ids = [leader, ...cluster.coordinatorIds().filter((id) => id !== leader)];

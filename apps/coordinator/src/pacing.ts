@@ -7,8 +7,8 @@ export interface Pacer {
   rest(): Promise<void>;
 }
 
-/** Longer work was mostly waiting, for the network or a processor. */
-const MAX_REST_MS = 30;
+/** A slice counts as this long at most: a longer one was mostly waiting, for the network or a processor. */
+const MAX_SLICE_MS = 15;
 /** After this time without a command of anybody else, long work is in nobody's way. */
 const QUIET_AFTER_MS = 1_000;
 
@@ -36,7 +36,7 @@ export class Pacing {
     return {
       rest: async () => {
         const nowMs = clock.monotonicMs();
-        const restMs = Math.min(MAX_REST_MS, (1 / share() - 1) * (nowMs - workingSinceMs));
+        const restMs = (1 / share() - 1) * Math.min(MAX_SLICE_MS, nowMs - workingSinceMs);
         await new Promise<void>((resolve) => {
           if (nowMs - this.othersSeenMs >= QUIET_AFTER_MS) setImmediate(resolve);
           else timers.after(Math.max(1, Math.round(restMs)), resolve);

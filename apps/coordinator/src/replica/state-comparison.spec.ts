@@ -12,6 +12,7 @@ class Members {
   readonly errors: string[] = [];
   readonly members = new Map<string, StateComparison>();
   asked = 0;
+  prepared = 0;
   reachable = true;
 
   constructor(count: number) {
@@ -22,6 +23,7 @@ class Members {
         memberIds: () => memberIds,
         timers: this.clock,
         logger: { ...quiet, error: (_fields, message) => this.errors.push(message) },
+        prepareHash: () => (this.prepared += 1),
         leading: () => nodeId === 'c1',
         askLeader: async (hashes): Promise<readonly StateAt[]> => {
           this.asked += 1;
@@ -54,6 +56,14 @@ describe('comparison of states (I11)', () => {
     expect(group.stopped).toEqual([]);
     expect(group.errors).toEqual([]);
     expect(group.asked).toBe(2);
+  });
+
+  it('the hash is prepared in the last slots before a comparison, and not all the time', () => {
+    const group = new Members(1);
+    for (let slot = 1; slot <= 900; slot += 1) group.apply(slot, { c1: 'a' });
+    expect(group.prepared).toBe(0);
+    for (let slot = 901; slot <= 1_100; slot += 1) group.apply(slot, { c1: 'a' });
+    expect(group.prepared).toBe(40);
   });
 
   it('a follower that differs from the majority stops, alone', async () => {

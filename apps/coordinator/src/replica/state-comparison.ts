@@ -18,7 +18,7 @@ export interface StateComparisonModules {
   /** Tells the leader these, and resolves with what a majority agrees on. */
   readonly askLeader: (hashes: readonly StateAt[]) => Promise<readonly StateAt[]>;
   /** Does a part of the work that the next hash would take all at once. */
-  readonly prepareHash?: () => void;
+  readonly prepareHash: () => void;
   /** A majority has another state at this slot than this replica (I11). */
   readonly differs: (own: StateAt, agreed: StateAt) => void;
 }
@@ -60,7 +60,7 @@ export class StateComparison {
   applied(slot: Slot, hash: () => string): void {
     const slotsLeft = (COMPARED_EVERY_SLOTS - (slot % COMPARED_EVERY_SLOTS)) % COMPARED_EVERY_SLOTS;
     if (slotsLeft > 0) {
-      if (slotsLeft <= PREPARING_SLOTS) this.modules.prepareHash?.();
+      if (slotsLeft <= PREPARING_SLOTS) this.modules.prepareHash();
       return;
     }
     this.own.set(slot, hash());
