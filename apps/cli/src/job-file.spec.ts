@@ -88,7 +88,7 @@ placementKey: 4000000000000000123
 
   it('with more jobs than one submission may have is refused before anything else is looked at', () => {
     const many = (count: number) => Array.from({ length: count }, () => '{"exce": "true"}').join();
-    for (const text of [`[${many(10_001)}]`, `{"jobs": [${many(10_001)}]}`])
+    for (const text of [`[${many(10_001)}]`, `{"jobs": [${many(10_001)}]}`, `jobs: [${many(10_001)}]`])
       expect(refusal(text)).toMatch(/^jobs.yaml has 10001 jobs; at most 10000 /);
     expect(refusal(`[${many(10_000)}]`)).toContain('exce');
   });

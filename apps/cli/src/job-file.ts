@@ -87,6 +87,7 @@ export function parseJobFile(text: string, name: string): JobFile {
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
+  refuseTooMany(jobsInJson(text), name);
   for (const document of readYaml(text, name, ['binary'])) {
     const { value } = document;
     if (value === null) continue;
@@ -110,9 +111,7 @@ export function parseJobFile(text: string, name: string): JobFile {
       places.push(place);
       continue;
     }
-    const count = jobs.length + listed.length;
-    if (count > SUBMIT_MAX_JOBS)
-      throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
+    refuseTooMany(jobs.length + listed.length, name);
     for (const { fields: job, place: at } of listed) {
       if (isShownSchedule(job)) {
         schedules.push(parseShownSchedule(job, at));
@@ -192,4 +191,20 @@ function retryOf(value: unknown, place: FilePlace): RetryPolicy {
   if (!isFields(value)) throw malformed(place, 'needs a mapping');
   refuseUnknown(value, keysOf('RetryPolicy'), place);
   return messageOf('RetryPolicy', value, place);
+}
+
+function refuseTooMany(count: number, name: string): void {
+  if (count > SUBMIT_MAX_JOBS)
+    throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
+}
+
+/** A quick count, as programs write their large files in JSON: the reader of YAML takes seconds for those. 0 for any other text. */
+function jobsInJson(text: string): number {
+  try {
+    const value: unknown = JSON.parse(text);
+    const jobs = isFields(value) ? value['jobs'] : value;
+    return Array.isArray(jobs) ? jobs.length : 0;
+  } catch {
+    return 0;
+  }
 }
