@@ -32,13 +32,13 @@ describe('a directory in which a new group is being made', () => {
   it('is that of the former member again after a recovery was killed, and keeps it aside after a whole one', async () => {
     for (const name of ['log', 'image', 'history']) write(name, 'old');
     await recoverWhole(directory, writeLogAndDie);
-    expect(await undoUnfinished(killed)).toBe('recovery');
+    expect(await undoUnfinished(killed, false)).toBe('recovery');
     expect(namesIn(killed).map((name) => `${name} ${read(killed, name)}`)).toEqual([
       'history old',
       'image old',
       'log old',
     ]);
-    expect(await undoUnfinished(directory)).toBeUndefined();
+    expect(await undoUnfinished(directory, false)).toBeUndefined();
     expect([read(directory, 'log'), read(directory, 'before-recovery-1', 'log')]).toEqual(['new', 'old']);
   });
 
@@ -49,18 +49,27 @@ describe('a directory in which a new group is being made', () => {
     expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'old']);
   });
 
-  it('is empty after a restore was killed, and says so at each start until one is whole', async () => {
+  it('after a restore was killed refuses other starts, and deletes nothing for them, until a restore is whole', async () => {
     await restoreWhole(directory, writeLogAndDie);
-    expect([await undoUnfinished(killed), await undoUnfinished(killed)]).toEqual(['restore', 'restore']);
-    expect(namesIn(killed)).toEqual(['unfinished.json']);
+    const otherStart = () => undoUnfinished(killed, false).catch(codeOf);
+    expect([await otherStart(), read(killed, 'log')]).toEqual(['invalidCombination', 'new']);
+    expect([await undoUnfinished(killed, true), namesIn(killed)]).toEqual(['restore', ['unfinished.json']]);
+    await expect(restoreWhole(killed, () => Promise.reject(new Error('cut short')))).rejects.toThrow('cut short');
+    expect(await otherStart()).toBe('invalidCombination');
     await restoreWhole(killed, () => Promise.resolve());
-    expect(await undoUnfinished(killed)).toBeUndefined();
+    expect(await otherStart()).toBeUndefined();
+  });
+
+  it('keeps the files of a coordinator that started there while a restore waited for its backup', async () => {
+    write('log', 'of another');
+    expect(await restoreWhole(directory, writeLogAndDie).catch(codeOf)).toBe('invalidCombination');
+    expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'of another']);
   });
 
   it('is left alone by a second start while the first still works', async () => {
     await restoreWhole(directory, async () => {
       write('log', 'new');
-      expect(await undoUnfinished(directory).catch(codeOf)).toBe('directoryLocked');
+      expect(await undoUnfinished(directory, true).catch(codeOf)).toBe('directoryLocked');
     });
     expect(read(directory, 'log')).toBe('new');
   });

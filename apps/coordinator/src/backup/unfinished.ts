@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { UsageError } from '@synod/config';
 import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 
 // A restore or a recovery makes a new group in several steps, and takes minutes with many jobs. Between them the directory looks like that of a
@@ -11,13 +12,21 @@ type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; re
 
 const NOTE = 'unfinished.json';
 /** What a coordinator has in its directory once it is in a group. */
-export const OF_A_MEMBER = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
+const OF_A_MEMBER = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
 /** What ties a directory to a group; finished jobs and their output don't. */
 const OF_A_GROUP = ['first-start.json', 'log', 'image', 'snapshots'];
 
-/** Does the work of a restore into an empty directory, whole or not at all. */
+/** Does the work of a restore, whole or not at all. Throws UsageError unless the directory is empty. */
 export function restoreWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   return wholeOrNot(directory, { what: 'restore' }, work);
+}
+
+export function checkEmpty(directory: string): void {
+  const left = OF_A_MEMBER.filter((name) => existsSync(join(directory, name)));
+  if (left.length === 0) return;
+  throw refused(
+    `--data ${directory} has ${left.join(', ')} of an earlier coordinator: a backup is restored into an empty directory`,
+  );
 }
 
 /** The same for a recovery. The files of the former group are put aside first: should it turn out to be a mistake, they are still there. */
@@ -34,13 +43,19 @@ export function recoverWhole<Result>(directory: string, work: () => Promise<Resu
 
 /**
  * Takes back what a process that was killed has left, and says what that was; undefined: nothing. Throws `directoryLocked` while the process still
- * works. The note of a restore stays until one is whole: without it, the empty directory could found an empty group.
+ * works. After a restore only a start that `restores` again may go on; any other throws UsageError and deletes nothing. That note stays
+ * until a restore is whole: without it, the empty directory could found an empty group.
  */
-export async function undoUnfinished(directory: string): Promise<Unfinished['what'] | undefined> {
+export async function undoUnfinished(directory: string, restores: boolean): Promise<Unfinished['what'] | undefined> {
   if (!existsSync(join(directory, NOTE))) return undefined;
   const lock = lockDirectory(directory);
   try {
     const note = JSON.parse(await readFile(join(directory, NOTE), 'utf8')) as Unfinished;
+    if (note.what === 'restore' && !restores) {
+      throw refused(
+        `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or remove the directory`,
+      );
+    }
     await undo(directory, note);
     if (note.what === 'recovery') await removeNote(directory);
     return note.what;
@@ -53,12 +68,15 @@ export async function undoUnfinished(directory: string): Promise<Unfinished['wha
 async function wholeOrNot<Result>(directory: string, note: Unfinished, work: () => Promise<Result>): Promise<Result> {
   const lock = lockDirectory(directory);
   const file = join(directory, NOTE);
+  const wasNoted = existsSync(file);
   try {
+    // Only now: while the backup was awaited, another coordinator may have started here. A failure would delete its files.
+    if (note.what === 'restore') checkEmpty(directory);
     await writeFile(`${file}.new`, `${JSON.stringify(note)}\n`, { flush: true });
     await renameDurably(`${file}.new`, file);
     const result = await work().catch(async (error: unknown) => {
       await undo(directory, note);
-      await removeNote(directory);
+      if (!wasNoted) await removeNote(directory);
       throw error;
     });
     await removeNote(directory);
@@ -91,4 +109,8 @@ async function moveGroup(from: string, to: string): Promise<void> {
 async function removeNote(directory: string): Promise<void> {
   await rm(join(directory, NOTE));
   await flushDirectory(directory);
+}
+
+function refused(message: string): UsageError {
+  return new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
 }

@@ -1,5 +1,3 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Clock } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { LogIdentity } from '@synod/storage';
@@ -7,7 +5,7 @@ import { foundedWithTokens } from '../access/access-options.js';
 import type { FoundingAccess } from '../access/access-options.js';
 import { closeDurable, loneIdentity, recoverGroup } from '../backup/recover-group.js';
 import { BackupReader } from '../backup/restore-backup.js';
-import { OF_A_MEMBER, restoreWhole, undoUnfinished } from '../backup/unfinished.js';
+import { checkEmpty, restoreWhole, undoUnfinished } from '../backup/unfinished.js';
 import type { joining, recovering } from '../options.js';
 import { restoreModules } from '../wiring/catch-up.js';
 import { isMember, openDurable } from '../wiring/durable.js';
@@ -36,11 +34,7 @@ export interface OpenMemberOptions
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const { directory, members, restore, recovery } = options;
   const durableOptions = { ...options, initialMembers: undefined };
-  const undone = await undoUnfinished(directory);
-  if (undone === 'restore' && restore === undefined) {
-    const message = `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or remove the directory`;
-    throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
-  }
+  const undone = await undoUnfinished(directory, restore !== undefined);
   if (undone !== undefined)
     options.logger.warn({ what: undone }, 'the last start was interrupted: what it did is taken back');
   if (recovery !== undefined) return recoverGroup({ ...durableOptions, ...recovery }, options);
@@ -66,11 +60,7 @@ async function newPlace(options: OpenMemberOptions): Promise<LogIdentity> {
 
 async function restoreGroup(options: OpenMemberOptions, file: string): Promise<Durable> {
   const { directory, clock, featureLevel } = options;
-  const left = OF_A_MEMBER.filter((name) => existsSync(join(directory, name)));
-  if (left.length > 0) {
-    const message = `--data ${directory} has ${left.join(', ')} of an earlier coordinator: a backup is restored into an empty directory`;
-    throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
-  }
+  checkEmpty(directory);
   const backup = await BackupReader.open(file, options.backupKey ?? '');
   const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
   const durableOptions = { ...options, initialMembers: undefined };

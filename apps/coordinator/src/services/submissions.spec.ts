@@ -1,6 +1,8 @@
 import type { JobSpec, SubmitJobs } from '@synod/jobs';
 import { STAGING_LEVEL } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
+import { setCaller } from '../access/caller.js';
+import type { Caller } from '../access/caller.js';
 import { aSpec, codeOf } from '../testing/basics.spec-support.js';
 import { TestGroup } from '../testing/group.spec-support.js';
 import type { TestNode } from '../testing/group.spec-support.js';
@@ -24,15 +26,16 @@ describe('a large submission (N=3)', () => {
     expect(group.deaths).toEqual([]);
   });
 
-  function submit(node: TestNode, submission = LARGE, remainingMs = Infinity) {
+  function submit(node: TestNode, submission = LARGE, remainingMs = Infinity, queues: readonly string[] = []) {
     const { clock } = group;
     const submissions = new Submissions({
       ...{ view: node.replication.state.view, jobChanges: node.agents.jobChanges, clock, timers: clock },
       pacing: node.replication.pacing,
       propose: (command, options) => node.replication.propose(command, options),
     });
-    const call = { remainingMs, cancelled: false, signal: new AbortController().signal };
-    return submissions.submit(submission, call as CallContext);
+    const call = { remainingMs, cancelled: false, signal: new AbortController().signal } as CallContext;
+    setCaller(call, { queues } as Caller);
+    return submissions.submit(submission, call);
   }
 
   const follower = () => group.followers()[0] as TestNode;
@@ -105,6 +108,13 @@ describe('a large submission (N=3)', () => {
     expect(node.replication.state.view.knowsKey('k')).toBe(true);
     expect(await group.outcome('the second ids', submit(node, shortLived))).toMatchObject({ replayed: false });
     expect(ready(node)).toBe(2 * JOBS);
+  });
+
+  it('stages nothing when one of its jobs is for a queue that its token may not use', async () => {
+    const node = follower();
+    const specs = [{ ...aSpec(), queue: 'other' }, ...SPECS];
+    const refusal = submit(node, { ...LARGE, specs }, Infinity, [aSpec().queue]).catch(codeOf);
+    expect([await group.outcome('the refusal', refusal), slicesStaged(node)]).toEqual(['wrongQueue', 0]);
   });
 
   it('is made once when two coordinators stage it under one key at the same time', async () => {

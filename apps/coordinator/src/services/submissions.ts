@@ -5,6 +5,7 @@ import { SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
 import { Turnstile } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
+import { checkSpec } from '../access/caller.js';
 import { overloaded } from '../commands/command-gateway.js';
 import type { JobChanges } from '../events/job-changes.js';
 import type { Pacer, Pacing } from '../pacing.js';
@@ -50,6 +51,8 @@ export class Submissions {
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { timers } = this.modules;
+    // Each slice is checked again. But the slices before a refused one would stay for a minute, and take the room of others.
+    for (const spec of submission.specs) checkSpec(call, spec);
     const leave = await this.turns.enter({ timers, atMostMs: this.leftMs(endMs), signal: call.signal });
     if (leave === undefined) throw overloaded();
     try {
