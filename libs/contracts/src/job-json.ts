@@ -3,7 +3,7 @@ import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { RepeatingJson } from './repeating-json.js';
 
-// What a record leaves out, for it is true of most jobs: a third of its bytes. These values are part of the format, whatever the defaults of
+// What a record leaves out, for it is true of most jobs: over a quarter of its bytes. These values are part of the format, whatever the defaults of
 // jobs become.
 const USUAL_JOB = { cancelRequested: false, cancelReason: '', lostAttempts: 0, drainedAttempts: 0, principal: '' };
 const USUAL_SPEC = {

@@ -5,7 +5,7 @@ import { UsageError } from '@synod/config';
 import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 
 // A restore or a recovery makes a new group in several steps, and takes minutes with many jobs. Between them the directory looks like that of a
-// whole group without any job. So a note stands in it meanwhile, and the next start that finds the note takes all steps back.
+// whole group without any job. So a note stands in it meanwhile, and no start that finds the note serves what is there.
 
 /** `aside`: the folder to which a recovery moves the files of the former group. */
 type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; readonly aside: string };
@@ -29,7 +29,7 @@ export function checkEmpty(directory: string): void {
   );
 }
 
-/** The same for a recovery. The files of the former group are put aside first: should it turn out to be a mistake, they are still there. */
+/** Does the work of a recovery, whole or not at all. The files of the former group are put aside first: should it be a mistake, they are still there. */
 export function recoverWhole<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   let number = 1;
   while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;

@@ -1,5 +1,5 @@
 import { jobSpec } from '../job.js';
-import type { HandlerTask, JobSpec } from '../job.js';
+import type { JobSpec } from '../job.js';
 import { amountsText } from '../record/cells.js';
 import { HashLanes } from '../record/hash-lanes.js';
 import { hashSpec } from '../specs-hash.js';
@@ -40,9 +40,7 @@ export class SharedSpecs {
     const place = hashA & (CACHE_SIZE - 1);
     const known = this.specs[place];
     if (known?.hashA === hashA && known.hashB === hashB && jobSpec.equal(known.spec, spec)) return known;
-    const before = this.last?.shared;
-    const classKey = before !== undefined && isOfSameClass(before.spec, spec) ? before.classKey : this.classKeyOf(spec);
-    const shared = { spec, hashA, hashB, classKey };
+    const shared = { spec, hashA, hashB, classKey: this.classKeyOf(spec) };
     if (textUnits <= MAX_CACHED_TEXT_UNITS) this.specs[place] = shared;
     return shared;
   }
@@ -63,13 +61,4 @@ export class SharedSpecs {
     this.classKeys.set(key, key);
     return key;
   }
-}
-
-/** A quick look: what the specs of one command have in common is one object. False says nothing. */
-function isOfSameClass(left: JobSpec, right: JobSpec): boolean {
-  const { task } = left;
-  if (task.kind !== right.task.kind) return false;
-  if (task.kind === 'handler' && task.handler !== (right.task as HandlerTask).handler) return false;
-  if (left.queue !== right.queue || left.workerLabels !== right.workerLabels) return false;
-  return left.resources === right.resources && left.constraints === right.constraints;
 }
