@@ -3,20 +3,21 @@ import { ScheduleChecker } from './schedule-checker.js';
 
 const ORIGIN = { nodeId: 'c1', incarnation: 1, sequence: 1, acknowledgedBelow: 1 };
 const SPEC = { timing: 'every 1000', overlap: 'bufferAll', catchUp: 'all', catchUpWindowMs: 0, jitterMs: 0, job: {} };
+const ENVELOPE = { groupId: 0, version: 1, stampMs: 0, principal: '', traceContext: '', origin: ORIGIN };
+const SET = { type: 'setSchedule', scheduleId: 's', spec: SPEC } as never;
+const MADE = { type: 'scheduleChanged', change: 'created', scheduleId: 's', revision: 1 } as const;
 
 /** A schedule whose firings wait for one another, fired by hand. */
 class Bench {
   readonly checker = new ScheduleChecker(() => undefined);
 
   constructor() {
-    const made = { type: 'scheduleChanged', change: 'created', scheduleId: 's', revision: 1 } as const;
-    this.apply([made], { type: 'setSchedule', scheduleId: 's', spec: SPEC } as never, made);
+    this.apply([MADE], SET, MADE);
   }
 
   apply(events: readonly JobEvent[], body?: CommandEnvelope['body'], reply?: AppliedEntry['replies'][number]): void {
-    const envelope = { groupId: 0, version: 1, stampMs: 0, principal: '', traceContext: '', origin: ORIGIN };
     const applied = { slot: 1, timeMs: 0, replies: reply === undefined ? [] : [reply], events, retired: [] };
-    this.checker.learn(applied, body === undefined ? [] : [{ ...envelope, body }], [true]);
+    this.checker.learn(applied, body === undefined ? [] : [{ ...ENVELOPE, body }], [true]);
   }
 
   fire(jobId: string, reason: FiringReason): void {
@@ -30,6 +31,19 @@ class Bench {
 }
 
 describe('the checker of schedules', () => {
+  it('counts the times of a schedule from the command that made it, though its entry ends later', () => {
+    const checker = new ScheduleChecker(() => undefined);
+    const entry = { slot: 1, timeMs: 1_010, replies: [MADE], events: [MADE], retired: [] };
+    const later = { ...ENVELOPE, stampMs: 1_010, body: { type: 'advanceTime' } as never };
+    checker.learn(entry, [{ ...ENVELOPE, stampMs: 990, body: SET }, later], [true, true]);
+    const times = { fromMs: 1_000, throughMs: 1_000, count: 1, decidedAtMs: 1_010 };
+    const decision = { ...times, origin: 'timer', outcome: 'fired', reason: 'due', jobId: 'j1' } as const;
+    const fire = () =>
+      checker.learn({ ...entry, events: [{ type: 'scheduleDecided', scheduleId: 's', decision }] }, [], []);
+    expect([...fire().keys()]).toEqual(['j1']);
+    expect(fire).toThrow('decided twice');
+  });
+
   it('a firing that waits for others must not begin beside them by itself', () => {
     const bench = new Bench();
     bench.fire('j1', 'due');

@@ -19,6 +19,12 @@ interface KnownSchedule {
   throughMs: number;
 }
 
+/** A definition that made or changed a schedule, and the applied time at which it did. */
+interface Definition {
+  readonly spec: ScheduleSpec;
+  readonly atMs: number;
+}
+
 /** A job of a firing. */
 interface FiredJob {
   readonly scheduleId: string;
@@ -34,6 +40,7 @@ interface FiredJob {
 export class ScheduleChecker {
   /** How many nominal times were decided. */
   decided = 0;
+  private timeMs = 0;
   private readonly schedules = new Map<string, KnownSchedule>();
   private readonly jobs = new Map<string, FiredJob>();
   private readonly active = new Map<string, Set<string>>();
@@ -42,21 +49,23 @@ export class ScheduleChecker {
 
   /** An entry as nobody applied it before; `isNew` says which of its commands were not answered before. Returns the specs of jobs that it fired. */
   learn(
-    { events, replies, timeMs }: AppliedEntry,
+    { events, replies }: AppliedEntry,
     envelopes: readonly CommandEnvelope[],
     isNew: readonly boolean[],
   ): ReadonlyMap<string, JobSpec> {
-    const specs: ScheduleSpec[] = [];
+    const definitions: Definition[] = [];
     const startedByHand = new Set<string>();
-    envelopes.forEach(({ body }, index) => {
+    envelopes.forEach(({ body, stampMs }, index) => {
+      // Time goes on within an entry, with each of its commands.
+      this.timeMs = Math.max(this.timeMs, stampMs);
       const reply = replies[index];
       if (body.type === 'retryJob' && reply?.type === 'jobChanged') startedByHand.add(body.jobId);
       if (body.type !== 'setSchedule' || reply?.type !== 'scheduleChanged' || isNew[index] !== true) return;
-      if (reply.change !== 'unchanged') specs.push(body.spec);
+      if (reply.change !== 'unchanged') definitions.push({ spec: body.spec, atMs: this.timeMs });
     });
     const fired = new Map<string, JobSpec>();
     for (const event of events) {
-      if (event.type === 'scheduleChanged') this.changed(event, specs, timeMs);
+      if (event.type === 'scheduleChanged') this.changed(event, definitions);
       if (event.type !== 'scheduleDecided') continue;
       const spec = this.decide(event.scheduleId, event.decision);
       if (event.decision.jobId !== undefined) fired.set(event.decision.jobId, spec.job);
@@ -65,7 +74,7 @@ export class ScheduleChecker {
     return fired;
   }
 
-  private changed(event: Extract<JobEvent, { type: 'scheduleChanged' }>, specs: ScheduleSpec[], timeMs: number): void {
+  private changed(event: Extract<JobEvent, { type: 'scheduleChanged' }>, definitions: Definition[]): void {
     const { scheduleId, change } = event;
     const known = this.schedules.get(scheduleId);
     if (change === 'deleted') {
@@ -73,9 +82,10 @@ export class ScheduleChecker {
       return;
     }
     if (change === 'created' || change === 'updated') {
-      const spec = specs.shift();
-      if (spec === undefined) throw new Violation('a schedule changes because somebody asked', scheduleId);
-      if (known === undefined) this.schedules.set(scheduleId, { spec, paused: false, throughMs: timeMs });
+      const definition = definitions.shift();
+      if (definition === undefined) throw new Violation('a schedule changes because somebody asked', scheduleId);
+      const { spec, atMs } = definition;
+      if (known === undefined) this.schedules.set(scheduleId, { spec, paused: false, throughMs: atMs });
       else known.spec = spec;
       if (change === 'updated') this.event('scheduleRedefined');
       return;
