@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { Job, JobOptions } from '@synod/client';
+import { SynodClient, type Job, type JobOptions } from '@synod/client';
 import { FencedFiles, FOR_EVER, isolate, LocalCluster, NamespaceNetwork, namespacesMissing, until } from './index.js';
 
 const SHORTEST_MS = 3_000;
@@ -161,8 +161,9 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       );
     });
 
+    afterEach(() => network.healAll());
+
     afterAll(async () => {
-      network.healAll();
       await jobs.server.stop();
       await cluster.stop();
     });
@@ -208,6 +209,25 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       expect(jobs.server.overlaps(names)).toEqual([]);
       network.healAll();
       expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
+      await jobs.clear();
+    });
+
+    it('an agent whose coordinator is cut off from the others, but still answers it, gets its work from another', async () => {
+      const [{ coordinatorId = '' } = {}] = await cluster.client.workers();
+      const others = cluster.coordinatorIds().filter((id) => id !== coordinatorId);
+      isolate(network, coordinatorId, others);
+      const client = new SynodClient({ addresses: others.map((id) => cluster.addressOf(id)) });
+      try {
+        await until('no session at the coordinator that is cut off', async () =>
+          (await client.workers()).some((worker) => worker.coordinatorId === coordinatorId) ? undefined : true,
+        );
+        const jobIds = await client.submitMany(numbered('s', 4).map(() => ({ exec: { command: 'true' } })));
+        const ended = await Promise.all(jobIds.map((jobId) => client.wait(jobId)));
+        expect(ended.map(({ state }) => state)).toEqual(jobIds.map(() => 'succeeded'));
+      } finally {
+        client.close();
+      }
+      network.healAll();
       await jobs.clear();
     });
 

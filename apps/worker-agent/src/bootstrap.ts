@@ -144,7 +144,7 @@ function assemble(given: Given): AgentProcess {
     guardListener(agent, health),
   );
   coordinators.onChange(() => guard.setTarget(target()));
-  const heartbeats = heartbeatsOf(worker, agent, coordinators, { security, log });
+  const heartbeats = heartbeatsOf(worker, agent, coordinators, { security, log, session: () => session });
   const logs = logPusher(agent, security, directory, log);
   const kept = { maxCount: options.keepAttempts, maxBytes: options.keepBytes };
   const pruner = new Pruner(kept, { timers, log, directory, files, isHeld: (key) => agent.isHeld(key) });
@@ -180,12 +180,13 @@ function heartbeatsOf(
   worker: { readonly workerId: string; readonly incarnation: number },
   agent: WorkerAgent,
   coordinators: CoordinatorAddresses,
-  { security, log }: { readonly security: RpcSecurity; readonly log: Logger },
+  { security, log, session }: { readonly security: RpcSecurity; readonly log: Logger; session(): WorkerSession },
 ): Heartbeats {
   return new Heartbeats(worker, {
     ...{ clock, timers, coordinators, onHeard: (sentAtMs: number) => agent.heard(sentAtMs) },
     ...{ load: () => loadOf(agent), shortestLeaseMs: () => agent.shortestLeaseMs },
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
+    onMoved: (silent, answering) => session().leave(silent, answering),
     onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),
   });
 }

@@ -14,6 +14,7 @@ class Coordinators {
   /** For whom the last heartbeat was. */
   clusterId: string | undefined;
   readonly heardAtMs: number[] = [];
+  readonly moves: string[] = [];
   shortestLeaseMs = Infinity;
   answers = true;
   breakStream: () => void = () => undefined;
@@ -30,6 +31,7 @@ class Coordinators {
         shortestLeaseMs: () => this.shortestLeaseMs,
         connect: (address) => ({ heartbeat: () => this.open(address), close: () => undefined }),
         onHeard: (sentAtMs) => this.heardAtMs.push(sentAtMs),
+        onMoved: (silent, answering) => this.moves.push(`${[...silent].join()} to ${answering}`),
       },
     );
     this.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, 'one');
@@ -112,6 +114,23 @@ describe('heartbeats of a worker', () => {
     test.clock.advance(1_200);
     expect(test.opened).toEqual(['one', 'two']);
     expect(test.clock.nowMs).toBeLessThan(workerLeaseMs(3_000));
+  });
+
+  it('say once that they have moved, when another coordinator answers in place of a silent one', () => {
+    const test = new Coordinators(0);
+    test.answers = false;
+    test.clock.advance(4_000);
+    expect([test.opened, test.moves]).toEqual([['one', 'two'], []]);
+    test.answers = true;
+    test.clock.advance(5_000);
+    expect(test.moves).toEqual(['one to two']);
+  });
+
+  it('go where a session opens', () => {
+    const test = new Coordinators();
+    for (const address of ['one', 'two', 'two'])
+      test.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, address);
+    expect([test.opened, test.moves]).toEqual([['one', 'two'], []]);
   });
 
   it('go on at the next coordinator when their stream breaks, and end when they are stopped', () => {

@@ -34,6 +34,8 @@ export interface HeartbeatModules {
   readonly shortestLeaseMs: () => number;
   /** A quorum confirmed the leader after the heartbeat that was sent at this time (CLOCK_MONOTONIC). */
   onHeard(sentAtMs: number): void;
+  /** Heartbeats went unanswered at the coordinators `silent`, and are now answered at another. */
+  onMoved(silent: ReadonlySet<string>, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
 }
 
@@ -87,6 +89,8 @@ export class Heartbeats {
   #sequence = 0;
   /** Of this stream's heartbeats that are unanswered, by sequence: an answer covers those before its own. */
   readonly #sentAtMs = new Map<number, number>();
+  /** The coordinators that were left for their silence, since the last answer. */
+  #silent = new Set<string>();
   #clusterId = '';
   /** The highest leader of that cluster that has answered. */
   #leader: WireBallot | undefined;
@@ -97,7 +101,7 @@ export class Heartbeats {
     readonly modules: HeartbeatModules,
   ) {}
 
-  /** A session stands at this address: heartbeats begin there, or go on where they are answered, with this interval. */
+  /** A session stands at this address. Heartbeats go there too, so that they find out when its coordinator falls silent. */
   start({ clusterId, heartbeatIntervalMs }: Welcome, address: string): void {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
     this.#stopChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
@@ -105,7 +109,9 @@ export class Heartbeats {
     // A cluster that was restored counts its ballots anew.
     if (isAnother) this.#leader = undefined;
     this.#clusterId = clusterId;
-    if (isAnother || this.#stream === undefined || this.#unansweredMs() > this.#intervalMs) this.#open(address);
+    this.#silent.clear();
+    const isThere = address === this.#address && this.#stream !== undefined;
+    if (isAnother || !isThere || this.#unansweredMs() > this.#intervalMs) this.#open(address);
     else this.#beat();
   }
 
@@ -123,7 +129,9 @@ export class Heartbeats {
   #check(): void {
     const { coordinators } = this.modules;
     const isGone = this.#stream === undefined && this.#nowMs() - this.#openedAtMs >= REOPEN_MS;
-    if (isGone || this.#unansweredMs() >= this.#patienceMs()) this.#open(coordinators.after(this.#address));
+    const isSilent = this.#unansweredMs() >= this.#patienceMs();
+    if (isSilent && this.#address !== undefined) this.#silent.add(this.#address);
+    if (isGone || isSilent) this.#open(coordinators.after(this.#address));
     else this.#beatIfDue(CHECK_INTERVAL_MS / 2);
   }
 
@@ -167,7 +175,7 @@ export class Heartbeats {
     }
     const stream = this.#channel.heartbeat();
     this.#stream = stream;
-    stream.on('data', (response) => this.#confirmed(response));
+    stream.on('data', (response) => this.#confirmed(response, address));
     stream.on('error', (error) => {
       if (this.#stream === stream) interrupted(error);
     });
@@ -201,7 +209,7 @@ export class Heartbeats {
     });
   }
 
-  #confirmed({ leader, wantedIntervalMs, sequence }: WireHeartbeatResponse): void {
+  #confirmed({ leader, wantedIntervalMs, sequence }: WireHeartbeatResponse, address: string): void {
     // A leader of a lower ballot is deposed, though its answer may have been under way for long.
     if (leader === null || (this.#leader !== undefined && compareBallots(leader, this.#leader) < 0)) return;
     this.#leader = leader;
@@ -213,6 +221,14 @@ export class Heartbeats {
       this.#sentAtMs.delete(older);
     }
     this.modules.onHeard(sentAtMs);
+    if (this.#silent.size > 0) this.#answeredAgain(address);
+  }
+
+  #answeredAgain(address: string): void {
+    const silent = this.#silent;
+    this.#silent = new Set();
+    silent.delete(address);
+    if (silent.size > 0) this.modules.onMoved(silent, address);
   }
 }
 

@@ -76,6 +76,8 @@ export class WorkerSession {
   #open = false;
   #failures = 0;
   #address: string | undefined;
+  /** Where the next session is to be opened; undefined: at the next coordinator in the ring. */
+  #nextAddress: string | undefined;
   #stopped = false;
   #flushing = false;
   /** Why this worker gave up the present stream; undefined while it hasn't. */
@@ -123,6 +125,16 @@ export class WorkerSession {
   /** Gives the session up for another, whose Hello says anew what the worker is and whose Welcome what is outdated. */
   renew(): void {
     this.#giveUp(undefined);
+  }
+
+  /**
+   * Moves the session to the coordinator `answering`, if it is at one of those that are `silent`. A coordinator that is cut off from the
+   * others keeps its connections open, but never learns what is assigned to its workers.
+   */
+  leave(silent: ReadonlySet<string>, answering: string): void {
+    if (this.#stopped || this.#stream === undefined || !silent.has(this.#address ?? '')) return;
+    this.#nextAddress = answering;
+    this.#giveUp(unavailable('COORDINATOR_SILENT', 'the coordinator answers no heartbeats, and another one does'));
   }
 
   /**
@@ -304,7 +316,8 @@ export class WorkerSession {
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    this.#address = coordinators.after(address);
+    this.#address = this.#nextAddress ?? coordinators.after(address);
+    this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);
     this.#failures += 1;
     const round = Math.floor(this.#failures / Math.max(1, coordinators.all.length));
