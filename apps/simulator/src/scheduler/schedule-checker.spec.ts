@@ -2,7 +2,14 @@ import type { AppliedEntry, CommandEnvelope, FiringReason, JobEvent } from '@syn
 import { ScheduleChecker } from './schedule-checker.js';
 
 const ORIGIN = { nodeId: 'c1', incarnation: 1, sequence: 1, acknowledgedBelow: 1 };
-const SPEC = { timing: 'every 1000', overlap: 'bufferAll', catchUp: 'all', catchUpWindowMs: 0, jitterMs: 0, job: {} };
+const SPEC = {
+  timing: '{"everyMs":1000,"offsetMs":0}',
+  overlap: 'bufferAll',
+  catchUp: 'all',
+  catchUpWindowMs: 0,
+  jitterMs: 0,
+  job: {},
+};
 const ENVELOPE = { groupId: 0, version: 1, stampMs: 0, principal: '', traceContext: '', origin: ORIGIN };
 const SET = { type: 'setSchedule', scheduleId: 's', spec: SPEC } as never;
 const MADE = { type: 'scheduleChanged', change: 'created', scheduleId: 's', revision: 1 } as const;
