@@ -4,11 +4,23 @@ const { join } = require('node:path');
 /** Dependencies published as ES modules only: they have to be transformed too. */
 const esmOnlyPackages = ['temporal-polyfill', 'temporal-utils', 'temporal-spec', '@peculiar/[^/]+', 'asn1js'];
 
+const bySwc = (moduleOptions) => [
+  '@swc/jest',
+  {
+    swcrc: false,
+    sourceMaps: 'inline',
+    jsc: {
+      target: 'es2022',
+      parser: { syntax: 'typescript' },
+      transform: { verbatimModuleSyntax: true },
+      keepClassNames: true,
+    },
+    module: { type: 'commonjs', ...moduleOptions },
+  },
+];
+
 module.exports = {
   testEnvironment: join(__dirname, 'tools/test/environment.cjs'),
-  // A test runs in a context of its own, where each look at a global goes through an interceptor: code that computes took four to twenty times
-  // as long. These are given to modules as names of their own. Not among them: what fake timers replace, and what npm packages like to declare.
-  sandboxInjectedGlobals: ['Math', 'Number', 'Object', 'Array', 'Map', 'Set', 'JSON', 'Uint32Array', 'Float64Array'],
   testMatch: ['<rootDir>/src/**/*.spec.ts'],
   moduleFileExtensions: ['ts', 'mts', 'js', 'mjs', 'cjs', 'json', 'node'],
   moduleNameMapper: {
@@ -16,20 +28,9 @@ module.exports = {
     '^(\\.{1,2}/.*)\\.js$': ['$1', '$1.js'],
   },
   transform: {
-    '^.+\\.m?[tj]s$': [
-      '@swc/jest',
-      {
-        swcrc: false,
-        sourceMaps: 'inline',
-        jsc: {
-          target: 'es2022',
-          parser: { syntax: 'typescript' },
-          transform: { verbatimModuleSyntax: true },
-          keepClassNames: true,
-        },
-        module: { type: 'commonjs' },
-      },
-    ],
+    // What an index passes on is loaded when it is first used: a test that takes one name from a library doesn't wait for all of it.
+    '/src/index\\.ts$': bySwc({ lazy: { patterns: ['.*'] } }),
+    '^.+\\.m?[tj]s$': bySwc({}),
   },
   transformIgnorePatterns: [
     esmOnlyPackages.length === 0 ? '/node_modules/' : `/node_modules/(?!(?:${esmOnlyPackages.join('|')})/)`,

@@ -65,10 +65,10 @@ describe('the simulated scheduler', () => {
 
 describe('a broken part is found', () => {
   const found: readonly [name: string, firstSeed: number, invariant: string][] = [
-    ['a guard that lets no lease lapse', 14, 'oneLiveHolder: no two live holders'],
+    ['a guard that lets no lease lapse', 17, 'oneLiveHolder: no two live holders'],
     ['a leader that acknowledges heartbeats without a quorum (P8)', 3, 'P8 no lease is extended by a deposed leader'],
     ['a leader that counts workers as lost after half the time', 26, 'oneLiveHolder: no two live holders'],
-    ['reports that count whatever their token', 25, 'a report with an old token is refused'],
+    ['reports that count whatever their token', 27, 'a report with an old token is refused'],
     ['a state machine that forgets idempotency keys', 1, 'one submission for one key'],
     ['reads that ask no quorum (P7)', 1, 'no client is answered by anything but success or try again'],
     ['atMostOnce that is run again', 1, 'atMostOnce never starts twice'],
@@ -86,6 +86,7 @@ describe('a broken part is found', () => {
     for (let seed = firstSeed; seed < firstSeed + 12; seed += 1) {
       const { failure } = await broken.simulate(broken.plan(seed));
       if (failure === undefined) continue;
+      if (seed > firstSeed) process.stderr.write(`slower than needed: begin "${name}" at seed ${seed}\n`);
       expect(failure.invariant).toBe(invariant);
       return;
     }
