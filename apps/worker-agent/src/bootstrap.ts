@@ -180,7 +180,7 @@ function heartbeatsOf(
   worker: { readonly workerId: string; readonly incarnation: number },
   agent: WorkerAgent,
   coordinators: CoordinatorAddresses,
-  { security, log, session }: { readonly security: RpcSecurity; readonly log: Logger; session(): WorkerSession },
+  { security, log, session }: { readonly security: RpcSecurity; readonly log: Logger; session: () => WorkerSession },
 ): Heartbeats {
   return new Heartbeats(worker, {
     ...{ clock, timers, coordinators, onHeard: (sentAtMs: number) => agent.heard(sentAtMs) },
