@@ -1,7 +1,8 @@
 import type { Acceptor } from './acceptor.js';
+import { entrySizeBytes } from './entry.js';
 import type { Environment } from './environment.js';
 import type { FetchedBody } from './messages.js';
-import { SNAPSHOT_FOR_NEWCOMERS_SLOTS } from './options.js';
+import { SNAPSHOT_FOR_NEWCOMERS_BYTES, SNAPSHOT_FOR_NEWCOMERS_SLOTS } from './options.js';
 import type { SnapshotFetch } from './snapshot-fetch.js';
 import type { NodeId, Slot } from './types.js';
 
@@ -37,6 +38,8 @@ export class Catchup {
   private laggingSinceMs: number | undefined;
   private lastChosenThroughSlot: Slot = 0;
   private snapshotNeeded = false;
+  /** Average size of the entries in the last chunk. */
+  private bytesPerSlot = 0;
 
   constructor(
     private readonly env: Environment,
@@ -99,6 +102,8 @@ export class Catchup {
     this.note(from, body.chosenThroughSlot);
     if (this.fetch?.peer === from) this.fetch = undefined;
     const before = this.acceptor.chosenThroughSlot;
+    const bytes = body.entries.reduce((sum, { entry }) => sum + entrySizeBytes(entry), 0);
+    if (bytes > 0) this.bytesPerSlot = bytes / body.entries.length;
     for (const { slot, entry } of this.mayTake ? body.entries : []) {
       if (slot !== this.acceptor.chosenThroughSlot + 1) continue;
       this.acceptor.takeChosen(slot, entry);
@@ -143,7 +148,8 @@ export class Catchup {
   /** A newcomer would repeat all that ever happened, though a state is there. One snapshot is enough: what came since is there sooner by the log. */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
-    return this.highestKnownChosen - this.acceptor.chosenThroughSlot > SNAPSHOT_FOR_NEWCOMERS_SLOTS;
+    const slots = this.highestKnownChosen - this.acceptor.chosenThroughSlot;
+    return slots > SNAPSHOT_FOR_NEWCOMERS_SLOTS || slots * this.bytesPerSlot > SNAPSHOT_FOR_NEWCOMERS_BYTES;
   }
 
   /**

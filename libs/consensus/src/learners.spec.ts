@@ -188,6 +188,23 @@ describe('learners in a cluster', () => {
     },
   );
 
+  it('(N=3, 1 learner) one that lacks few slots but many bytes takes a snapshot', () => {
+    const options = { maxEntryCommands: 1, maxEntryBytes: 2 ** 18, maxTransferBytes: 2 ** 18 };
+    const cluster = new TestCluster({ learners: 1, options });
+    cluster.crash('l1');
+    const leader = cluster.start();
+    for (let sent = 0; sent < 200; sent += 1) {
+      cluster.propose(leader.nodeId, 'v'.repeat(100_000));
+      cluster.settle();
+    }
+    cluster.run(300);
+    for (const id of cluster.voters) cluster.flushImage(id);
+    cluster.restart('l1');
+    cluster.run(2_000);
+    expect(cluster.node('l1').texts).toHaveLength(leader.texts.length);
+    expect(cluster.node('l1').count('snapshotsInstalled')).toBe(1);
+  });
+
   it('(N=3, 2 crashed, 2 learners) nothing is chosen without a quorum of voters', () => {
     const cluster = new TestCluster({ learners: 2 });
     const leader = cluster.start();

@@ -94,6 +94,8 @@ export const MAX_TICK_INTERVAL_MS = 50;
 
 /** A node without a vote that lacks more than this asks for a snapshot, though others have the log: it is there sooner. */
 export const SNAPSHOT_FOR_NEWCOMERS_SLOTS = 10_000;
+/** The same where entries are large. What is lacking is taken to be as large as what came last. */
+export const SNAPSHOT_FOR_NEWCOMERS_BYTES = 16 * MIB;
 
 /** In one round of so many every member asks all others; in between only those that it needs to hear (`Election`). */
 export const ROUNDS_BETWEEN_FULL_ONES = 5;
