@@ -9,9 +9,10 @@ class Scene {
   wallMs = 1_000_000_000;
   monotonicMs = 5_000;
   peers: Partial<PeerStatus>[] = [];
+  readonly warnings: string[] = [];
   readonly stamps = new StampClock({
     clock: { wallMs: () => this.wallMs, monotonicMs: () => this.monotonicMs },
-    logger: quiet,
+    logger: { ...quiet, warn: (_fields: unknown, message = '') => void this.warnings.push(message) },
     memberCount: () => 3,
     status: () => ({ peers: this.peers as PeerStatus[] }),
     maxSkewMs: 500,
@@ -101,6 +102,19 @@ describe('the clock of stamps', () => {
       }
     },
   );
+
+  it('warns of a clock that jumped, but not of entries that came late before this node led', () => {
+    const scene = new Scene();
+    scene.stamps.followed(scene.wallMs - 3_000);
+    scene.stamps.lead();
+    scene.stamps.wallMs();
+    scene.pass(2_000);
+    scene.hear(0, 0);
+    expect([scene.stamps.wallMs(), scene.warnings]).toEqual([scene.wallMs, []]);
+    scene.wallMs += HOUR;
+    scene.stamps.wallMs();
+    expect(scene.warnings).toEqual([expect.stringContaining('the wall clock jumped')]);
+  });
 
   it('that is ahead of most members waits for them at half the speed, and never stands still', () => {
     const scene = new Scene();

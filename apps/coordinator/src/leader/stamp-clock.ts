@@ -40,6 +40,8 @@ export class StampClock implements Clock {
   private heard: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
+  /** Stamps still go on from those of the leader before. If that one's entries were applied late here, they are behind, and no clock has jumped. */
+  private isInherited = false;
 
   constructor(private readonly modules: StampClockModules) {}
 
@@ -53,6 +55,7 @@ export class StampClock implements Clock {
     if (this.leading) return;
     this.leading = true;
     this.last = this.heard;
+    this.isInherited = true;
     this.jumpedAtMs = undefined;
   }
 
@@ -74,10 +77,13 @@ export class StampClock implements Clock {
     if (Math.abs(jumpMs) <= maxSkewMs) return this.follow(wallMs, monotonicMs);
     if (this.jumpedAtMs === undefined) {
       this.jumpedAtMs = monotonicMs;
-      logger.warn(
-        { jumpMs },
-        'the wall clock jumped: stamps go on by the old one until most members have the new time',
-      );
+      if (this.isInherited)
+        logger.info({ jumpMs }, 'stamps go on from the last entry until most members have the time of this clock');
+      else
+        logger.warn(
+          { jumpMs },
+          'the wall clock jumped: stamps go on by the old one until most members have the new time',
+        );
     }
     if (monotonicMs - this.jumpedAtMs < CONFIRM_MS || !this.isConfirmed(this.jumpedAtMs)) {
       return this.goOn(expectedMs, monotonicMs);
@@ -86,13 +92,17 @@ export class StampClock implements Clock {
       const passedMs = monotonicMs - this.last.monotonicMs;
       return this.goOn(Math.max(wallMs, this.last.wallMs + passedMs * SPEED_WHILE_AHEAD), monotonicMs);
     }
-    logger.warn({ jumpMs }, 'most members have the time to which the wall clock jumped: stamps follow it');
+    logger[this.isInherited ? 'info' : 'warn'](
+      { jumpMs },
+      'most members have the time of this clock: stamps follow it',
+    );
     return this.follow(wallMs, monotonicMs);
   }
 
   private follow(wallMs: number, monotonicMs: number): number {
     this.last = { wallMs, monotonicMs };
     this.jumpedAtMs = undefined;
+    this.isInherited = false;
     return wallMs;
   }
 
