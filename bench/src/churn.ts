@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LoadUnderTest, LocalCluster } from '@synod/e2e';
 import { mostJobsPerS } from './most-jobs.js';
+import { loadAt, waitsMs } from './open-load.js';
 import { quantile } from './report.js';
 import type { Row, Span } from './report.js';
 
@@ -18,9 +19,6 @@ const CHANGE_EVERY_MS = 10_000;
 const KILL_EVERY_MS = 15_000;
 /** Kills without any change, for comparison: as many as of the leader and of others. */
 const PLAIN_KILLS = 20;
-/** At each place. Reads come on top of the load, which is to stay near half of what the cluster carries. */
-const READ_EVERY_MS = 500;
-const WARM_UP_MS = 5_000;
 
 /**
  * Three members become five, and five three, every 10 seconds, under half the load that five carry: what clients notice of it, with and without kills
@@ -33,12 +31,7 @@ export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
     await members.change();
     const perS = Math.round((await mostJobsPerS(cluster.addresses)) / 2);
     await members.change();
-    const load = await LoadUnderTest.start(cluster, {
-      intervalMs: 1_000 / perS,
-      maxUnanswered: Infinity,
-      readEveryMs: READ_EVERY_MS,
-    });
-    await pause(WARM_UP_MS);
+    const load = await loadAt(cluster, perS);
     const rows: Row[] = [];
     const measure = async (scenario: string, work: () => Promise<void>): Promise<void> => {
       const from = performance.now();
@@ -75,17 +68,15 @@ export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
   }
 }
 
-function waits(scenario: string, { load }: LoadUnderTest, { from, to }: Span): Row[] {
-  const tookMs = load.acknowledged
-    .filter(({ sentAtMs }) => sentAtMs >= from && sentAtMs < to)
-    .map(({ sentAtMs, ackedAtMs }) => ackedAtMs - sentAtMs);
+function waits(scenario: string, load: LoadUnderTest, span: Span): Row[] {
+  const tookMs = waitsMs(load, span);
   const row = (metric: string, value: number): Row => ({
     scenario,
     metric: `answered after, ${metric}`,
     value,
     unit: 'ms',
   });
-  return [row('p50', quantile(tookMs, 0.5)), row('p99', quantile(tookMs, 0.99)), row('longest', Math.max(...tookMs))];
+  return [row('p50', quantile(tookMs, 0.5)), row('p99', quantile(tookMs, 0.99)), row('longest', quantile(tookMs, 1))];
 }
 
 /** Who is in the group, and who is told to come or go. */

@@ -3,19 +3,19 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LocalCluster, until } from '@synod/e2e';
+import { LoadUnderTest, LocalCluster, until } from '@synod/e2e';
 import { imagesWritten, submitSeparate } from './backlog/separate-jobs.js';
 import { longestHoldMs } from './event-loop.js';
+import { mostJobsPerS } from './most-jobs.js';
+import { loadAt, waitsMs } from './open-load.js';
 import { quantile, timed } from './report.js';
 import type { Row } from './report.js';
-import { SteadyStream } from './steady-stream.js';
 
 export interface DisasterOptions {
   /** Separate jobs that wait. */
   readonly backlogJobs: number;
 }
 
-const SUBMISSIONS_PER_S = 500;
 const BASELINE_MS = 20_000;
 const NEW_MEMBER = 'c4';
 const LIMIT_MS = 600_000;
@@ -34,25 +34,25 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     await submitSeparate(cluster, backlogJobs);
     await cluster.allWell(LIMIT_MS);
     await imagesWritten(cluster);
+    const perS = Math.round((await mostJobsPerS(cluster.addresses)) / 2);
+    const load = await loadAt(cluster, perS);
     const leader = await cluster.leader();
-    const scenario = `${backlogJobs} jobs wait, ${SUBMISSIONS_PER_S} submissions/s go on`;
+    const scenario = `${backlogJobs} jobs wait, ${perS} jobs/s go on`;
     const rows: Row[] = [];
     const row = (metric: string, value: number, unit: string): void =>
       void rows.push({ scenario, metric, value, unit });
-    const load = new SteadyStream(cluster.addressOf(leader), SUBMISSIONS_PER_S);
-    load.start();
     const during = async (what: string, work: () => Promise<unknown>): Promise<void> => {
       const span = await timed(work);
       if (what !== 'nothing else') row(what, span.to - span.from, 'ms');
-      row(`p99 of submissions, ${what}`, quantile(load.latenciesMs(span), 0.99), 'ms');
+      row(`p99 of submissions, ${what}`, quantile(waitsMs(load, span), 0.99), 'ms');
     };
-    await pause(BASELINE_MS / 4);
     await during('nothing else', () => pause(BASELINE_MS));
 
     const file = join(cluster.directory, 'synod.backup');
-    await longestHoldMs(cluster, leader);
+    const longestHolds = () => Promise.all(cluster.coordinatorIds().map((id) => longestHoldMs(cluster, id)));
+    await longestHolds();
     await during('backup', () => pipeline(Readable.from(cluster.client.backup()), createWriteStream(file)));
-    row('longest hold of the leader’s event loop, backup', await longestHoldMs(cluster, leader), 'ms');
+    row('longest hold of a member’s event loop, backup', Math.max(...(await longestHolds())), 'ms');
     row('size of the backup', statSync(file).size / 2 ** 20, 'MiB');
 
     const lost = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
@@ -64,13 +64,14 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
       await until(`${NEW_MEMBER} has its vote`, () => hasVote(cluster), LIMIT_MS);
       await cluster.voters(...others, NEW_MEMBER);
     });
-    await load.stop();
+    LoadUnderTest.abortAll();
 
     await Promise.all([...others, NEW_MEMBER].map((id) => cluster.process(id).end('SIGKILL')));
     const restore = await timed(() => cluster.startMember('c5', ['--restore', file]));
     row('restored from the backup', restore.to - restore.from, 'ms');
     return rows;
   } finally {
+    LoadUnderTest.abortAll();
     await cluster.stop();
     ownDisk();
   }
