@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { findChromium } from './chromium.mjs';
 import { findConsul } from './consul.mjs';
 import { findServer, SERVER_NAMES } from './servers.mjs';
-import { fail, install, requireNode } from './lib/ensure.mjs';
+import { fail, install, requireNode, run } from './lib/ensure.mjs';
 import { endGroups } from './lib/groups.mjs';
 import { whenNpmIsKilled } from './lib/parent.mjs';
 import { Results } from './test/results.mjs';
@@ -15,19 +15,21 @@ import { Turns } from './test/turns.mjs';
 const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(process.env.CI);
 
 /**
- * What runs beside what: lists of steps one after the other. Those that start real processes mostly wait, and are given a processor
- * as soon as they want one; steps that only compute take what is left (`niceness`).
+ * What runs beside what: lists of steps one after the other. Those that have time limits are given a processor as soon as they want
+ * one; steps that only compute take what is left (`niceness`).
  */
 const FIRST = ['workspace', 'proto', 'build'];
 const THEN = [
-  { steps: ['packages', 'integration'], niceness: 0 },
-  { steps: ['format', 'typecheck', 'lint', 'simulation', 'mutants'], niceness: 10 },
+  { steps: ['packages', 'integration', 'mutants', 'unit'], niceness: 0 },
+  { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 10 },
 ];
-/** These compute, and start real processes too. */
-const LAST = ['unit'];
 
 /** Steps that run what `build` makes, so that it comes before them even if it isn't asked for. */
 const RUN_BUILDS = ['simulation', 'integration'];
+
+/** On a fresh machine these mostly wait for downloads, so they run beside the first steps. */
+const SERVER_FETCHERS = [['tools/consul.mjs'], ['tools/servers.mjs', 'redis-server']];
+const BROWSER_FETCHER = ['tools/chromium.mjs'];
 
 const HELP = `npm test -- [--only STEP,…] [PATTERN…]
 
@@ -73,18 +75,22 @@ function parse() {
 async function runSteps(chosen) {
   const unknown = chosen.filter((name) => !(name in STEPS));
   if (unknown.length > 0) fail(`unknown step ${unknown.join(', ')}; there are ${Object.keys(STEPS).join(', ')}`, 2);
-  if (chosen.includes('unit') || chosen.includes('integration')) {
-    provideConsul();
-    provideServers();
-  }
-  if (chosen.includes('integration')) provideChromium();
+  const [needsServers, needsBrowser] = [
+    chosen.includes('unit') || chosen.includes('integration'),
+    chosen.includes('integration'),
+  ];
   const wanted = chosen.some((name) => RUN_BUILDS.includes(name)) ? ['build', ...chosen] : chosen;
   const inOrder = async ({ steps, niceness }) => {
     for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
   };
-  await inOrder({ steps: FIRST, niceness: 0 });
+  const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(needsBrowser ? [BROWSER_FETCHER] : [])];
+  await Promise.all([inOrder({ steps: FIRST, niceness: 0 }), ...fetchers.map(fetchAhead)]);
+  if (needsServers) {
+    provideConsul();
+    provideServers();
+  }
+  if (needsBrowser) provideChromium();
   await Promise.all(THEN.map(inOrder));
-  await inOrder({ steps: LAST, niceness: 0 });
 }
 
 async function runStep(name, niceness) {
@@ -96,6 +102,11 @@ async function runStep(name, niceness) {
   end();
   // What its programs said is no result: this process ends as soon as they have.
   if (ending) await new Promise(() => undefined);
+}
+
+/** Only fills the cache: what is missing is said when it is looked for. */
+function fetchAhead(args) {
+  return run(process.execPath, args, { quiet: true, group: true });
 }
 
 /** Tests that need Consul look for CONSUL_BIN and skip themselves without it; in CI its absence is a failure. */
