@@ -2,7 +2,7 @@ import type { Acceptor } from './acceptor.js';
 import { entrySizeBytes } from './entry.js';
 import type { Environment } from './environment.js';
 import type { FetchedBody } from './messages.js';
-import { SNAPSHOT_FOR_NEWCOMERS_BYTES, SNAPSHOT_FOR_NEWCOMERS_SLOTS } from './options.js';
+import { SNAPSHOT_FOR_NEWCOMERS } from './options.js';
 import type { SnapshotFetch } from './snapshot-fetch.js';
 import type { NodeId, Slot } from './types.js';
 
@@ -149,7 +149,8 @@ export class Catchup {
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
     const slots = this.highestKnownChosen - this.acceptor.chosenThroughSlot;
-    return slots > SNAPSHOT_FOR_NEWCOMERS_SLOTS || slots * this.bytesPerSlot > SNAPSHOT_FOR_NEWCOMERS_BYTES;
+    const { slots: most, largeSlots, bytes } = SNAPSHOT_FOR_NEWCOMERS;
+    return slots > most || (slots > largeSlots && slots * this.bytesPerSlot > bytes);
   }
 
   /**

@@ -206,7 +206,7 @@ export type Effect =
       readonly serving: boolean;
     }
   /**
-   * No peer has the next slot in its log: the host fetches a snapshot of a slot above `aboveSlot` from `peer`, and goes on where
+   * No peer has the next slot in its log, or a newcomer lacks much: the host fetches a snapshot of a slot above `aboveSlot` from `peer`, and goes on where
    * an earlier transfer of the same snapshot ended. One at a time; answered by `snapshotReceived` or `snapshotFailed`.
    */
   | { readonly type: 'fetchSnapshot'; readonly peer: NodeId; readonly aboveSlot: Slot }

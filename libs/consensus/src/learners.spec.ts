@@ -193,8 +193,8 @@ describe('learners in a cluster', () => {
     const cluster = new TestCluster({ learners: 1, options });
     cluster.crash('l1');
     const leader = cluster.start();
-    for (let sent = 0; sent < 200; sent += 1) {
-      cluster.propose(leader.nodeId, 'v'.repeat(100_000));
+    for (let sent = 0; sent < 600; sent += 1) {
+      cluster.propose(leader.nodeId, 'v'.repeat(40_000));
       cluster.settle();
     }
     cluster.run(300);

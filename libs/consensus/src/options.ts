@@ -92,10 +92,11 @@ export const ACCEPT_HORIZON_WINDOWS = 4;
 /** Between two ticks at the most. What is sent again after a time, or given up, is that much late; election rounds end on time. */
 export const MAX_TICK_INTERVAL_MS = 50;
 
-/** A node without a vote that lacks more than this asks for a snapshot, though others have the log: it is there sooner. */
-export const SNAPSHOT_FOR_NEWCOMERS_SLOTS = 10_000;
-/** The same where entries are large. What is lacking is taken to be as large as what came last. */
-export const SNAPSHOT_FOR_NEWCOMERS_BYTES = 16 * MIB;
+/**
+ * A node without a vote asks for a snapshot, though others have the log, when that is there sooner: it lacks more than `slots`, or more than
+ * `largeSlots` that hold more than `bytes` if they are as large as those that came last.
+ */
+export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
 
 /** In one round of so many every member asks all others; in between only those that it needs to hear (`Election`). */
 export const ROUNDS_BETWEEN_FULL_ONES = 5;
