@@ -186,7 +186,7 @@ function heartbeatsOf(
     ...{ clock, timers, coordinators, onHeard: (sentAtMs: number) => agent.heard(sentAtMs) },
     ...{ load: () => loadOf(agent), shortestLeaseMs: () => agent.shortestLeaseMs },
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
-    onMoved: (silent, answering) => session().leave(silent, answering),
+    onStranded: (silent, answering) => session().leave(silent, answering),
     onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),
   });
 }

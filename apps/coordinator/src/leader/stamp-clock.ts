@@ -40,7 +40,7 @@ export class StampClock implements Clock {
   private heard: Reading | undefined;
   private jumpedAtMs: number | undefined;
   private leading = false;
-  /** Stamps still go on from those of the leader before. If that one's entries were applied late here, they are behind, and no clock has jumped. */
+  /** Stamps still go on from those of the leader before. They differ from this clock also when its entries were only applied late here. */
   private isInherited = false;
 
   constructor(private readonly modules: StampClockModules) {}

@@ -121,7 +121,7 @@ export class WorkerMachine {
     const heartbeats = new Heartbeats(worker, {
       ...{ ...base, coordinators: addresses, onHeard: (sentAtMs) => agent.heard(sentAtMs) },
       shortestLeaseMs: () => agent.shortestLeaseMs,
-      onMoved: (silent, answering) => session.leave(silent, answering),
+      onStranded: (silent, answering) => session.leave(silent, answering),
       connect: (address) => ({ heartbeat: () => this.heartbeatCall(caller, address), close: () => undefined }),
     });
     const session = new WorkerSession(

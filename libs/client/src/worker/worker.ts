@@ -110,7 +110,7 @@ export class SynodWorker {
         ...{ ...modules, shortestLeaseMs: () => this.runner.shortestLeaseMs },
         connect: (address) => connect(service, address, security, { ownConnection: true, keepalive: false }),
         onHeard: (sentAtMs) => this.lease.heard(sentAtMs, systemTime.monotonicMs()),
-        onMoved: (silent, answering) => this.session.leave(silent, answering),
+        onStranded: (silent, answering) => this.session.leave(silent, answering),
       },
     );
     this.session = new WorkerSession(

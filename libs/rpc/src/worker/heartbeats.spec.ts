@@ -14,7 +14,9 @@ class Coordinators {
   /** For whom the last heartbeat was. */
   clusterId: string | undefined;
   readonly heardAtMs: number[] = [];
-  readonly moves: string[] = [];
+  readonly stranded: string[] = [];
+  /** The one that answers nothing. */
+  silent = '';
   shortestLeaseMs = Infinity;
   answers = true;
   breakStream: () => void = () => undefined;
@@ -31,7 +33,7 @@ class Coordinators {
         shortestLeaseMs: () => this.shortestLeaseMs,
         connect: (address) => ({ heartbeat: () => this.open(address), close: () => undefined }),
         onHeard: (sentAtMs) => this.heardAtMs.push(sentAtMs),
-        onMoved: (silent, answering) => this.moves.push(`${[...silent].join()} to ${answering}`),
+        onStranded: (home, answering) => this.stranded.push(`at ${home}, ${answering} answers`),
       },
     );
     this.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, 'one');
@@ -55,7 +57,8 @@ class Coordinators {
         this.clusterId = clusterId;
         this.sentAtMs.push(this.clock.nowMs);
         const { wantedIntervalMs } = this;
-        if (this.answers) this.answer({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
+        if (this.answers && address !== this.silent)
+          this.answer({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
       },
       cancel: () => undefined,
     };
@@ -116,21 +119,33 @@ describe('heartbeats of a worker', () => {
     expect(test.clock.nowMs).toBeLessThan(workerLeaseMs(3_000));
   });
 
-  it('say once that they have moved, when another coordinator answers in place of a silent one', () => {
+  it('say once that the session is stranded, when its coordinator stays silent and another answers; no lease lapses for it', () => {
+    const test = new Coordinators(0);
+    test.shortestLeaseMs = workerLeaseMs(3_000);
+    test.silent = 'one';
+    test.clock.advance(10_000);
+    expect([test.opened, test.stranded]).toEqual([['one', 'two', 'one', 'two'], ['at one, two answers']]);
+    const gapsMs = test.heardAtMs.slice(1).map((atMs, index) => atMs - (test.heardAtMs[index] ?? 0));
+    expect(Math.max(...gapsMs)).toBeLessThan(workerLeaseMs(3_000));
+  });
+
+  it('return to the coordinator of the session when all were silent for a while', () => {
     const test = new Coordinators(0);
     test.answers = false;
     test.clock.advance(4_000);
-    expect([test.opened, test.moves]).toEqual([['one', 'two'], []]);
     test.answers = true;
-    test.clock.advance(5_000);
-    expect(test.moves).toEqual(['one to two']);
+    test.clock.advance(10_000);
+    expect([test.opened, test.stranded]).toEqual([['one', 'two', 'one'], []]);
   });
 
-  it('go where a session opens', () => {
-    const test = new Coordinators();
-    for (const address of ['one', 'two', 'two'])
-      test.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, address);
-    expect([test.opened, test.moves]).toEqual([['one', 'two'], []]);
+  it('return to it as well when their stream broke, and follow a session that has moved', () => {
+    const test = new Coordinators(0);
+    test.breakStream();
+    test.clock.advance(2_000);
+    expect(test.opened).toEqual(['one', 'two', 'one']);
+    test.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, 'two');
+    test.clock.advance(2_000);
+    expect([test.opened, test.stranded]).toEqual([['one', 'two', 'one', 'two'], []]);
   });
 
   it('go on at the next coordinator when their stream breaks, and end when they are stopped', () => {

@@ -34,8 +34,8 @@ export interface HeartbeatModules {
   readonly shortestLeaseMs: () => number;
   /** A quorum confirmed the leader after the heartbeat that was sent at this time (CLOCK_MONOTONIC). */
   onHeard(sentAtMs: number): void;
-  /** Heartbeats went unanswered at the coordinators `silent`, and are now answered at another. */
-  onMoved(silent: ReadonlySet<string>, answering: string): void;
+  /** The coordinator of the session has twice left heartbeats unanswered, and another one answered them in between and since. */
+  onStranded(home: string, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
 }
 
@@ -76,6 +76,9 @@ export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: Heart
 /**
  * A worker's heartbeats, on a connection of their own. What counts is when the last confirmed one was SENT: the cluster counts from
  * its receipt, which is later, so the worker's lease always ends before the cluster gives the work to others.
+ *
+ * They also watch over the session, and so return to its coordinator as soon as another has answered. While there is no leader all are silent:
+ * only if that second try fails too is it the coordinator's fault.
  */
 export class Heartbeats {
   #address: string | undefined;
@@ -89,8 +92,10 @@ export class Heartbeats {
   #sequence = 0;
   /** Of this stream's heartbeats that are unanswered, by sequence: an answer covers those before its own. */
   readonly #sentAtMs = new Map<number, number>();
-  /** The coordinators that were left for their silence, since the last answer. */
-  #silent = new Set<string>();
+  /** Where the session stands; undefined once it was told to leave. */
+  #home: string | undefined;
+  /** The second try at `#home`: who answered before it, and how far it has come. */
+  #return: { readonly from: string; phase: 'due' | 'tried' | 'failed' } | undefined;
   #clusterId = '';
   /** The highest leader of that cluster that has answered. */
   #leader: WireBallot | undefined;
@@ -101,7 +106,7 @@ export class Heartbeats {
     readonly modules: HeartbeatModules,
   ) {}
 
-  /** A session stands at this address. Heartbeats go there too, so that they find out when its coordinator falls silent. */
+  /** A session stands at this address: heartbeats begin there, or go on where they are answered, with this interval. */
   start({ clusterId, heartbeatIntervalMs }: Welcome, address: string): void {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
     this.#stopChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
@@ -109,9 +114,9 @@ export class Heartbeats {
     // A cluster that was restored counts its ballots anew.
     if (isAnother) this.#leader = undefined;
     this.#clusterId = clusterId;
-    this.#silent.clear();
-    const isThere = address === this.#address && this.#stream !== undefined;
-    if (isAnother || !isThere || this.#unansweredMs() > this.#intervalMs) this.#open(address);
+    this.#home = address;
+    this.#return = undefined;
+    if (isAnother || this.#stream === undefined || this.#unansweredMs() > this.#intervalMs) this.#open(address);
     else this.#beat();
   }
 
@@ -127,12 +132,23 @@ export class Heartbeats {
   }
 
   #check(): void {
-    const { coordinators } = this.modules;
+    if (this.#return?.phase === 'due') {
+      this.#return.phase = 'tried';
+      return this.#open(this.#home);
+    }
     const isGone = this.#stream === undefined && this.#nowMs() - this.#openedAtMs >= REOPEN_MS;
-    const isSilent = this.#unansweredMs() >= this.#patienceMs();
-    if (isSilent && this.#address !== undefined) this.#silent.add(this.#address);
-    if (isGone || isSilent) this.#open(coordinators.after(this.#address));
+    if (isGone || this.#unansweredMs() >= this.#patienceMs()) this.#moveOn();
     else this.#beatIfDue(CHECK_INTERVAL_MS / 2);
+  }
+
+  #moveOn(): void {
+    if (this.#return?.phase === 'tried') {
+      this.#return.phase = 'failed';
+      return this.#open(this.#return.from);
+    }
+    // Two in a row without an answer say nothing about either.
+    this.#return = undefined;
+    this.#open(this.modules.coordinators.after(this.#address));
   }
 
   /** `earlyMs`: the check that is nearest to the due time sends it. */
@@ -221,14 +237,17 @@ export class Heartbeats {
       this.#sentAtMs.delete(older);
     }
     this.modules.onHeard(sentAtMs);
-    if (this.#silent.size > 0) this.#answeredAgain(address);
+    this.#answeredAt(address);
   }
 
-  #answeredAgain(address: string): void {
-    const silent = this.#silent;
-    this.#silent = new Set();
-    silent.delete(address);
-    if (silent.size > 0) this.modules.onMoved(silent, address);
+  #answeredAt(address: string): void {
+    const home = this.#home;
+    if (home === undefined || home === address) this.#return = undefined;
+    else if (this.#return?.phase === 'failed') {
+      this.#home = undefined;
+      this.#return = undefined;
+      this.modules.onStranded(home, address);
+    } else this.#return = { from: address, phase: 'due' };
   }
 }
 

@@ -128,11 +128,11 @@ export class WorkerSession {
   }
 
   /**
-   * Moves the session to the coordinator `answering`, if it is at one of those that are `silent`. A coordinator that is cut off from the
+   * Moves the session to the coordinator `answering`, if it is still at `silent`. A coordinator that is cut off from the
    * others keeps its connections open, but never learns what is assigned to its workers.
    */
-  leave(silent: ReadonlySet<string>, answering: string): void {
-    if (this.#stopped || this.#stream === undefined || !silent.has(this.#address ?? '')) return;
+  leave(silent: string, answering: string): void {
+    if (this.#stopped || this.#stream === undefined || this.#address !== silent) return;
     this.#nextAddress = answering;
     this.#giveUp(unavailable('COORDINATOR_SILENT', 'the coordinator answers no heartbeats, and another one does'));
   }
