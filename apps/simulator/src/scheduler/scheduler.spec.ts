@@ -65,7 +65,7 @@ describe('the simulated scheduler', () => {
 
 describe('a broken part is found', () => {
   const found: readonly [name: string, firstSeed: number, invariant: string][] = [
-    ['a guard that lets no lease lapse', 18, 'oneLiveHolder: no two live holders'],
+    ['a guard that lets no lease lapse', 27, 'oneLiveHolder: no two live holders'],
     ['a leader that acknowledges heartbeats without a quorum (P8)', 3, 'P8 no lease is extended by a deposed leader'],
     ['a leader that counts workers as lost after half the time', 26, 'oneLiveHolder: no two live holders'],
     ['reports that count whatever their token', 27, 'a report with an old token is refused'],

@@ -316,7 +316,8 @@ export class WorkerSession {
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    this.#address = this.#nextAddress ?? coordinators.after(address);
+    // A session that is only renewed stays: its coordinator is known to answer, and the next one may be cut off.
+    this.#address = this.#nextAddress ?? (cause === undefined ? address : coordinators.after(address));
     this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);
     this.#failures += 1;

@@ -1,0 +1,54 @@
+import { VirtualClock } from '@synod/testkit';
+import { CoordinatorAddresses } from './coordinators.js';
+import { FollowedCluster } from './followed-cluster.js';
+import { ReportOutbox } from './reports.js';
+import { WorkerSession, type SessionStream } from './session.js';
+
+/** A session that begins at `one`, of three coordinators. */
+class Scene {
+  readonly clock = new VirtualClock();
+  readonly opened: string[] = [];
+  readonly session: WorkerSession;
+  breakStream: () => void = () => undefined;
+
+  constructor() {
+    const coordinators = new CoordinatorAddresses();
+    coordinators.set('options', ['one', 'two', 'three']);
+    const nothing = (): undefined => undefined;
+    this.session = new WorkerSession(
+      '',
+      {
+        ...{ timers: this.clock, random: { nextUint32: () => 0 }, coordinators },
+        ...{ outbox: new ReportOutbox(nothing), followed: new FollowedCluster() },
+        connect: (address) => ({ session: () => this.open(address), close: nothing }),
+      },
+      { hello: () => ({}), welcomed: nothing, received: nothing, closed: nothing },
+    );
+    this.session.start();
+    this.clock.advance(1);
+  }
+
+  private open(address: string): SessionStream {
+    this.opened.push(address);
+    return {
+      on: (event: string, listener: (argument: never) => void) => {
+        if (event === 'status') this.breakStream = listener as () => void;
+      },
+      ...{ write: () => undefined, end: () => undefined, cancel: () => this.breakStream() },
+    };
+  }
+}
+
+describe('the session of a worker', () => {
+  it.each<[string, (scene: Scene) => void, string[]]>([
+    ['goes to the next coordinator when it breaks', (scene) => scene.breakStream(), ['one', 'two']],
+    ['stays at its coordinator when it is renewed', ({ session }) => session.renew(), ['one', 'one']],
+    ['leaves a silent one for one that answers', ({ session }) => session.leave('one', 'three'), ['one', 'three']],
+    ['stays when another one is silent', ({ session }) => session.leave('two', 'three'), ['one']],
+  ])('%s', (_what, happen, opened) => {
+    const scene = new Scene();
+    happen(scene);
+    scene.clock.advance(1_000);
+    expect(scene.opened).toEqual(opened);
+  });
+});
