@@ -18,9 +18,13 @@ const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(proce
  * What runs beside what: lists of steps one after the other. Those that have time limits are given a processor as soon as they want
  * one; steps that only compute take what is left (`niceness`).
  */
-const FIRST = ['workspace', 'proto', 'build'];
+const FIRST = [
+  ...['workspace', 'proto', 'build'],
+  // Never beside `typecheck`: both write the declarations of libraries, and one would read the other's half-written files.
+  'packages',
+];
 const THEN = [
-  { steps: ['packages', 'integration', 'mutants', 'unit'], niceness: 0 },
+  { steps: ['integration', 'mutants', 'unit'], niceness: 0 },
   { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 10 },
 ];
 
