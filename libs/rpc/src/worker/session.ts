@@ -76,7 +76,7 @@ export class WorkerSession {
   #open = false;
   #failures = 0;
   #address: string | undefined;
-  /** Where the next session is to be opened; undefined: at the next coordinator in the ring. */
+  /** The coordinator that answers, while the session leaves a silent one for it. */
   #nextAddress: string | undefined;
   #stopped = false;
   #flushing = false;
