@@ -23,12 +23,6 @@ export interface RecordShape<Declared extends Fields> extends Shape<RecordOf<Dec
   readonly fields: Declared;
 }
 
-interface Field {
-  readonly name: string;
-  readonly shape: Shape<unknown>;
-  readonly valueOf: (value: AnyRecord) => unknown;
-}
-
 type AnyRecord = Record<string, unknown>;
 
 export function record<const Declared extends Fields>(fields: Declared): RecordShape<Declared> {
@@ -36,29 +30,27 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
 }
 
 class DeclaredRecord implements Shape<AnyRecord> {
-  private readonly all: readonly Field[];
+  private readonly shapes: readonly Shape<unknown>[];
   private readonly rowOf: RowMaker;
   readonly write: Shape<AnyRecord>['write'];
   readonly mix: Shape<AnyRecord>['mix'];
+  readonly equal: Shape<AnyRecord>['equal'];
 
   constructor(readonly fields: Fields) {
-    this.all = Object.entries(fields).map(([name, shape]) => ({ name, shape, valueOf: reader(name) }));
+    this.shapes = Object.values(fields);
     this.rowOf = rowMaker(fields);
     this.write = writer(fields);
     this.mix = mixer(fields);
+    this.equal = comparer(fields);
   }
 
   read(column: unknown, count: number): readonly AnyRecord[] {
-    if (!Array.isArray(column) || column.length > this.all.length) throw damaged('has no list of columns');
-    const columns = this.all.map(({ shape }, at) => shape.read((column as readonly unknown[])[at] ?? ABSENT, count));
+    if (!Array.isArray(column) || column.length > this.shapes.length) throw damaged('has no list of columns');
+    const columns = this.shapes.map((shape, at) => shape.read((column as readonly unknown[])[at] ?? ABSENT, count));
     const size = columns.every(({ length }) => length === 1) ? 1 : count;
     const rows = new Array<AnyRecord>(size);
     for (let row = 0; row < size; row += 1) rows[row] = this.rowOf(columns, row);
     return rows;
-  }
-
-  equal(left: AnyRecord, right: AnyRecord): boolean {
-    return left === right || this.all.every(({ valueOf, shape }) => shape.equal(valueOf(left), valueOf(right)));
   }
 }
 
@@ -68,10 +60,6 @@ type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRe
 // times as quick. The names are those of declarations in this library.
 /* eslint-disable no-restricted-globals */
 /* oxlint-disable typescript/no-implied-eval */
-
-function reader(name: string): Field['valueOf'] {
-  return new Function('value', `return value[${JSON.stringify(name)}]`) as Field['valueOf'];
-}
 
 /** Most fields are the same in all values, or absent from all: those are written as one value, without a look at their parts. */
 function writer(fields: Fields): Shape<AnyRecord>['write'] {
@@ -91,6 +79,15 @@ function writer(fields: Fields): Shape<AnyRecord>['write'] {
 function mixer(fields: Fields): Shape<AnyRecord>['mix'] {
   const calls = Object.keys(fields).map((name, at) => `shape${at}.mix(lanes, value[${JSON.stringify(name)}]);`);
   return withShapes(fields, `(lanes, value) => { ${calls.join(' ')} }`) as Shape<AnyRecord>['mix'];
+}
+
+function comparer(fields: Fields): Shape<AnyRecord>['equal'] {
+  const checks = Object.keys(fields).map((name, at) => {
+    const [left, right] = ['left', 'right'].map((side) => `${side}[${JSON.stringify(name)}]`);
+    return `if (${left} !== ${right} && !shape${at}.equal(${left}, ${right})) return false;`;
+  });
+  const body = `if (left === right) return true; ${checks.join(' ')} return true;`;
+  return withShapes(fields, `(left, right) => { ${body} }`) as Shape<AnyRecord>['equal'];
 }
 
 /** The function of this text, in which `shape0`, `shape1` and so on are the shapes of the fields. */
