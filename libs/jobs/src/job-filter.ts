@@ -12,16 +12,18 @@ export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> 
 
 /** Whether a job is among those that a filter wants. */
 export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
-  const { state, spec, submittedAtMs } = job;
+  const { state, submittedAtMs } = job;
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
   if (!matchesParent(job, filter)) return false;
   if (states.length > 0 && !states.includes(state)) return false;
-  if (queue !== '' && queue !== spec.queue) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && job.firing?.scheduleId !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
+  // The spec last: it may have to be unpacked.
+  if (queue !== '' && queue !== job.spec.queue) return false;
   for (const label in labels) {
-    if (!Object.hasOwn(spec.labels, label) || spec.labels[label] !== labels[label]) return false;
+    const own = job.spec.labels;
+    if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
   return filter.text === undefined || searchedText(job).toLowerCase().includes(filter.text);
 }

@@ -6,14 +6,16 @@ import { HashLanes } from './record/hash-lanes.js';
 /** Mixed into the hash from which jitter comes; never changes. */
 const JITTER_KIND = 101;
 
+type StartTimes = Pick<JobSpec, 'delayMs' | 'runAtMs' | 'expiresAtMs' | 'scheduleToStartTimeoutMs'>;
+
 /** When the job may first run; not later than its submission: at once. */
-export function notBeforeMs({ delayMs, runAtMs }: JobSpec, submittedAtMs: number): number {
+export function notBeforeMs({ delayMs, runAtMs }: StartTimes, submittedAtMs: number): number {
   if (runAtMs !== undefined) return Math.max(runAtMs, submittedAtMs);
   return submittedAtMs + (delayMs ?? 0);
 }
 
 /** When a job that no worker has started expires; undefined: never. */
-export function expiryMs(spec: JobSpec, submittedAtMs: number): number | undefined {
+export function expiryMs(spec: StartTimes, submittedAtMs: number): number | undefined {
   const { expiresAtMs, scheduleToStartTimeoutMs } = spec;
   if (scheduleToStartTimeoutMs === undefined) return expiresAtMs;
   const timeoutAtMs = notBeforeMs(spec, submittedAtMs) + scheduleToStartTimeoutMs;

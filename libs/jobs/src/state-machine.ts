@@ -179,7 +179,11 @@ class StateMachine implements CheckedJobsStateMachine {
       lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs);
       for (const { job } of stepsOf(spec)) lostAfterMs = Math.max(lostAfterMs, job.lostAfterMs);
     };
-    for (const job of state.jobs.values()) if (!FINAL_JOB_STATES.has(job.state)) mayRun(job.spec);
+    for (const job of state.jobs.values()) {
+      if (FINAL_JOB_STATES.has(job.state)) continue;
+      if (job.parts === undefined) lostAfterMs = Math.max(lostAfterMs, job.terms.lostAfterMs);
+      else mayRun(job.spec);
+    }
     for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) specs.forEach(mayRun);
     state.held.begin({ backupMs: state.timeMs, restoredAtMs, lostAfterMs });
   }

@@ -19,7 +19,7 @@ function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignm
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
   if (job.parked) return 'keyFull';
-  const block = state.queues.block(job.spec.queue, entry.timeMs);
+  const block = state.queues.block(job.terms.queue, entry.timeMs);
   if (block !== undefined) return block;
   const worker = state.workers.get(proposed.workerId);
   if (worker === undefined || worker.state !== 'online' || worker.incarnation !== proposed.workerIncarnation) {

@@ -106,8 +106,8 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
 /** Looks through all jobs: a limit by key is set seldom, and only then is this called. */
 export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
   for (const job of state.jobs.values()) {
-    const { spec } = job;
-    if (spec.limitKey === undefined || spec.queue !== queue || job.parts !== undefined) continue;
+    const { terms } = job;
+    if (terms.limitKey === undefined || terms.queue !== queue || job.parts !== undefined) continue;
     if (job.state === 'ready' || job.state === 'assigned' || job.state === 'running') yield job;
   }
 }

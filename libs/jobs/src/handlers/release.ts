@@ -38,7 +38,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
       failedJobs += failWaitingParts(state, job);
       continue;
     }
-    if (job.spec.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
+    if (job.terms.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
     job.cancelReason = RESTORED;
     finishJob(state, entry, job, 'failed');
     failedJobs += 1;

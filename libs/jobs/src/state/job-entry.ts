@@ -12,7 +12,8 @@ import { AttemptEntry } from './attempt-entry.js';
 import type { JobOrigin } from './job-origins.js';
 import { FIRST_FREE_FLAG, Row } from './rows.js';
 import type { RowKind } from './rows.js';
-import type { SharedSpec } from './shared-specs.js';
+import type { ClassedSpec } from './shared-specs.js';
+import type { JobTerms, SpecPack } from './spec-packer.js';
 import type { Timed } from './timer-index.js';
 
 const { source, part, parts, ...releasedFields } = jobRecord.fields;
@@ -61,7 +62,11 @@ export class JobEntry extends Row implements Timed {
   /** Oldest first; shared while empty. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
 
-  spec: JobSpec;
+  /** Its spec without task and labels: cheap to read, even while those are packed. */
+  terms: JobTerms;
+  /** Undefined: `terms` is the whole spec. */
+  private packed: SpecPack | undefined = undefined;
+  private placeInPack = 0;
   /** Jobs with equal keys need the same of a worker. */
   classKey: string;
 
@@ -69,12 +74,12 @@ export class JobEntry extends Row implements Timed {
     private readonly groupId: number,
     readonly slot: number,
     readonly index: number,
-    { spec, classKey }: SharedSpec,
+    { spec, classKey }: ClassedSpec,
     readonly submittedAtMs: number,
     private readonly origin: JobOrigin,
   ) {
     super();
-    this.spec = spec;
+    this.terms = spec;
     this.classKey = classKey;
   }
 
@@ -84,7 +89,7 @@ export class JobEntry extends Row implements Timed {
     groupId: number,
     slot: number,
     index: number,
-    shared: SharedSpec,
+    shared: ClassedSpec,
     origin: JobOrigin,
   ): JobEntry {
     const job = new JobEntry(
@@ -111,6 +116,33 @@ export class JobEntry extends Row implements Timed {
     job.retriedAtMs = row.retriedAtMs ?? 0;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
+  }
+
+  /** While it is packed, each reading makes it anew. */
+  get spec(): JobSpec {
+    const { terms, packed } = this;
+    return packed === undefined ? (terms as JobSpec) : { ...terms, ...packed.at(this.placeInPack) };
+  }
+
+  set spec(spec: JobSpec) {
+    this.terms = spec;
+    this.packed = undefined;
+  }
+
+  get isPacked(): boolean {
+    return this.packed !== undefined;
+  }
+
+  /** The same spec, in less room. */
+  pack(terms: JobTerms, pack: SpecPack, place: number): void {
+    this.terms = terms;
+    this.packed = pack;
+    this.placeInPack = place;
+  }
+
+  unpack(): void {
+    const { spec } = this;
+    this.spec = spec;
   }
 
   /** Made when it is asked for: of a million jobs that wait, their ids would take 40 MB. */
@@ -263,16 +295,16 @@ export class JobEntry extends Row implements Timed {
   }
 
   get priority(): number {
-    return this.spec.priority ?? 0;
+    return this.terms.priority ?? 0;
   }
 
   /** When it expires unless a worker has started it; undefined: never, or no more. */
   get expiryMs(): number | undefined {
-    const { spec } = this;
-    if (spec.expiresAtMs === undefined && spec.scheduleToStartTimeoutMs === undefined) return undefined;
+    const { terms } = this;
+    if (terms.expiresAtMs === undefined && terms.scheduleToStartTimeoutMs === undefined) return undefined;
     if (this.retriedAtMs > 0) return undefined;
     for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;
-    return expiryMs(spec, this.submittedAtMs);
+    return expiryMs(terms, this.submittedAtMs);
   }
 
   /** When something happens to it unless something else does before; undefined: it waits for no time. */

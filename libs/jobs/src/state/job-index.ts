@@ -53,7 +53,7 @@ export class JobIndex {
 
   add(job: JobEntry): void {
     if (!isIndexed(job)) return;
-    this.queues.add(job.spec.queue, job);
+    this.queues.add(job.terms.queue, job);
     if (job.firing !== undefined) this.schedules.add(job.firing.scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
     if (hasBegun(job.state)) this.begun.insert(job);
@@ -61,7 +61,7 @@ export class JobIndex {
 
   remove(job: JobEntry): void {
     if (!isIndexed(job)) return;
-    this.queues.remove(job.spec.queue, job);
+    this.queues.remove(job.terms.queue, job);
     if (job.firing !== undefined) this.schedules.remove(job.firing.scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
     if (hasBegun(job.state)) this.begun.remove(job);

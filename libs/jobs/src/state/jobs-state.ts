@@ -29,6 +29,7 @@ import { RowTable } from './rows.js';
 import { SCHEDULE_ROWS } from './schedule-entry.js';
 import { ScheduleTable } from './schedule-table.js';
 import { SharedSpecs } from './shared-specs.js';
+import { SpecPacker } from './spec-packer.js';
 import { STAGED_ROWS, StagedJobs } from './staged-jobs.js';
 import { TimerIndex } from './timer-index.js';
 import { WORKER_ROWS } from './worker-entry.js';
@@ -53,9 +54,10 @@ export type StateCounters = ValueOf<typeof stateCounters>;
 /** The whole replicated state, and the hash over it. */
 export class JobsState {
   private readonly hash = new HashSum();
+  private readonly packer = new SpecPacker();
   readonly rows = {
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
-    jobs: new RowTable(JOB_ROWS, this.hash),
+    jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
     keys: new RowTable(KEY_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
     members: new RowTable(MEMBERS_ROWS, this.hash),

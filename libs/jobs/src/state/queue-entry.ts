@@ -44,7 +44,7 @@ export class QueueEntry {
     const to = after && stateInQueue(job, after);
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
-    const key = job.spec.limitKey;
+    const key = job.terms.limitKey;
     if (this.keys === undefined || key === undefined) {
       if (from === 'ready') this.ready.remove(job);
       if (to === 'ready') this.ready.add(job);
@@ -65,7 +65,7 @@ export class QueueEntry {
     this.keys = limit === 0 ? undefined : new KeyGroups(limit, this.ready);
     const touched = new Set<string>();
     for (const job of jobs) {
-      const key = job.spec.limitKey;
+      const key = job.terms.limitKey;
       if (key === undefined) continue;
       if (job.state === 'ready') {
         if (before === undefined || !job.parked) this.ready.remove(job);

@@ -32,7 +32,7 @@ export class QueueTable {
 
   /** The queue of a job that comes or is there. */
   of(job: JobEntry): QueueEntry {
-    return this.ensure(job.spec.queue);
+    return this.ensure(job.terms.queue);
   }
 
   ensure(queue: string): QueueEntry {

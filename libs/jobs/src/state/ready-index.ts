@@ -45,16 +45,16 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
   }
 }
 
-function readyJob({ jobId, revision, spec, attempts }: JobEntry): ReadyJob {
-  const { priority = 0, placement, placementKey, placementOptions } = spec;
+function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
+  const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
   // Most have nothing more to say, and there may be a million.
-  if (placementOptions === undefined && spec.ownPlacement === undefined && attempts.length === 0) return job;
+  if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');
   return {
     ...job,
     ...(placementOptions === undefined ? {} : { placementOptions }),
-    ...(spec.ownPlacement === undefined ? {} : { ownPlacement: true }),
+    ...(terms.ownPlacement === undefined ? {} : { ownPlacement: true }),
     ...(lost.length === 0 ? {} : { lostOn: [...new Set(lost.map(({ workerId }) => workerId))].sort(compareText) }),
   };
 }
@@ -75,10 +75,10 @@ export class ReadyIndex {
   }
 
   add(job: JobEntry): void {
-    const { classKey, spec } = job;
+    const { classKey } = job;
     let readyClass = this.byKey.get(classKey);
     if (readyClass === undefined) {
-      readyClass = new ReadyClassEntry(classKey, spec);
+      readyClass = new ReadyClassEntry(classKey, job.spec);
       this.byKey.set(classKey, readyClass);
     }
     const first = readyClass.ready.first();

@@ -87,6 +87,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   constructor(
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
+    /** Is given the rows of each page that goes into an image or comes from one: those have stayed, and are likely to stay on. */
+    private readonly imaged: (rows: readonly Entry[]) => void = () => undefined,
   ) {
     assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a row knows its place in its page');
   }
@@ -151,6 +153,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       this.put(page, row);
       this.hash(row, this.kind.valueOf(row));
     }
+    this.imaged(page.rows as Entry[]);
     return true;
   }
 
@@ -174,6 +177,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       });
       // As columns: the values of ten thousand rows would outlive several collections of garbage, and make each of them long.
       if (values.length > 0) page.prepared = this.columnsOf(values);
+      this.imaged(page.rows as Entry[]);
       done += page.rows.length;
     }
     return done;
@@ -190,6 +194,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       page.isChanged = false;
       if (page.rows.length > 0) changes.push(this.recordOf(page));
       else if (page.isImaged) changes.push({ key: imageKey(this.kind.letter, page.number), value: undefined });
+      if (page.prepared === undefined) this.imaged(page.rows as Entry[]);
       page.isImaged = page.rows.length > 0;
       page.prepared = undefined;
     }

@@ -4,11 +4,14 @@ import { amountsText } from '../record/cells.js';
 import { HashLanes } from '../record/hash-lanes.js';
 import { hashSpec } from '../specs-hash.js';
 
-/** A spec with what follows from it, shared by jobs with equal specs where that is cheap to see. */
-export interface SharedSpec {
+export interface ClassedSpec {
   readonly spec: JobSpec;
   /** What decides which workers can run a job, and its queue. */
   readonly classKey: string;
+}
+
+/** A spec with what follows from it, shared by jobs with equal specs where that is cheap to see. */
+export interface SharedSpec extends ClassedSpec {
   /** Hash of the whole spec. */
   readonly hashA: number;
   readonly hashB: number;
@@ -27,12 +30,18 @@ export class SharedSpecs {
   private readonly classKeys = new Map<string, string>();
   private readonly lanes = new HashLanes();
   private last: { readonly given: JobSpec; readonly shared: SharedSpec } | undefined = undefined;
+  private lastClass: ClassedSpec | undefined = undefined;
 
   share(given: JobSpec): SharedSpec {
     if (this.last?.given === given) return this.last.shared;
     const shared = this.find(given);
     this.last = { given, shared };
     return shared;
+  }
+
+  /** Quicker than `share`, for a spec that may be packed next. */
+  classify(spec: JobSpec): ClassedSpec {
+    return { spec, classKey: this.classKeyOf(spec) };
   }
 
   private find(spec: JobSpec): SharedSpec {
@@ -45,8 +54,14 @@ export class SharedSpecs {
     return shared;
   }
 
+  private classKeyOf(spec: JobSpec): string {
+    if (this.lastClass === undefined || !haveSameNeeds(this.lastClass.spec, spec))
+      this.lastClass = { spec, classKey: this.makeClassKey(spec) };
+    return this.lastClass.classKey;
+  }
+
   /** Each part with its length, so that no two are confused. Jobs have few different ones, and share them. */
-  private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
+  private makeClassKey({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
     key += ` ${queue.length}:${queue}`;
     for (const label of Object.keys(workerLabels).sort()) {
@@ -61,4 +76,20 @@ export class SharedSpecs {
     this.classKeys.set(key, key);
     return key;
   }
+}
+
+/** Seen at a glance: specs that were read together have the very same objects where they are equal. */
+function haveSameNeeds(left: JobSpec, right: JobSpec): boolean {
+  return (
+    left.task.kind === right.task.kind &&
+    handlerOf(left) === handlerOf(right) &&
+    left.queue === right.queue &&
+    left.workerLabels === right.workerLabels &&
+    left.resources === right.resources &&
+    left.constraints === right.constraints
+  );
+}
+
+function handlerOf({ task }: JobSpec): string | undefined {
+  return task.kind === 'handler' ? task.handler : undefined;
 }
