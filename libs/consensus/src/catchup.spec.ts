@@ -1,5 +1,6 @@
 import { ballot, commands, emptyDisk, TestCluster, text } from './cluster.spec-support.js';
 import { entrySizeBytes } from './entry.js';
+import { MAX_FETCHED_ENTRIES } from './options.js';
 import { Solo } from './solo.spec-support.js';
 import type { SlotEntry } from './types.js';
 
@@ -169,6 +170,12 @@ describe('serving entries', () => {
     const tiny = follower(5, { maxTransferBytes: 2, maxEntryBytes: 2 });
     tiny.receive('c3', fetch(1, 5));
     expect(tiny.sent('fetched')[0]?.body.entries.map(({ slot }) => slot)).toEqual([1]);
+  });
+
+  it('bounds a chunk in entries, however small they are', () => {
+    const solo = follower(MAX_FETCHED_ENTRIES + 2);
+    solo.receive('c3', fetch(2, MAX_FETCHED_ENTRIES + 2));
+    expect(solo.sent('fetched')[0]?.body.entries).toHaveLength(MAX_FETCHED_ENTRIES);
   });
 
   it('answers without entries, but with what it knows, when it has none of them', () => {

@@ -2,7 +2,7 @@ import { assert } from '@synod/base';
 import type { Acceptor } from './acceptor.js';
 import type { Environment } from './environment.js';
 import type { FetchBody } from './messages.js';
-import { MAX_FETCHED_BYTES, MAX_LOADS_IN_FLIGHT } from './options.js';
+import { MAX_FETCHED_BYTES, MAX_FETCHED_ENTRIES, MAX_LOADS_IN_FLIGHT } from './options.js';
 import type { Repair } from './repair.js';
 import type { NodeId, Slot, SlotEntry } from './types.js';
 
@@ -29,7 +29,7 @@ export class FetchServer {
 
   onFetch(from: NodeId, { fromSlot, throughSlot }: FetchBody): void {
     const { acceptor, env } = this;
-    const lastSlot = Math.min(throughSlot, acceptor.chosenThroughSlot);
+    const lastSlot = Math.min(throughSlot, acceptor.chosenThroughSlot, fromSlot + MAX_FETCHED_ENTRIES - 1);
     if (fromSlot > lastSlot || fromSlot <= acceptor.trimmedThroughSlot) return this.reply(from, []);
     if (fromSlot >= acceptor.log.firstSlot) {
       env.counters.fetchesServedFromCache += 1;

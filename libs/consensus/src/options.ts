@@ -122,6 +122,9 @@ export const MAX_LOADS_IN_FLIGHT = 4;
 /** Of entries in one answer to a peer that catches up; one entry may be larger. Reading and sending it holds its source up. */
 export const MAX_FETCHED_BYTES = 256 * KIB;
 
+/** Entries in one such answer. They are applied in one step, and small ones cost by their number: a thousand would hold the peer up for long. */
+export const MAX_FETCHED_ENTRIES = 256;
+
 function assertRange(name: keyof ReplicaOptions, value: number, min: number, max: number): void {
   assert(Number.isSafeInteger(value) && value >= min && value <= max, `option ${name} in range`, () => {
     return `${value} not in [${min}, ${max}]`;
