@@ -112,6 +112,20 @@ describe('image and snapshots (N=3)', () => {
     expect(group.snapshotChunks).toBe(chunks);
   });
 
+  it('a snapshot has what was applied since the last image, so that little is left to the log', async () => {
+    const behind = group.followers()[0] as TestNode;
+    group.cutOff(behind.id);
+    await submitted(5);
+    await trimAllBut(behind);
+    await submitted(5);
+    const lastSlot = state(group.theLeader()).appliedSlot;
+    expect(status(group.theLeader()).imageSlot).toBeLessThan(lastSlot);
+    group.heal();
+    await converged();
+    expect(status(behind).trimmedThroughSlot).toBeGreaterThanOrEqual(lastSlot);
+    equalHashes();
+  });
+
   it('a member whose image is damaged and whose log is trimmed comes back by a snapshot', async () => {
     await submitted(40);
     await trimAll();

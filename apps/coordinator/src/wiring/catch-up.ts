@@ -60,7 +60,13 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
   const { nodeId, clusterId, storageId } = log.identity;
   const asker = { clusterId, groupId: GROUP_ID, nodeId, storageId };
   const restoring = restoreModules(clock, modules.featureLevel);
-  const server = new SnapshotServer({ source: durable.snapshots, status: () => host.status(), clock, timers, logger });
+  const server = new SnapshotServer({
+    source: freshSnapshots(modules),
+    status: () => host.status(),
+    clock,
+    timers,
+    logger,
+  });
   const gap = new HistoryGap({
     ...{ history, timers, logger },
     peerIds: () => roster.others.map(({ id }) => id),
@@ -97,6 +103,17 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     ...{ server, fetcher, gap },
     findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? gap.find(jobId),
     serveHistory: (request) => serveHistory({ history, appliedSlot, timers }, request),
+  };
+}
+
+/** The image may be seconds behind, and who gets its snapshot would have to apply each entry of them. */
+function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
+  return {
+    latest: async (wanted) => {
+      await replication.imageWriter.flush();
+      return snapshots.latest(wanted);
+    },
+    forgetOutgoing: (snapshotId) => snapshots.forgetOutgoing(snapshotId),
   };
 }
 
