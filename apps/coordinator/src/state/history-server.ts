@@ -13,10 +13,10 @@ export interface HistoryServerModules {
 /** The part of a request that says what is wanted. */
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
-/** Of one message, or somewhat more: it is read and sent in a millisecond or two of this process, which may lead. */
-const MAX_PART_BYTES = 512 * 1024;
+/** Of one message, or somewhat more: with a block for each job that is some hundred blocks, and this process may lead. */
+const MAX_PART_BYTES = 128 * 1024;
 /** Between two of them. */
-const PART_INTERVAL_MS = 10;
+const PART_INTERVAL_MS = 3;
 
 /**
  * This coordinator's history, for one that misses blocks. Who lacks some of them as well, or is behind, gives what it has of a single

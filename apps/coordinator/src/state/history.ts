@@ -34,6 +34,8 @@ export interface HistoryReader {
 /** Beyond the limit, for a reader that is away: the disk must not fill up with them. */
 const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
+/** Some milliseconds of work. */
+const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
 /** Blocks that come within this time, or up to this size, share a transaction and its flush: the log's wait behind fewer of them. */
 const GATHER_MS = 2_000;
@@ -168,9 +170,12 @@ export class History {
   /** Keeps blocks that were missing; none is missing any more from below `next`. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
     const described: HistoryBlock[] = [];
+    let bytes = 0;
     for (const block of blocks) {
       described.push(describeBlock(block, decodeJobRecords(block.records)));
-      // Decoding takes some milliseconds for each.
+      bytes += block.records.length;
+      if (bytes < DECODED_AT_ONCE_BYTES) continue;
+      bytes = 0;
       await new Promise((resolve) => setImmediate(resolve));
     }
     await this.store.write(described, ({ throughSlot, missing }) => {
