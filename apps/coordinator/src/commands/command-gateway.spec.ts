@@ -39,9 +39,9 @@ describe('command gateway', () => {
   let route: TestRoute;
   const gateways: CommandGateway[] = [];
 
-  const gatewayWith = (limits: Partial<GatewayLimits> = {}): CommandGateway => {
+  const gatewayWith = (limits: Partial<GatewayLimits> = {}, isCatchingUp = () => false): CommandGateway => {
     const options = { groupId: 0, nodeId: 'c1', incarnation: 3, ...DEFAULT_GATEWAY_LIMITS, ...limits };
-    const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode });
+    const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, isCatchingUp });
     gateways.push(gateway);
     return gateway;
   };
@@ -333,6 +333,21 @@ describe('command gateway', () => {
       await settled();
       expect(route.sequences.filter((batch) => batch.includes(1))).toHaveLength(2);
       expect(route.sequences.flat().filter((sequence) => sequence > 1)).toHaveLength(30);
+    });
+
+    it('nothing is sent again until this replica has caught up', async () => {
+      let isCatchingUp = true;
+      const gateway = gatewayWith({}, () => isCatchingUp);
+      gateway.routeChanged(route);
+      watched(gateway.propose(body(), must));
+      await settled();
+      clock.advance(60_000);
+      await settled();
+      expect(route.sequences).toEqual([[1]]);
+      isCatchingUp = false;
+      clock.advance(2_000);
+      await settled();
+      expect(route.sequences).toEqual([[1], [1]]);
     });
 
     it('age alone is no reason: a queue that moves is left alone', async () => {

@@ -29,6 +29,8 @@ export interface GatewayModules {
   readonly logger: Logger;
   /** Throws for a command that no log entry may hold. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
+  /** This replica is far behind: that it hasn't applied a command doesn't mean that the command was lost. */
+  readonly isCatchingUp: () => boolean;
 }
 
 /**
@@ -272,6 +274,7 @@ export class CommandGateway {
   }
 
   private resendLost(): void {
+    if (this.pending.size === 0 || this.modules.isCatchingUp()) return;
     const before = this.modules.clock.monotonicMs() - this.options.resendAfterMs;
     const silent = this.lastSettledMs <= before;
     const end = silent ? Math.min(this.nextToSend, this.lowestPending() + SENT_AGAIN_IN_SILENCE) : this.nextToSend;

@@ -96,7 +96,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   });
   const gateway = new CommandGateway(
     { groupId: GROUP_ID, nodeId, incarnation: log.incarnation, ...DEFAULT_GATEWAY_LIMITS },
-    { clock, timers, logger, encode: encodeCommand },
+    { clock, timers, logger, encode: encodeCommand, isCatchingUp: () => refusal() === 'catchingUp' },
   );
   const link = new LeaderLink({
     open: modules.openForward,
