@@ -25,11 +25,12 @@ export type CheckedRequest = Pick<RouteInput, 'path' | 'query' | 'headers' | 'bo
 
 /** What is wrong with a request, by the schemas of the document itself. */
 export class RequestChecks {
-  private readonly bodies = ajv(false);
-  private readonly parameters = ajv('array');
+  private readonly bodies: () => Ajv2020;
+  private readonly parameters: () => Ajv2020;
 
   constructor(document: OpenApiDocument) {
-    for (const instance of [this.bodies, this.parameters]) instance.addSchema(document, DOCUMENT_ID);
+    this.bodies = once(() => ajv(false).addSchema(document, DOCUMENT_ID));
+    this.parameters = once(() => ajv('array').addSchema(document, DOCUMENT_ID));
   }
 
   /**
@@ -54,7 +55,7 @@ export class RequestChecks {
     const pointer = ['paths', path, method.toLowerCase(), 'requestBody', 'content', 'application/json', 'schema'];
     const { formOf } = body;
     const validatorAt = (...form: readonly string[]) =>
-      this.bodies.getSchema(`${DOCUMENT_ID}#/${[...pointer, ...form].map(escaped).join('/')}`) as ValidateFunction;
+      this.bodies().getSchema(`${DOCUMENT_ID}#/${[...pointer, ...form].map(escaped).join('/')}`) as ValidateFunction;
     return (value) => {
       if (value === undefined && body.required) {
         throw invalid([{ field: '', description: 'the body is missing: send JSON' }]);
@@ -72,7 +73,7 @@ export class RequestChecks {
   private named(declared: Readonly<Record<string, Parameter>> = {}): (value: object) => Values {
     const properties = Object.fromEntries(Object.entries(declared).map(([name, { schema }]) => [name, schema]));
     const required = Object.keys(declared).filter((name) => declared[name]?.required === true);
-    const validate = this.parameters.compile({ type: 'object', properties, required, additionalProperties: false });
+    const validate = this.parameters().compile({ type: 'object', properties, required, additionalProperties: false });
     return (value) => {
       const given = { ...value };
       check(validate, given);
