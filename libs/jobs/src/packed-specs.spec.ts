@@ -29,13 +29,17 @@ function mixedSpec(at: number): JobSpec {
   });
 }
 
+function writeImage({ machine }: Driver): void {
+  machine.prepareChanges(Infinity);
+  machine.takeChanges();
+}
+
 function imaged(specOf: (at: number) => JobSpec): { driver: Driver; specs: JobSpec[]; ids: readonly JobId[] } {
   const driver = new Driver();
   driver.raiseLevel();
   const specs = Array.from({ length: JOBS }, (_, at) => specOf(at));
   const ids = driver.submit(...specs);
-  driver.machine.prepareChanges(JOBS / 2);
-  driver.machine.takeChanges();
+  writeImage(driver);
   return { driver, specs, ids };
 }
 
@@ -52,25 +56,32 @@ describe('the specs of jobs that wait', () => {
   test.each([orderSpec, mixedSpec])('are packed once they are in an image, and read as they were given: %p', (of) => {
     const { driver, specs, ids } = imaged((at) => of(at));
     for (const machine of [driver.machine, restored(driver.machine)]) {
-      expect(packedCount(machine, ids)).toBe(JOBS);
+      const firstOfClasses = [...machine.readyClasses()].length;
+      expect(packedCount(machine, ids)).toBe(JOBS - firstOfClasses);
       expect(ids.map((id) => machine.job(id)?.spec)).toStrictEqual(specs);
       expect(viewOf(machine)).toBe(viewOf(driver.replayed()));
       machine.checkInvariants();
     }
   });
 
-  test('stay one object where they are equal, also over a restart', () => {
-    const { driver, ids } = imaged(() => orderSpec(1));
+  test.each([1, 2])('are shared from the second time on where %i take turns, also over a restart', (kinds) => {
+    const { driver, ids } = imaged((at) => orderSpec(at % kinds));
     for (const machine of [driver.machine, restored(driver.machine)])
-      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(1);
+      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(2 * kinds);
   });
 
-  test('are not packed where they are long, so that equal ones are kept once', () => {
-    const { driver, ids } = imaged((at) =>
-      orderSpec(at % 35, { labels: { long: 'x'.repeat(1_000) + String(at % 35) } }),
-    );
-    for (const machine of [driver.machine, restored(driver.machine)])
-      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(35);
+  test('are not packed where they are long', () => {
+    const { driver, ids } = imaged((at) => orderSpec(at, { placementKey: 'x'.repeat(1_000) }));
+    expect(packedCount(driver.machine, ids)).toBe(0);
+  });
+
+  test('count for more in a search that lets others get between', () => {
+    const { driver, ids } = imaged((at) => orderSpec(at));
+    const filter = { states: [], queue: '', labels: { order: 'order-1' } };
+    expect(driver.replayed().findJobs(filter, undefined, 10, 150).next).toBeUndefined();
+    const { jobs, next } = driver.machine.findJobs(filter, undefined, 10, 150);
+    expect({ jobs, next }).toEqual({ jobs: [], next: ids[63] });
+    expect(driver.machine.findJobs(filter, next, 10, Infinity).jobs).toMatchObject([{ jobId: ids[1] }]);
   });
 
   test('are found by label, text and queue', () => {
@@ -92,14 +103,14 @@ describe('the specs of jobs that wait', () => {
     driver.command({ type: 'cancelJob', jobId: cancelled, reason: '' });
     for (const jobId of others.slice(0, 28)) {
       const attempt = driver.assign(jobId, 'w1');
-      driver.machine.takeChanges();
+      writeImage(driver);
       driver.finish('w1', attempt);
     }
-    driver.machine.takeChanges();
+    writeImage(driver);
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The three that are left of the first page keep no pack of 32 alive.
+    // The few that are left of the first page keep no pack of 32 alive.
     expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });

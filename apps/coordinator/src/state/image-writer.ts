@@ -211,7 +211,9 @@ export class ImageWriter {
     for (let done = 0; ;) {
       const slice = Math.max(this.options.hashSlice, Math.floor(done * SLICE_GROWTH));
       done += slice;
-      if (source().changedCount <= slice || source().prepareChanges(slice)) return;
+      // A few rows as well: waiting jobs are packed as they are prepared.
+      const isFew = source().changedCount <= slice;
+      if (source().prepareChanges(slice) || isFew) return;
       await pacer.rest();
     }
   }

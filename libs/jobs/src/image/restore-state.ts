@@ -86,7 +86,7 @@ export class StateRestore {
     const isNew = ((): boolean => {
       switch (letter) {
         case 'j':
-          return this.restoreJobs(number, value);
+          return rows.jobs.restore(number, value, (row) => this.restoreJob(row));
         case 'k':
           return rows.keys.restore(number, value, (row) => {
             this.orders.push(row.order);
@@ -136,18 +136,6 @@ export class StateRestore {
     check(isNew, 'is no page, or there twice');
   }
 
-  /** Specs that aren't packed with their page are shared with equal ones of other pages. */
-  private restoreJobs(number: number, value: unknown): boolean {
-    const jobs: JobEntry[] = [];
-    const isNew = this.state.rows.jobs.restore(number, value, (row) => {
-      const job = this.restoreJob(row);
-      jobs.push(job);
-      return job;
-    });
-    for (const job of jobs) if (!job.isPacked) job.spec = this.state.specs.share(job.spec).spec;
-    return isNew;
-  }
-
   /** Checks what the rest of the state relies on when it files the job under its state. */
   private restoreJob(row: JobRow): JobEntry {
     const { state, attempts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
@@ -165,7 +153,7 @@ export class StateRestore {
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
     check((waitReason !== undefined && waitReason !== 'overlap') === waitsUntilMs > 0, 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
-    const job = there(this.state.jobs.restore(row, this.state.specs.classify(row.spec)));
+    const job = there(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
     if (finishedOrder > 0) this.finished.push(job);
     else if (isActive) this.active.push(job);
     if (finishedOrder === 0 && row.part !== undefined) this.liveParts.push(job);

@@ -12,7 +12,7 @@ import { AttemptEntry } from './attempt-entry.js';
 import type { JobOrigin } from './job-origins.js';
 import { FIRST_FREE_FLAG, Row } from './rows.js';
 import type { RowKind } from './rows.js';
-import type { ClassedSpec } from './shared-specs.js';
+import type { SharedSpec } from './shared-specs.js';
 import type { JobTerms, SpecPack } from './spec-packer.js';
 import type { Timed } from './timer-index.js';
 
@@ -47,6 +47,7 @@ const NO_PAST: JobPast = Object.freeze({
 const CANCEL_REQUESTED = FIRST_FREE_FLAG;
 const TERMINATED = 2 * FIRST_FREE_FLAG;
 const PARKED = 4 * FIRST_FREE_FLAG;
+const PACKABLE = 8 * FIRST_FREE_FLAG;
 
 /** A job as the state machine changes it; readers get a {@link JobRecord}, which never changes after. */
 export class JobEntry extends Row implements Timed {
@@ -74,13 +75,14 @@ export class JobEntry extends Row implements Timed {
     private readonly groupId: number,
     readonly slot: number,
     readonly index: number,
-    { spec, classKey }: ClassedSpec,
+    { spec, classKey, isPackable }: SharedSpec,
     readonly submittedAtMs: number,
     private readonly origin: JobOrigin,
   ) {
     super();
     this.terms = spec;
     this.classKey = classKey;
+    this.setFlag(PACKABLE, isPackable);
   }
 
   /** As `toRow` had it. That what it says goes together is for the caller to see. */
@@ -89,7 +91,7 @@ export class JobEntry extends Row implements Timed {
     groupId: number,
     slot: number,
     index: number,
-    shared: ClassedSpec,
+    shared: SharedSpec,
     origin: JobOrigin,
   ): JobEntry {
     const job = new JobEntry(
@@ -124,13 +126,21 @@ export class JobEntry extends Row implements Timed {
     return packed === undefined ? (terms as JobSpec) : { ...terms, ...packed.at(this.placeInPack) };
   }
 
+  /** As it is given: it won't be packed. */
   set spec(spec: JobSpec) {
     this.terms = spec;
     this.packed = undefined;
+    this.setFlag(PACKABLE, false);
   }
 
   get isPacked(): boolean {
     return this.packed !== undefined;
+  }
+
+  /** Parents and their parts are read all the time, and so are jobs that have begun. */
+  get isPackable(): boolean {
+    const waits = this.state === 'waiting' || this.state === 'ready';
+    return this.hasFlag(PACKABLE) && waits && this.parts === undefined && this.part === undefined;
   }
 
   /** The same spec, in less room. */
@@ -140,6 +150,7 @@ export class JobEntry extends Row implements Timed {
     this.placeInPack = place;
   }
 
+  /** For good. */
   unpack(): void {
     const { spec } = this;
     this.spec = spec;

@@ -35,6 +35,8 @@ class JobsByWord {
 }
 
 const MAX_LOOKED_FOR_READY = 2_000;
+/** Opening the pack of a page takes as long as a look at this many jobs. */
+const LOOKS_TO_UNPACK = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
 /**
@@ -81,10 +83,12 @@ export class JobIndex {
     const found: JobRecord[] = [];
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let looked = 0;
+    let lastPage: JobEntry['page'];
     for (const job of this.shortest(filter).descending(this.endOf(filter, before))) {
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(job.toRecord());
-      looked += 1;
+      looked += job.isPacked && job.page !== lastPage ? LOOKS_TO_UNPACK : 1;
+      lastPage = job.page;
       if (found.length >= limit || looked >= maxLooked) return { jobs: found, next: job.jobId };
     }
     return { jobs: found, next: undefined };

@@ -14,7 +14,7 @@ import type { QueueTable } from './queue-table.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { RowTable } from './rows.js';
 import type { ScheduleTable } from './schedule-table.js';
-import type { ClassedSpec } from './shared-specs.js';
+import type { SharedSpec } from './shared-specs.js';
 import type { TimerIndex } from './timer-index.js';
 
 export interface FinishedBounds {
@@ -136,7 +136,7 @@ export class JobTable {
   }
 
   /** The job has another spec, which may put it in another queue, class and place; not while an attempt is under way. */
-  respecify(job: JobEntry, { spec, classKey }: ClassedSpec): void {
+  respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
     assert(job.state === 'waiting' || job.state === 'ready', 'limits held by an attempt stay', () => job.jobId);
     const before = this.queues.of(job);
     before.moved(job, job.state, undefined);
@@ -193,7 +193,7 @@ export class JobTable {
   }
 
   /** A job that had left is there again, finished, as history has it; undefined when its id is of another group. */
-  bringBack(record: JobRecord, shared: ClassedSpec, order: number): JobEntry | undefined {
+  bringBack(record: JobRecord, shared: SharedSpec, order: number): JobEntry | undefined {
     const job = this.entryOf({ ...record, finishedOrder: order }, shared);
     if (job === undefined) return undefined;
     this.add(job);
@@ -204,7 +204,7 @@ export class JobTable {
     return job;
   }
 
-  private entryOf(row: JobRow, shared: ClassedSpec): JobEntry | undefined {
+  private entryOf(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const id = parseJobId(row.jobId);
     if (id?.groupId !== this.groupId) return undefined;
     return JobEntry.of(
@@ -222,7 +222,7 @@ export class JobTable {
   }
 
   /** A row of an image, but for its place among the finished jobs; undefined when a job of that id is there already. */
-  restore(row: JobRow, shared: ClassedSpec): JobEntry | undefined {
+  restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
     if (job === undefined || !this.jobs.insert(job)) return undefined;
     this.byState[job.state] += 1;

@@ -101,7 +101,10 @@ export class ReadyIndex {
     this.count -= 1;
   }
 
-  private file(readyClass: ReadyClassEntry, { priority, slot, index }: ReadyOrder): void {
+  /** The first job of a class is looked at again and again. */
+  private file(readyClass: ReadyClassEntry, first: JobEntry): void {
+    first.unpack();
+    const { priority, slot, index } = first;
     readyClass.priority = priority;
     readyClass.slot = slot;
     readyClass.index = index;

@@ -87,7 +87,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   constructor(
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
-    /** Is given the rows of each page that goes into an image or comes from one: those have stayed, and are likely to stay on. */
+    /** Is given the rows of each page that is prepared for an image, or comes from one: those have stayed, and are likely to stay on. */
     private readonly imaged: (rows: readonly Entry[]) => void = () => undefined,
   ) {
     assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a row knows its place in its page');
@@ -194,7 +194,6 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       page.isChanged = false;
       if (page.rows.length > 0) changes.push(this.recordOf(page));
       else if (page.isImaged) changes.push({ key: imageKey(this.kind.letter, page.number), value: undefined });
-      if (page.prepared === undefined) this.imaged(page.rows as Entry[]);
       page.isImaged = page.rows.length > 0;
       page.prepared = undefined;
     }

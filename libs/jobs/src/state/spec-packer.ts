@@ -18,9 +18,8 @@ export interface SpecPack {
   at(place: number): JobDetails;
 }
 
+/** Fewer would save nothing. */
 const MIN_JOBS = 4;
-/** Longer details take no less room in a pack, and there they can't be shared with equal ones. */
-const MAX_UNITS_PER_JOB = 512;
 
 /**
  * Packs the specs of jobs that wait. As objects, those of a million different jobs take 400 MB, and V8 looks at each of them in every full
@@ -33,18 +32,14 @@ export class SpecPacker {
 
   /** The jobs of one page. Packs are made anew, so that none keeps the details of jobs that have gone. */
   pack(page: readonly JobEntry[]): void {
-    const jobs = page.filter(isWorthPacking);
-    const specs = jobs.map(({ spec }) => spec);
-    const pack = this.packOf(specs);
-    if (pack === undefined) for (const job of page) job.unpack();
-    else jobs.forEach((job, place) => job.pack(this.termsOf(job.terms), pack, place));
-  }
-
-  /** Undefined where it would save nothing, as where most jobs share their spec with another. */
-  private packOf(details: readonly JobDetails[]): SpecPack | undefined {
-    if (new Set(details).size < Math.max(MIN_JOBS, details.length / 2)) return undefined;
-    const json = JSON.stringify(jobDetails.write(details));
-    return json.length > details.length * MAX_UNITS_PER_JOB ? undefined : new JsonPack(json, details.length, this.open);
+    const jobs = page.filter((job) => job.isPackable);
+    if (jobs.length < MIN_JOBS) {
+      for (const job of jobs) if (job.isPacked) job.unpack();
+      return;
+    }
+    const json = JSON.stringify(jobDetails.write(jobs.map(({ spec }) => spec)));
+    const pack = new JsonPack(json, jobs.length, this.open);
+    jobs.forEach((job, place) => job.pack(this.termsOf(job.terms), pack, place));
   }
 
   /** Those of the job before, if they are equal. */
@@ -55,11 +50,6 @@ export class SpecPacker {
     }
     return this.lastTerms;
   }
-}
-
-/** Parents and their parts are read all the time. */
-function isWorthPacking({ state, parts, part }: JobEntry): boolean {
-  return (state === 'waiting' || state === 'ready') && parts === undefined && part === undefined;
 }
 
 interface OpenPack {
