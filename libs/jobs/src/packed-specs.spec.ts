@@ -64,10 +64,10 @@ describe('the specs of jobs that wait', () => {
     }
   });
 
-  test.each([1, 2])('are shared from the second time on where %i take turns, also over a restart', (kinds) => {
+  test.each([1, 2])('stay shared where %i take turns, also over a restart', (kinds) => {
     const { driver, ids } = imaged((at) => orderSpec(at % kinds));
     for (const machine of [driver.machine, restored(driver.machine)])
-      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(2 * kinds);
+      expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(kinds);
   });
 
   test('are not packed where they are long', () => {

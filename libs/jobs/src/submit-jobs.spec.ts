@@ -71,9 +71,8 @@ describe('submitJobs', () => {
     expect(driver.machine.stateHash()).toBe(driver.replayed().stateHash());
   });
 
-  it('shares equal specs from the second one on, and never unequal ones', () => {
+  it('shares equal specs, and never unequal ones', () => {
     const driver = new Driver();
-    driver.submitOne({ labels: { a: '1', b: '2' } });
     const [first, second] = [
       driver.submitOne({ labels: { a: '1', b: '2' } }),
       driver.submitOne({ labels: { b: '2', a: '1' } }),

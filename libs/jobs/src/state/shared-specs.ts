@@ -28,8 +28,6 @@ const MAX_PACKED_TEXT_UNITS = 512;
  */
 export class SharedSpecs {
   private readonly specs: (SharedSpec | undefined)[] = new Array<undefined>(CACHE_SIZE).fill(undefined);
-  /** A short spec is kept when it comes the second time: most never do, and V8 would move each one that is kept from heap to heap. */
-  private readonly hashesSeen = new Int32Array(CACHE_SIZE);
   private readonly classKeys = new Map<string, string>();
   private readonly lanes = new HashLanes();
   private last: { readonly given: JobSpec; readonly shared: SharedSpec } | undefined = undefined;
@@ -46,10 +44,9 @@ export class SharedSpecs {
     const place = hashA & (CACHE_SIZE - 1);
     const known = this.specs[place];
     if (known?.hashA === hashA && known.hashB === hashB && jobSpec.equal(known.spec, spec)) return seenAgain(known);
-    const isPackable = textUnits <= MAX_PACKED_TEXT_UNITS && this.hashesSeen[place] !== hashA;
-    this.hashesSeen[place] = hashA;
+    const isPackable = textUnits <= MAX_PACKED_TEXT_UNITS;
     const shared = { spec, hashA, hashB, isPackable, classKey: this.classKeyOf(spec) };
-    if (!isPackable && textUnits <= MAX_CACHED_TEXT_UNITS) this.specs[place] = shared;
+    if (textUnits <= MAX_CACHED_TEXT_UNITS) this.specs[place] = shared;
     return shared;
   }
 
