@@ -25,7 +25,7 @@ const FIRST = [
 ];
 const THEN = [
   { steps: ['integration', 'mutants', 'unit'], niceness: 0 },
-  { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 19 },
+  { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 10 },
 ];
 
 /** Steps that run what `build` makes, so that it comes before them even if it isn't asked for. */
