@@ -1,5 +1,5 @@
 // A program starts a third sooner when V8 finds it compiled. Node 20 has no compile cache of its own, so the build leaves one beside the bundle.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
@@ -13,13 +13,19 @@ const AFTER = '\n})';
 /** Moves the bundle `X.cjs` to `X.bundle.cjs`, and puts a starter in its place that runs it with its cache. */
 export function addCodeCache(entry) {
   const bundle = entry.replace(/\.cjs$/, '.bundle.cjs');
-  renameSync(entry, bundle);
+  const source = asAscii(readFileSync(entry, 'utf8'));
+  writeFileSync(bundle, source);
   // All functions, not only those at the top. V8 takes a cache only under the flags that it was saved with.
   setFlagsFromString('--no-lazy');
-  const script = new Script(BEFORE + readFileSync(bundle, 'utf8') + AFTER, { filename: bundle });
+  const script = new Script(BEFORE + source + AFTER, { filename: bundle });
   setFlagsFromString('--lazy');
   writeFileSync(bundle + CODE_CACHE_SUFFIX, script.createCachedData());
   writeFileSync(entry, starterOf(basename(bundle)));
+}
+
+/** With one character beyond Latin-1, V8 keeps the whole source at two bytes a character. esbuild leaves some in comments and regular expressions. */
+function asAscii(source) {
+  return source.replace(/[\u0080-\uffff]/g, (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 function starterOf(bundle) {
@@ -31,7 +37,8 @@ const { Script } = require('node:vm');
 const filename = require('node:path').join(__dirname, '${bundle}');
 const cache = filename + '${CODE_CACHE_SUFFIX}';
 if (existsSync(cache) && !process.sourceMapsEnabled) {
-  const source = ${JSON.stringify(BEFORE)} + readFileSync(filename, 'utf8') + ${JSON.stringify(AFTER)};
+  const parts = [Buffer.from(${JSON.stringify(BEFORE)}), readFileSync(filename), Buffer.from(${JSON.stringify(AFTER)})];
+  const source = Buffer.concat(parts).toString('latin1');
   new Script(source, { filename, cachedData: readFileSync(cache) }).runInThisContext()(exports, require, module, filename, __dirname);
 } else {
   require(filename);
