@@ -66,6 +66,8 @@ export class Page {
   filled = 0;
   /** Something of it changed since changes were last taken. */
   isChanged = false;
+  /** A row of it changed since the state hash was last brought up to date. */
+  isUnsettled = false;
   /** The image has a record of it: its end has to be told. */
   isImaged = false;
   /** Its value in the next image, with all rows hashed; dropped when one changes. */
@@ -81,6 +83,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private lastNumber = 0;
   private changed: Page[] = [];
   private changedRows = 0;
+  private unsettled: Page[] = [];
   /** Of those that changed, from the first on. Each is prepared once: what changes again may never stop. */
   private preparedPages = 0;
 
@@ -122,6 +125,9 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     assert(row.page !== undefined, 'a row that changes is there');
     row.isChanged = true;
     this.changePage(row.page);
+    if (row.page.isUnsettled) return;
+    row.page.isUnsettled = true;
+    this.unsettled.push(row.page);
   }
 
   remove(row: Entry): void {
@@ -159,10 +165,13 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
 
   /** Brings the state hash up to date. */
   settle(): void {
-    for (const { rows, prepared } of this.changed) {
-      if (prepared !== undefined) continue;
-      for (const row of rows) if (row.isChanged) this.hash(row, this.kind.valueOf(row as Entry));
+    if (this.unsettled.length === 0) return;
+    for (const page of this.unsettled) {
+      page.isUnsettled = false;
+      if (page.prepared !== undefined) continue;
+      for (const row of page.rows) if (row.isChanged) this.hash(row, this.kind.valueOf(row as Entry));
     }
+    this.unsettled = [];
   }
 
   /** Does the work of `settle` and `take` for the next changed pages, until it has done `wanted` rows. Gives how many it did. */
