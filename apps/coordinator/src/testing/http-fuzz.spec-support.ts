@@ -114,7 +114,7 @@ export class RequestFuzzer {
     const { pattern, minimum, maximum, items } = schema;
     switch (type) {
       case 'string':
-        return typeof pattern === 'string' ? fc.stringMatching(new RegExp(pattern)) : text();
+        return typeof pattern === 'string' ? fc.stringMatching(new RegExp(pattern)) : TEXT;
       case 'integer': {
         const range = { min: Number(minimum ?? -1_000), max: Number(maximum ?? 1_000_000) };
         return fc.oneof(
@@ -138,7 +138,7 @@ export class RequestFuzzer {
   private object(schema: JsonSchema, depth: number): fc.Arbitrary<unknown> {
     const { properties = {}, additionalProperties, required = [] } = schema;
     if (typeof additionalProperties === 'object') {
-      return fc.dictionary(text(), this.value(additionalProperties as JsonSchema, '', depth + 1), { maxKeys: 3 });
+      return fc.dictionary(TEXT, this.value(additionalProperties as JsonSchema, '', depth + 1), { maxKeys: 3 });
     }
     const entries = Object.entries(properties as Readonly<Record<string, JsonSchema>>);
     // All that there may be at once is seldom what makes sense: a few are chosen, those that the document demands among them.
@@ -179,20 +179,19 @@ function isWithin({ min, max }: { readonly min: number; readonly max: number }):
   return (value) => value >= min && value <= max;
 }
 
-function text(): fc.Arbitrary<string> {
-  return fc.oneof(
-    fc.stringMatching(/^[a-z0-9-]{1,12}$/),
-    fc.string({ maxLength: 20 }),
-    fc.string({ unit: 'grapheme', maxLength: 8 }),
-    fc.constantFrom('', 'a'.repeat(300), '\u0000', '../..', 'a:b', '%', '{}'),
-  );
-}
-
 function requiredOf(parameters: readonly Parameter[], place: Parameter['in']): string[] {
   return parameters
     .filter((it) => it.in === place && (it.required === true || place === 'path'))
     .map(({ name }) => name);
 }
+
+/** Made once: fast-check takes milliseconds to set up a string of graphemes. */
+const TEXT = fc.oneof(
+  fc.stringMatching(/^[a-z0-9-]{1,12}$/),
+  fc.string({ maxLength: 20 }),
+  fc.string({ unit: 'grapheme', maxLength: 8 }),
+  fc.constantFrom('', 'a'.repeat(300), '\u0000', '../..', 'a:b', '%', '{}'),
+);
 
 function queryOf(query: object): string {
   const pairs = Object.entries(query).flatMap(([name, value]) =>
