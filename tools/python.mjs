@@ -24,7 +24,7 @@ export function findPython() {
   mkdirSync(CACHE, { recursive: true });
   const failure =
     failureOf('python3', ['-m', 'venv', folder]) ??
-    failureOf(cached, ['-m', 'pip', 'install', '--quiet', '--only-binary', ':all:', ...PACKAGES]);
+    failureOf(cached, ['-m', 'pip', 'install', '--quiet', '--no-compile', '--only-binary', ':all:', ...PACKAGES]);
   if (failure === undefined && hasGrpc(cached)) return { path: cached };
   rmSync(folder, { recursive: true, force: true });
   return { reason: `no Python with grpcio-tools, and installing it failed: ${failure ?? 'it does not run here'}` };

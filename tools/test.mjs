@@ -24,7 +24,8 @@ const FIRST = [
   'packages',
 ];
 const THEN = [
-  { steps: ['integration', 'mutants', 'unit'], niceness: 0 },
+  // `integration` ends with tests that leave no processor free. By then the other list has used the gaps before them.
+  { steps: ['unit', 'mutants', 'integration'], niceness: 0 },
   { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 10 },
 ];
 
@@ -34,6 +35,7 @@ const RUN_BUILDS = ['simulation', 'integration'];
 /** On a fresh machine these mostly wait for downloads, so they run beside the first steps. */
 const SERVER_FETCHERS = [['tools/consul.mjs'], ['tools/servers.mjs', 'redis-server']];
 const BROWSER_FETCHER = ['tools/chromium.mjs'];
+const PYTHON_FETCHER = ['tools/python.mjs'];
 
 const HELP = `npm test -- [--only STEP,…] [PATTERN…]
 
@@ -88,6 +90,7 @@ async function runSteps(chosen) {
     for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
   };
   const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(needsBrowser ? [BROWSER_FETCHER] : [])];
+  if (needsBrowser && positionals.length === 0) fetchers.push(PYTHON_FETCHER);
   await Promise.all([inOrder({ steps: FIRST, niceness: 0 }), ...fetchers.map(fetchAhead)]);
   if (needsServers) {
     provideConsul();

@@ -4,6 +4,14 @@ import { join } from 'node:path';
 import { nx, run } from '../lib/ensure.mjs';
 import { ROOT, readJson } from '../lib/workspace.mjs';
 
+/**
+ * Checks run much code for a short time each, and V8's optimiser spent a sixth of their processor time on code that was soon done with.
+ * With these flags it begins later and inlines less. They are not passed on to the programs that tests start. Later Nodes have other flags.
+ */
+const V8_FLAGS = process.versions.node.startsWith('20.')
+  ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200', '--no-allocation-site-pretenuring']
+  : [];
+
 /** The programs of one step: what they print goes to `print`, what they find to `results`. */
 export class Step {
   constructor({ results, print, niceness }) {
@@ -47,7 +55,7 @@ export class Step {
   }
 
   #run(script, args, options) {
-    return run(process.execPath, [script, ...args], { ...options, ...this.#how() });
+    return run(process.execPath, [...V8_FLAGS, script, ...args], { ...options, ...this.#how() });
   }
 
   #how() {

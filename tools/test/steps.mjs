@@ -82,8 +82,8 @@ async function integration(step, filters) {
     ...unknown.map((name) => `e2e/src/${name}.spec.ts is not there: see ALONE in tools/test/steps.mjs`),
   );
   const alone = `/(${ALONE.join('|')})\\.spec\\.ts$`;
-  await step.jest(config, [`--maxWorkers=${Math.min(3, availableParallelism())}`, '--testPathIgnorePatterns', alone]);
-  return step.jest(config, ['--runInBand', '--testPathPatterns', alone]);
+  await step.jest(config, ['--runInBand', '--testPathPatterns', alone]);
+  return step.jest(config, [`--maxWorkers=${Math.min(3, availableParallelism())}`, '--testPathIgnorePatterns', alone]);
 }
 
 /** The client and the worker in Python skip themselves without one. */
