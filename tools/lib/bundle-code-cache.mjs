@@ -25,6 +25,8 @@ export function addCodeCache(entry) {
 
 /** With one character beyond Latin-1, V8 keeps the whole source at two bytes a character. esbuild leaves some in comments and regular expressions. */
 function asAscii(source) {
+  const raw = /(\\|String\.raw`[^`]*)[\u0080-\uffff]/.exec(source);
+  if (raw !== null) throw new Error(`the last character of ${raw[0]} can't be escaped there: write it another way`);
   return source.replace(/[\u0080-\uffff]/g, (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 

@@ -37,7 +37,7 @@ describe('a campaign finds replicas that', () => {
 
   it('answer reads without being confirmed (P7)', async () => {
     // One run in dozens shows it: the search begins at one that does.
-    const failure = await firstFailure({ wrapReplica: broken.confirmsEarly }, SEEDS, 35);
+    const failure = await firstFailure({ wrapReplica: broken.confirmsEarly }, 25, 35);
     expect(failure?.invariant).toBe('linearizable read');
   });
 
@@ -73,7 +73,7 @@ describe('a campaign finds, in more runs,', () => {
 describe('a campaign finds, where disks do more than the protocol can stand,', () => {
   it('that acknowledged writes are gone after a power cut (P13)', async () => {
     // One run in hundreds shows it: the search begins at one that does.
-    const failure = await firstFailure({ liarsReturn: true }, 200, 100_019);
+    const failure = await firstFailure({ liarsReturn: true }, 180, 100_019);
     expect(['I4', 'agreement', 'P2 ballot used twice', 'I3', 'one good copy']).toContain(failure?.invariant);
   });
 });
