@@ -3,7 +3,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isInstalled } from './lib/ensure.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent'];
@@ -35,17 +34,26 @@ function build() {
   }
 }
 
-/** Those of this checkout, if the earlier programs need the same versions: else they get their own, which takes longer. */
+/** Those of this checkout, if it has all versions that the earlier programs need: else they get their own, which takes longer. */
 function providePackages(sources) {
-  const packages = Object.entries(readJson(join(sources, 'package-lock.json')).packages);
-  if (!isInstalled(Object.fromEntries(packages.filter(([, { dev }]) => !dev)))) {
+  const installed = packagesOf(join(ROOT, 'node_modules/.package-lock.json'));
+  const places = new Map(installed.map(({ id, path }) => [id, path]));
+  const wanted = packagesOf(join(sources, 'package-lock.json'));
+  if (wanted.some(({ id, link, dev, optional, peer }) => !places.has(id) && !(link || dev || optional || peer))) {
     execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: sources, stdio: 'pipe' });
     return;
   }
-  for (const [path, { link, resolved }] of packages) {
+  for (const { id, path, link, resolved } of wanted) {
     // What lies within a package comes with it.
     if (path.split('node_modules/').length !== 2) continue;
     mkdirSync(dirname(join(sources, path)), { recursive: true });
-    symlinkSync(link ? join(sources, resolved) : join(ROOT, path), join(sources, path));
+    symlinkSync(link ? join(sources, resolved) : join(ROOT, places.get(id) ?? path), join(sources, path));
   }
+}
+
+/** The entries of a lock file, each with its `path` and with `NAME@VERSION` as its `id`. */
+function packagesOf(lockFile) {
+  return Object.entries(readJson(lockFile).packages)
+    .filter(([path]) => path.includes('node_modules/'))
+    .map(([path, entry]) => ({ ...entry, path, id: `${path.split('node_modules/').at(-1)}@${entry.version}` }));
 }

@@ -22,8 +22,9 @@ export function fail(message, status = 1) {
   process.exit(status);
 }
 
-/** True when node_modules holds what a lock file says, by default this checkout's, by npm's own record of what it installed. */
-export function isInstalled(packages = readJson(join(ROOT, 'package-lock.json')).packages) {
+/** True when node_modules holds what the lock file says, by npm's own record of what it installed. */
+function isInstalled() {
+  const { packages } = readJson(join(ROOT, 'package-lock.json'));
   const record = join(ROOT, 'node_modules/.package-lock.json');
   if (!existsSync(record)) return false;
   const installed = readJson(record).packages;
