@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { nx, run } from '../lib/ensure.mjs';
 import { ROOT, readJson } from '../lib/workspace.mjs';
 
+const JEST = join(ROOT, 'node_modules/jest/bin/jest.js');
+
 /**
- * Checks run much code for a short time each, and V8's optimiser spent a sixth of their processor time on code that was soon done with.
- * With these flags it begins later and inlines less. They are not passed on to the programs that tests start. Later Nodes have other flags.
+ * For jest and eslint, which run much code for a short time each: V8's optimiser takes a sixth of their processor time. With these flags
+ * it begins later and inlines less. Programs that tests start don't get them. Later Nodes have other flags.
  */
-const V8_FLAGS = process.versions.node.startsWith('20.')
+export const OPTIMISE_LESS = process.versions.node.startsWith('20.')
   ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200', '--no-allocation-site-pretenuring']
   : [];
 
@@ -21,8 +23,8 @@ export class Step {
   }
 
   /** One program in JavaScript that passes or fails as a whole. */
-  async program(name, script, args, env = {}) {
-    const { status } = await this.#run(join(ROOT, script), args, { env });
+  async program(name, script, args, { env = {}, nodeFlags = [] } = {}) {
+    const { status } = await this.#run([...nodeFlags, join(ROOT, script), ...args], { env });
     if (status === 0) this.results.pass();
     else this.results.fail(name);
   }
@@ -46,7 +48,7 @@ export class Step {
     const all = ['--config', config, '--json', '--outputFile', json, '--passWithNoTests', ...args];
     try {
       // What jest prints for people goes to stderr; stdout repeats the file of results.
-      const { status } = await this.#run(join(ROOT, 'node_modules/jest/bin/jest.js'), all, { stdout: false, env });
+      const { status } = await this.#run([...OPTIMISE_LESS, JEST, ...all], { stdout: false, env });
       if (existsSync(json)) this.results.addJest(readJson(json), status);
       else this.results.fail(`jest ${config}: ended with status ${status} and no results`);
     } finally {
@@ -54,8 +56,8 @@ export class Step {
     }
   }
 
-  #run(script, args, options) {
-    return run(process.execPath, [...V8_FLAGS, script, ...args], { ...options, ...this.#how() });
+  #run(args, options) {
+    return run(process.execPath, args, { ...options, ...this.#how() });
   }
 
   #how() {

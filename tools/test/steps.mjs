@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 import { NX_ENV, appMain, run } from '../lib/ensure.mjs';
 import { ROOT, projects } from '../lib/workspace.mjs';
 import { findPython } from '../python.mjs';
+import { OPTIMISE_LESS } from './step.mjs';
 
 /** From 200 runs on a campaign must have reached every event; more runs are `npm run sim`. */
 const SIMULATIONS = [
@@ -59,7 +60,7 @@ async function lint(step) {
   const folders = projects().map(({ root }) => root);
   await step.program('oxlint', 'node_modules/oxlint/bin/oxlint', folders);
   const args = ['--config', 'tools/eslint/whole.config.mjs', ...folders];
-  await step.program('eslint', 'node_modules/eslint/bin/eslint.js', args, NX_ENV);
+  await step.program('eslint', 'node_modules/eslint/bin/eslint.js', args, { env: NX_ENV, nodeFlags: OPTIMISE_LESS });
 }
 
 function unit(step, filters) {
