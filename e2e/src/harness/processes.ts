@@ -55,6 +55,11 @@ export class AppProcess {
       this.child.once('exit', (code, signal) => {
         settle({ code, signal });
       });
+      // A process that could not be started has no exit.
+      this.child.on('error', (error) => {
+        this.stderrText += error.message;
+        if (this.child.pid === undefined) settle({ code: null, signal: null });
+      });
     });
   }
 
