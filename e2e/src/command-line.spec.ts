@@ -209,7 +209,7 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
       [...args, ...listen, '--data', join(cluster.directory, data)],
       join(cluster.directory, 'logs', 'extra.log'),
     );
-    expect((await coordinator.exited).code).toBe(status);
+    expect((await coordinator.endsByItself()).code).toBe(status);
     expect(coordinator.stderr).toMatch(says);
     expect(coordinator.stderr).not.toMatch(/\n\s+at /);
     expect((await cluster.status()).members.every((member) => member.happy)).toBe(true);

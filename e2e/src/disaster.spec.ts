@@ -93,7 +93,7 @@ describe('a cluster that has lost a majority of its coordinators', () => {
       (await cluster.status()).verdict.startsWith('this cluster may have been left behind') ? true : undefined,
     );
     await cluster.startMember('c3');
-    expect(await Promise.all(old.map(async (id) => (await cluster.process(id).exited).code))).toEqual([3, 3]);
+    expect(await Promise.all(old.map(async (id) => (await cluster.process(id).endsByItself()).code))).toEqual([3, 3]);
     const status = await cluster.status();
     expect(status.clusterId).not.toBe(clusterId);
     expect(status.members.map(({ id }) => id)).toEqual(['c3']);

@@ -51,7 +51,7 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       const load = await start();
       const victim = (await roles())[who];
       const fault = await FlushFault.inject(cluster.process(victim).pid, { fails: 'EIO' });
-      expect(await cluster.process(victim).exited).toEqual({ code: null, signal: 'SIGKILL' });
+      expect(await cluster.process(victim).endsByItself()).toEqual({ code: null, signal: 'SIGKILL' });
       await fault.end();
       await load.servesAgain();
       await cluster.startCoordinator(victim);

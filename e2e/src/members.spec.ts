@@ -21,7 +21,7 @@ describe('members that come and go under load', () => {
     for (const id of leaving) {
       expect((await cluster.client.removeMember(id, { deadlineMs: 30_000 })).wasMember).toBe(true);
       // It finds out by itself that it isn't needed.
-      expect((await cluster.process(id).exited).code).toBe(0);
+      expect((await cluster.process(id).endsByItself()).code).toBe(0);
       rmSync(cluster.dataOf(id), { recursive: true });
       await load.servesAgain();
     }

@@ -21,6 +21,20 @@ describe('disks that are set back to an earlier time', () => {
   };
   const killAll = (ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
+  /** Members tell each other about once a second how far their disks are. Nobody can find out a copy that is newer than what was told. */
+  async function allHaveHeardOf(id: string): Promise<void> {
+    await cluster.convergedHashes(3);
+    const sinceMs = performance.now();
+    for (const other of cluster.coordinatorIds().filter((it) => it !== id)) {
+      await until(`${other} to hear ${id}`, async () => {
+        const passedSeconds = (performance.now() - sinceMs) / 1_000;
+        const metrics = await (await fetch(`${cluster.httpOf(other)}/metrics`)).text();
+        const silent = new RegExp(`^synod_peer_silent_seconds\\{peer="${id}"\\} (\\S+)`, 'm').exec(metrics);
+        return Number(silent?.[1]) < passedSeconds || undefined;
+      });
+    }
+  }
+
   it('one is refused by the others, and all of them by a worker that has served what came later; the newest serve on', async () => {
     const ids = cluster.coordinatorIds();
     const earlier = (id: string) => `${cluster.dataOf(id)}-earlier`;
@@ -30,12 +44,13 @@ describe('disks that are set back to an earlier time', () => {
     for (const id of ids) cpSync(cluster.dataOf(id), earlier(id), { recursive: true });
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await run(20);
+    await allHaveHeardOf('c3');
 
     await cluster.process('c3').end('SIGKILL');
     renameSync(cluster.dataOf('c3'), newest('c3'));
     cpSync(earlier('c3'), cluster.dataOf('c3'), { recursive: true });
     await Promise.allSettled([cluster.startCoordinator('c3')]);
-    expect((await cluster.process('c3').exited).code).toBe(3);
+    expect((await cluster.process('c3').endsByItself()).code).toBe(3);
     await run(5);
 
     await killAll(['c1', 'c2']);

@@ -3,6 +3,9 @@ import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { endWithThis } from './leftovers.js';
+import { until } from './until.js';
+
+const OWN_END_LIMIT_MS = 90_000;
 
 /** The repository's root, where `dist/` is. */
 export const ROOT = rootAbove(__dirname);
@@ -101,6 +104,16 @@ export class AppProcess {
         );
       });
     });
+  }
+
+  /** Waits for an end that nobody asked for. If it runs on, the error has its last words. */
+  async endsByItself(): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
+    const hasEnded = (): true => {
+      if (this.isRunning) throw new Error(this.stderr);
+      return true;
+    };
+    await until(`the end of ${this.app} ${this.id}`, hasEnded, OWN_END_LIMIT_MS);
+    return this.exited;
   }
 
   kill(signal: NodeJS.Signals): void {
