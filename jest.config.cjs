@@ -1,10 +1,7 @@
-// Unit and property tests of all projects in one process. e2e is not here: its tests need built apps (see tools/test.mjs).
+// Unit and property tests of all projects, as one project of jest: as many, each would translate the libraries that it imports anew.
+// e2e is not here: its tests need built apps (see tools/test.mjs).
 module.exports = {
-  projects: [
-    '<rootDir>/libs/*/jest.config.cjs',
-    '<rootDir>/apps/*/jest.config.cjs',
-    '<rootDir>/chaos/jest.config.cjs',
-    '<rootDir>/tools/jest.config.cjs',
-  ],
-  passWithNoTests: true,
+  ...require('./jest.preset.cjs'),
+  roots: ['libs', 'apps', 'bench', 'chaos', 'tools'],
+  testMatch: ['<rootDir>/**/src/**/*.spec.ts'],
 };
