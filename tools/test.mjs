@@ -19,18 +19,19 @@ const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(proce
  * one; steps that only compute take what is left (`niceness`).
  */
 const FIRST = [
-  ...['workspace', 'proto', 'build'],
+  'build',
   // Never beside `typecheck`: both write the declarations of libraries, and one would read the other's half-written files.
   'packages',
 ];
 const THEN = [
-  // `integration` ends with tests that leave no processor free. By then the other list has used the gaps before them.
-  { steps: ['unit', 'mutants', 'integration'], niceness: 0 },
-  { steps: ['format', 'typecheck', 'lint', 'simulation'], niceness: 10 },
+  { steps: ['unit', 'integration'], niceness: 0 },
+  { steps: ['workspace', 'proto', 'mutants'], niceness: 0 },
+  // `simulation` is the last: it has no limit by the clock, and takes all processors when the others have ended.
+  { steps: ['format', 'unit-computing', 'typecheck', 'lint', 'simulation'], niceness: 10 },
 ];
 
-/** Steps that run what `build` makes, so that it comes before them even if it isn't asked for. */
-const RUN_BUILDS = ['simulation', 'integration'];
+/** Steps that run with the one that is asked for. */
+const BRINGS_ALONG = { unit: ['unit-computing'], simulation: ['build'], integration: ['build'] };
 
 /** On a fresh machine these mostly wait for downloads, so they run beside the first steps. */
 const SERVER_FETCHERS = [['tools/consul.mjs'], ['tools/servers.mjs', 'redis-server']];
@@ -81,22 +82,20 @@ function parse() {
 async function runSteps(chosen) {
   const unknown = chosen.filter((name) => !(name in STEPS));
   if (unknown.length > 0) fail(`unknown step ${unknown.join(', ')}; there are ${Object.keys(STEPS).join(', ')}`, 2);
-  const [needsServers, needsBrowser] = [
-    chosen.includes('unit') || chosen.includes('integration'),
-    chosen.includes('integration'),
-  ];
-  const wanted = chosen.some((name) => RUN_BUILDS.includes(name)) ? ['build', ...chosen] : chosen;
+  const runsIntegration = chosen.includes('integration');
+  const needsServers = runsIntegration || chosen.includes('unit');
+  const wanted = chosen.flatMap((name) => [name, ...(BRINGS_ALONG[name] ?? [])]);
   const inOrder = async ({ steps, niceness }) => {
     for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
   };
-  const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(needsBrowser ? [BROWSER_FETCHER] : [])];
-  if (needsBrowser && positionals.length === 0) fetchers.push(PYTHON_FETCHER);
+  const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(runsIntegration ? [BROWSER_FETCHER] : [])];
+  if (runsIntegration && positionals.length === 0) fetchers.push(PYTHON_FETCHER);
   await Promise.all([inOrder({ steps: FIRST, niceness: 0 }), ...fetchers.map(fetchAhead)]);
   if (needsServers) {
     provideConsul();
     provideServers();
   }
-  if (needsBrowser) provideChromium();
+  if (runsIntegration) provideChromium();
   await Promise.all(THEN.map(inOrder));
 }
 

@@ -18,6 +18,11 @@ const SIMULATIONS = [
  * gets a processor at least.
  */
 const ALONE = ['consul-outages', 'disk-faults', 'flush-trace', 'long-outage', 'slow-worker', 'worker-loss'];
+/** Projects whose unit tests compute, and wait for no server and no clock. They may take whatever time is left for them. */
+const COMPUTING = [
+  ...['base', 'consensus', 'contracts', 'cron', 'hashing', 'jobs', 'scheduling', 'storage', 'testkit', 'wire'],
+  ...['bench', 'simulator', 'tools'],
+];
 const BUILT = ['cli', 'coordinator', 'worker-agent', 'registry', 'simulator', 'bench'];
 /** What e2e/src/packages.spec.ts installs. */
 const PACKAGED = ['cli', 'client'];
@@ -30,7 +35,8 @@ export const STEPS = {
   build: (step) => step.projects('build', BUILT),
   lint,
   typecheck: (step) => step.program('tsc --build', 'node_modules/@typescript/native/bin/tsc', ['--build']),
-  unit,
+  unit: (step, filters) => unit(step, filters, { isComputing: false, timeoutMs: 60_000 }),
+  'unit-computing': (step, filters) => unit(step, filters, { isComputing: true, timeoutMs: 600_000 }),
   simulation,
   mutants: async (step) => {
     await step.program('mutants: anchors', 'tools/mutants.mjs', ['--anchors']);
@@ -63,8 +69,10 @@ async function lint(step) {
   await step.program('eslint', 'node_modules/eslint/bin/eslint.js', args, { env: NX_ENV, nodeFlags: OPTIMISE_LESS });
 }
 
-function unit(step, filters) {
-  const args = [`--maxWorkers=${availableParallelism()}`, '--testTimeout=60000', ...filters];
+function unit(step, filters, { isComputing, timeoutMs }) {
+  const chosen = projects().filter(({ name }) => name !== 'e2e' && COMPUTING.includes(name) === isComputing);
+  const roots = chosen.map(({ root }) => `--roots=${root}`);
+  const args = [...roots, `--maxWorkers=${availableParallelism()}`, `--testTimeout=${timeoutMs}`, ...filters];
   // They call nothing outside, and each Node process that they start would read these certificates.
   return step.jest('jest.config.cjs', args, { NODE_EXTRA_CA_CERTS: undefined });
 }
