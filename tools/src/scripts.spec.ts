@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const TOOLS = join(__dirname, '..');
@@ -22,6 +24,26 @@ describe('Node versions', () => {
     const { status, stderr } = evaluate('lib/ensure.mjs', `it.requireNode('${version}')`);
     expect(status).toBe(1);
     expect(stderr).toContain(version);
+  });
+});
+
+describe('a bundle that is given a code cache', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'synod-code-cache-'));
+  const entry = join(folder, 'main.cjs');
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const cached = (source: string) => {
+    writeFileSync(entry, source);
+    return evaluate('lib/bundle-code-cache.mjs', `it.addCodeCache(${JSON.stringify(entry)})`);
+  };
+
+  it('is ASCII, and does what it did', () => {
+    expect(cached(`process.stdout.write('a…😀'.replace(/[…]/, 'é'));`).status).toBe(0);
+    expect(readFileSync(join(folder, 'main.bundle.cjs'), 'utf8')).toMatch(/^[ -~]+$/);
+    expect(spawnSync(process.execPath, [entry], { encoding: 'utf8' }).stdout).toBe('aé😀');
+  });
+
+  it.each(['String.raw`a…`', '/\\…/'])('is refused where an escape would change it: %s', (source) => {
+    expect(cached(source)).toMatchObject({ status: 1, stderr: expect.stringContaining("can't be escaped") as string });
   });
 });
 
