@@ -27,11 +27,11 @@ const THEN = [
   { steps: ['unit', 'integration'], niceness: 0 },
   { steps: ['workspace', 'proto', 'mutants'], niceness: 0 },
   // `simulation` is the last: it has no limit by the clock, and takes all processors when the others have ended.
-  { steps: ['format', 'unit-computing', 'typecheck', 'lint', 'simulation'], niceness: 10 },
+  { steps: ['format', 'unit-computing', 'typecheck', 'docs', 'lint', 'simulation'], niceness: 10 },
 ];
 
 /** Steps that run with the one that is asked for. */
-const BRINGS_ALONG = { unit: ['unit-computing'], simulation: ['build'], integration: ['build'] };
+const BRINGS_ALONG = { unit: ['unit-computing'], docs: ['typecheck'], simulation: ['build'], integration: ['build'] };
 
 /** On a fresh machine these mostly wait for downloads, so they run beside the first steps. */
 const SERVER_FETCHERS = [['tools/consul.mjs'], ['tools/servers.mjs', 'redis-server']];

@@ -42,10 +42,8 @@ export const STEPS = {
     await step.program('mutants: anchors', 'tools/mutants.mjs', ['--anchors']);
     await step.program('mutants: smoke', 'tools/mutants.mjs', ['--smoke']);
   },
-  packages: async (step) => {
-    await step.projects('package', PACKAGED);
-    await step.projects('docs', ['client']);
-  },
+  packages: (step) => step.projects('package', PACKAGED),
+  docs: (step) => step.projects('docs', ['client']),
   integration,
 };
 
@@ -72,7 +70,9 @@ async function lint(step) {
 function unit(step, filters, { isComputing, timeoutMs }) {
   const chosen = projects().filter(({ name }) => name !== 'e2e' && COMPUTING.includes(name) === isComputing);
   const roots = chosen.map(({ root }) => `--roots=${root}`);
-  const args = [...roots, `--maxWorkers=${availableParallelism()}`, `--testTimeout=${timeoutMs}`, ...filters];
+  // The other tests wait half of their time.
+  const workers = availableParallelism() + (isComputing ? 0 : 1);
+  const args = [...roots, `--maxWorkers=${workers}`, `--testTimeout=${timeoutMs}`, ...filters];
   // They call nothing outside, and each Node process that they start would read these certificates.
   return step.jest('jest.config.cjs', args, { NODE_EXTRA_CA_CERTS: undefined });
 }
