@@ -205,7 +205,7 @@ describe('an image of the state', () => {
         for (const what of world.seen) seen.add(what);
       }),
       // Pages that go are in each eighth run or so; the rarest of the events below is in more.
-      { numRuns: 150, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 150 },
     );
     // Runs in which nothing happens prove nothing.
     expect([...seen].sort()).toEqual([

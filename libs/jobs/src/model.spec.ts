@@ -312,7 +312,7 @@ const losses: Step[] = [
   ]),
 ];
 /** The time limit bounds the shrinking of a failure. */
-const RUNS = { numRuns: 40, interruptAfterTimeLimit: 60_000 };
+const RUNS = { numRuns: 40 };
 
 describe('state machine against the plain model', () => {
   it('gives the same replies and states, keeps its invariants, and replays to the same hash', () => {

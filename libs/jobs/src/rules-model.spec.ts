@@ -250,7 +250,7 @@ describe('time and queues against the plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      { numRuns: 60, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 60 },
     );
     // Runs in which nothing happens prove nothing.
     expect([...seen].sort()).toEqual([

@@ -224,7 +224,7 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
           for (const what of world.seen) seen.add(what);
         },
       ),
-      { numRuns: 150, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 150 },
     );
     const expected = [
       'caughtUp',

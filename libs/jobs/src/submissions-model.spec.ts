@@ -176,7 +176,7 @@ describe('submissions against plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      { numRuns: 100, interruptAfterTimeLimit: 60_000 },
+      { numRuns: 100 },
     );
     expect([...seen].sort()).toEqual(['followed', 'forgotten', 'left', 'outdated', 'replayed', 'reused']);
   });
