@@ -1,4 +1,4 @@
-// Unit and property tests of all projects, as one project of jest: as many, each would translate the libraries that it imports anew.
+// Unit and property tests of all projects, as one project of jest. Separate ones would each translate the libraries that they import.
 // e2e is not here: its tests need built apps (see tools/test.mjs).
 module.exports = {
   ...require('./jest.preset.cjs'),

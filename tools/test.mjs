@@ -25,9 +25,12 @@ const FIRST = [
 ];
 const THEN = [
   { steps: ['unit', 'integration'], niceness: 0 },
-  { steps: ['workspace', 'proto', 'mutants'], niceness: 0 },
+  { steps: ['mutants'], niceness: 0 },
   // `simulation` is the last: it has no limit by the clock, and takes all processors when the others have ended.
-  { steps: ['format', 'unit-computing', 'typecheck', 'docs', 'lint', 'simulation'], niceness: 10 },
+  {
+    steps: ['workspace', 'proto', 'format', 'unit-computing', 'typecheck', 'docs', 'lint', 'simulation'],
+    niceness: 10,
+  },
 ];
 
 /** Steps that run with the one that is asked for. */
@@ -41,7 +44,7 @@ const PYTHON_FETCHER = ['tools/python.mjs'];
 const HELP = `npm test -- [--only STEP,…] [PATTERN…]
 
 Runs every step, or those named: ${Object.keys(STEPS).join(', ')}.
-PATTERNS choose test files of the steps unit and integration, as jest's arguments do.
+unit brings unit-computing along. PATTERNS choose test files of these two and of integration, as jest's arguments do.
 `;
 
 const results = new Results();

@@ -20,7 +20,7 @@ const SIMULATIONS = [
 const ALONE = ['consul-outages', 'disk-faults', 'flush-trace', 'long-outage', 'slow-worker', 'worker-loss'];
 /** Projects whose unit tests compute, and wait for no server and no clock. They may take whatever time is left for them. */
 const COMPUTING = [
-  ...['base', 'consensus', 'contracts', 'cron', 'hashing', 'jobs', 'scheduling', 'storage', 'testkit', 'wire'],
+  ...['base', 'consensus', 'contracts', 'cron', 'hashing', 'jobs', 'scheduling', 'testkit', 'wire'],
   ...['bench', 'simulator', 'tools'],
 ];
 const BUILT = ['cli', 'coordinator', 'worker-agent', 'registry', 'simulator', 'bench'];
@@ -70,7 +70,7 @@ async function lint(step) {
 function unit(step, filters, { isComputing, timeoutMs }) {
   const chosen = projects().filter(({ name }) => name !== 'e2e' && COMPUTING.includes(name) === isComputing);
   const roots = chosen.map(({ root }) => `--roots=${root}`);
-  // The other tests wait half of their time.
+  // Tests outside COMPUTING wait half of their time.
   const workers = availableParallelism() + (isComputing ? 0 : 1);
   const args = [...roots, `--maxWorkers=${workers}`, `--testTimeout=${timeoutMs}`, ...filters];
   // They call nothing outside, and each Node process that they start would read these certificates.

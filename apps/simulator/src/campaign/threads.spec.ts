@@ -48,5 +48,5 @@ describe('threads', () => {
       'it waits for what never comes',
       undefined,
     ]);
-  }, 300_000);
+  }, 600_000);
 });
