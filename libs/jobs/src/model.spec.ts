@@ -311,8 +311,6 @@ const losses: Step[] = [
     { kind: 'lose', picks: [{ job: 0, back: 0, strange: 0 }] },
   ]),
 ];
-/** The time limit bounds the shrinking of a failure. */
-const RUNS = { numRuns: 40 };
 
 describe('state machine against the plain model', () => {
   it('gives the same replies and states, keeps its invariants, and replays to the same hash', () => {
@@ -330,7 +328,7 @@ describe('state machine against the plain model', () => {
           seen.add(event.type === 'jobFinished' ? `finished ${event.state}` : event.type);
       }),
       {
-        ...RUNS,
+        numRuns: 40,
         examples: [
           [0, eviction],
           [0, losses],
