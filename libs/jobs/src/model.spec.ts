@@ -311,6 +311,12 @@ const losses: Step[] = [
     { kind: 'lose', picks: [{ job: 0, back: 0, strange: 0 }] },
   ]),
 ];
+/** As rare: the worker that holds an attempt reports this end. */
+const endsAs = (outcome: AttemptOutcome): Step[] => [
+  { kind: 'submit', count: 1, shape: 0 },
+  { kind: 'assign', picks: [{ job: 0, worker: 0, strange: 0 }] },
+  { kind: 'report', picks: [{ job: 0, back: 0, what: OUTCOMES.indexOf(outcome), strange: 0 }] },
+];
 
 describe('state machine against the plain model', () => {
   it('gives the same replies and states, keeps its invariants, and replays to the same hash', () => {
@@ -328,10 +334,12 @@ describe('state machine against the plain model', () => {
           seen.add(event.type === 'jobFinished' ? `finished ${event.state}` : event.type);
       }),
       {
-        numRuns: 40,
+        numRuns: 42,
         examples: [
           [0, eviction],
           [0, losses],
+          [0, endsAs('succeeded')],
+          [0, endsAs('failed')],
         ],
       },
     );
