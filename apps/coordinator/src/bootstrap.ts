@@ -4,6 +4,7 @@ import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { createLogger, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials } from '@synod/rpc';
+import { loadWire } from '@synod/wire';
 import { backupPlan } from './backup/backup-options.js';
 import {
   checkAddresses,
@@ -46,6 +47,8 @@ export async function bootstrap(
   const notify = notifySettings(options);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
+  // It serves all services, and one load of all is quicker than one of each.
+  loadWire();
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
   followCertificate(security, logger);
   const time = { clock: systemClock, timers: systemTimers, logger };

@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import type { ServiceError, StatusObject } from '@grpc/grpc-js';
-import { loadWire, statusName, statusNumber } from '@synod/wire';
+import { statusMessages, statusName, statusNumber } from '@synod/wire';
 import type { FieldViolation, StatusDescription } from '@synod/wire';
 import { MAX_ERROR_TRAILERS_BYTES, MAX_MESSAGE_BYTES } from './limits.js';
 import { RpcError } from './rpc-error.js';
@@ -23,7 +23,7 @@ export interface EncodedStatus {
  * trailers are left out.
  */
 export function encodeStatus(description: StatusDescription): EncodedStatus {
-  const { messages } = loadWire();
+  const messages = statusMessages();
   const { status, reason, violations, retryAfterMs } = description;
   const message = shortened(description.message);
   const details: EncodedStatus['details'] = [];
@@ -82,7 +82,7 @@ export function decodeStatus(status: {
   readonly message: string;
   readonly details: readonly { readonly type_url: string; readonly value: Uint8Array }[];
 }): RpcError {
-  const { messages } = loadWire();
+  const messages = statusMessages();
   let reason = '';
   let metadata: Readonly<Record<string, string>> = {};
   let violations: readonly FieldViolation[] = [];
@@ -115,7 +115,7 @@ export function decodeStatus(status: {
 export function toGrpcStatus(description: StatusDescription): Pick<StatusObject, 'code' | 'details' | 'metadata'> {
   const encoded = encodeStatus(description);
   const metadata = new Metadata();
-  metadata.set(DETAILS_KEY, loadWire().messages.Status.serialize(encoded));
+  metadata.set(DETAILS_KEY, statusMessages().Status.serialize(encoded));
   return { code: encoded.code, details: encoded.message, metadata };
 }
 
@@ -133,7 +133,7 @@ export function toRpcError(error: unknown): RpcError {
   const encoded = error.metadata?.get(DETAILS_KEY)[0];
   if (Buffer.isBuffer(encoded)) {
     try {
-      return decodeStatus(loadWire().messages.Status.deserialize(encoded));
+      return decodeStatus(statusMessages().Status.deserialize(encoded));
     } catch {
       // Details of a server that isn't ours: the status itself still counts.
     }

@@ -1,4 +1,4 @@
-export { loadWire, services } from './load.js';
+export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageFields, messageIn } from './message-fields.js';
 export { reflectionDefinition } from './reflection.js';

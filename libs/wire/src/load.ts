@@ -1,6 +1,7 @@
 import { loadPackageDefinition } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
+import { descriptorPart } from './descriptor-part.js';
 import { descriptor, loaderOptions } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
@@ -57,63 +58,71 @@ export interface Wire {
   readonly definition: PackageDefinition;
 }
 
-let loaded: Wire | undefined;
+let whole: Wire | undefined;
+let statusPart: Wire | undefined;
+const loadedServices: Partial<Services> = {};
 
 /**
- * The wire package, built from the descriptor on first use and kept: no .proto file is read at run time. Costs some tens of
- * milliseconds once, which is why it isn't done on import.
+ * The whole wire package, built from the descriptor on first use and kept: no .proto file is read at run time. That takes about a tenth
+ * of a second. A program that uses most services calls this first: they then share the code for their messages.
  */
 export function loadWire(): Wire {
-  loaded ??= build();
-  return loaded;
+  whole ??= build(descriptor);
+  return whole;
 }
 
-function build(): Wire {
-  const definition = fromJSON(descriptor, loaderOptions);
+/** google.rpc.Status and its details, without the rest of the package. */
+export function statusMessages(): MessagesOf<RpcTypes> {
+  return (whole ?? (statusPart ??= build(descriptorPart()))).messages;
+}
+
+function loadService<Name extends keyof Services>(name: Name): Services[Name] {
+  return (loadedServices[name] ??= (whole ?? build(descriptorPart(name))).services[name]);
+}
+
+function build(schema: typeof descriptor): Wire {
+  const definition = fromJSON(schema, loaderOptions);
   const root = loadPackageDefinition(definition) as unknown as {
-    readonly synod: { readonly v1: SynodTypes };
+    readonly synod?: { readonly v1: SynodTypes };
     readonly google: { readonly rpc: RpcTypes };
   };
-  return {
-    services: root.synod.v1,
-    messages: { ...root.google.rpc, ...root.synod.v1 },
-    definition,
-  };
+  const own = root.synod?.v1 as SynodTypes;
+  return { services: own, messages: { ...root.google.rpc, ...own }, definition };
 }
 
-/** `services.JobService` and the others; the package is loaded when the first one is asked for. */
+/** `services.JobService` and the others; each is loaded when it is first asked for. */
 export const services: Services = {
   get AccessService() {
-    return loadWire().services.AccessService;
+    return loadService('AccessService');
   },
   get AgentService() {
-    return loadWire().services.AgentService;
+    return loadService('AgentService');
   },
   get ClusterService() {
-    return loadWire().services.ClusterService;
+    return loadService('ClusterService');
   },
   get JobService() {
-    return loadWire().services.JobService;
+    return loadService('JobService');
   },
   get NotificationService() {
-    return loadWire().services.NotificationService;
+    return loadService('NotificationService');
   },
   get PaxosService() {
-    return loadWire().services.PaxosService;
+    return loadService('PaxosService');
   },
   get PlacementService() {
-    return loadWire().services.PlacementService;
+    return loadService('PlacementService');
   },
   get RegistryService() {
-    return loadWire().services.RegistryService;
+    return loadService('RegistryService');
   },
   get QueueService() {
-    return loadWire().services.QueueService;
+    return loadService('QueueService');
   },
   get ScheduleService() {
-    return loadWire().services.ScheduleService;
+    return loadService('ScheduleService');
   },
   get WorkerService() {
-    return loadWire().services.WorkerService;
+    return loadService('WorkerService');
   },
 };

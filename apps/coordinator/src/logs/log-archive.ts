@@ -35,8 +35,6 @@ export const PIECE_BYTES = 2 ** 20;
 const SHARE_OF_ONE = 4;
 const PRUNE_INTERVAL_MS = 60_000;
 
-const { responseSerialize, responseDeserialize } = services.JobService.service.GetJobLogs;
-
 /**
  * Logs that outlive their workers, in a task store: a record for each job, so that age and size can be bounded, and of each attempt
  * a manifest and pieces, which hold the chunks as they came.
@@ -132,7 +130,7 @@ export class LogWriter {
   /** False when the log has become too long: nothing more is taken. */
   async add(chunk: WireGetJobLogsResponse): Promise<boolean> {
     if (this.written + this.bytes + chunk.data.length > this.maxBytes) return false;
-    const body = responseSerialize(chunk);
+    const body = services.JobService.service.GetJobLogs.responseSerialize(chunk);
     const length = Buffer.allocUnsafe(4);
     length.writeUInt32LE(body.length);
     this.parts.push(length, body);
@@ -182,7 +180,7 @@ function streamOf({ stream }: Pick<WireGetJobLogsResponse, 'stream'>): 'stdout' 
 function* chunksIn(piece: Buffer): Generator<WireGetJobLogsResponse> {
   for (let at = 0; at + 4 <= piece.length;) {
     const length = piece.readUInt32LE(at);
-    yield responseDeserialize(piece.subarray(at + 4, at + 4 + length));
+    yield services.JobService.service.GetJobLogs.responseDeserialize(piece.subarray(at + 4, at + 4 + length));
     at += 4 + length;
   }
 }

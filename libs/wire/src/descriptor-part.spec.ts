@@ -1,0 +1,35 @@
+import { fromJSON } from '@grpc/proto-loader';
+import type { PackageDefinition, ServiceDefinition } from '@grpc/proto-loader';
+import { descriptorPart } from './descriptor-part.js';
+import { loaderOptions } from './generated/descriptor.js';
+import { loadWire, services, statusMessages } from './load.js';
+
+/** What a definition says of the wire: the fields of a message, the values of an enum, or the paths of a service's methods. */
+function said(definition: PackageDefinition[string] | undefined): unknown {
+  if (definition === undefined) return undefined;
+  if ('format' in definition) return definition.type;
+  return Object.values<ServiceDefinition[string]>(definition).map(({ path }) => path);
+}
+
+describe('a part of the descriptor', () => {
+  // These come first: nothing has loaded the whole package yet.
+  const early = { worker: services.WorkerService, status: statusMessages().Status };
+
+  it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {
+    const part = fromJSON(descriptorPart(name), loaderOptions);
+    const whole = loadWire().definition;
+    for (const [item, definition] of Object.entries(part)) expect(said(definition)).toEqual(said(whole[item]));
+    expect(Object.keys(services).filter((it) => `synod.v1.${it}` in part)).toEqual([name]);
+    expect(Object.keys(part).length).toBeLessThan(Object.keys(whole).length / 2);
+  });
+
+  it('gives a service that stays the same object when the whole package is loaded later', () => {
+    expect(loadWire().services.WorkerService).not.toBe(early.worker);
+    expect(services.WorkerService).toBe(early.worker);
+  });
+
+  it('gives a status that the whole package reads', () => {
+    const status = { code: 5, message: 'no such job', details: [{ type_url: 'a/b', value: Buffer.from('c') }] };
+    expect(loadWire().messages.Status.deserialize(early.status.serialize(status))).toEqual(status);
+  });
+});
