@@ -3,6 +3,27 @@ import { Channels } from './channels.js';
 const ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'];
 const CLIENTS = 300;
 
+describe('the client of a service', () => {
+  it('is made once for each coordinator, closed with the others, and not made after that', () => {
+    const channels = new Channels(ADDRESSES.slice(0, 2), {});
+    const first = channels.current();
+    const { queues } = first;
+    channels.moveOnFrom(first);
+    expect(channels.current().queues).not.toBe(queues);
+    channels.moveOnFrom(channels.current());
+    expect(channels.current().queues).toBe(queues);
+    const close = jest.spyOn(queues, 'close');
+    channels.close();
+    expect(close).toHaveBeenCalledTimes(1);
+    expect(() => first.workers).toThrow('this client was closed');
+  });
+
+  it('is not needed to find wrong settings', () => {
+    const channels = new Channels(ADDRESSES, { tlsCaFile: '/no/such/ca.pem' });
+    expect(() => channels.current()).toThrow('/no/such/ca.pem');
+  });
+});
+
 describe('channels of many clients', () => {
   it('begin at all coordinators alike, and those of a lost one spread over the others', () => {
     const begins = new Map<string, number>();

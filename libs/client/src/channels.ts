@@ -38,9 +38,14 @@ export interface Coordinator {
   readonly schedules: ScheduleServiceClient;
 }
 
+type ServiceName = keyof typeof services;
+type AnyService = Parameters<typeof connect>[0];
+type ClientOf<Name extends ServiceName> = InstanceType<(typeof services)[Name]>;
+
 /** Connections to the coordinators, opened on first use; calls go to one of them until it fails. */
 export class Channels {
-  private readonly coordinators = new Map<string, Coordinator>();
+  /** By service and address. */
+  private readonly clients = new Map<string, InstanceType<AnyService>>();
   /** The order in which this client tries them: its own, so that the clients of a coordinator that is lost don't all go to the same one. */
   private readonly order: readonly string[];
   private index = 0;
@@ -58,8 +63,8 @@ export class Channels {
   }
 
   current(): Coordinator {
-    if (this.closed) throw clientError('closed', 'this client was closed: make a new one');
-    this.turn ??= { ...this.coordinatorAt(this.order[this.index % this.order.length] ?? '') };
+    this.checkOpen();
+    this.turn ??= this.coordinatorAt(this.order[this.index % this.order.length] ?? '');
     return this.turn;
   }
 
@@ -77,32 +82,51 @@ export class Channels {
     return callOnOwnConnection(services.ClusterService, address, security, (cluster) => cluster.makeBackup(request));
   }
 
+  /** The client of jobs is made at once, so that wrong settings show here. Each other one is made when it is first used. */
   private coordinatorAt(address: string): Coordinator {
-    let coordinator = this.coordinators.get(address);
-    if (coordinator === undefined) {
-      coordinator = this.open(address);
-      this.coordinators.set(address, coordinator);
-    }
-    return coordinator;
+    const clientOf = <Name extends ServiceName>(name: Name) => this.clientOf(name, address);
+    return {
+      address,
+      jobs: clientOf('JobService'),
+      get access() {
+        return clientOf('AccessService');
+      },
+      get notifications() {
+        return clientOf('NotificationService');
+      },
+      get queues() {
+        return clientOf('QueueService');
+      },
+      get workers() {
+        return clientOf('WorkerService');
+      },
+      get cluster() {
+        return clientOf('ClusterService');
+      },
+      get placement() {
+        return clientOf('PlacementService');
+      },
+      get schedules() {
+        return clientOf('ScheduleService');
+      },
+    };
   }
 
-  private open(address: string): Coordinator {
-    const security = { insecure: false, ...this.security };
+  private clientOf<Name extends ServiceName>(name: Name, address: string): ClientOf<Name> {
+    this.checkOpen();
+    const key = `${name} ${address}`;
     try {
-      return {
-        address,
-        access: connect(services.AccessService, address, security),
-        jobs: connect(services.JobService, address, security),
-        notifications: connect(services.NotificationService, address, security),
-        queues: connect(services.QueueService, address, security),
-        workers: connect(services.WorkerService, address, security),
-        cluster: connect(services.ClusterService, address, security),
-        placement: connect(services.PlacementService, address, security),
-        schedules: connect(services.ScheduleService, address, security),
-      };
+      const service: AnyService = services[name];
+      if (!this.clients.has(key))
+        this.clients.set(key, connect(service, address, { insecure: false, ...this.security }));
     } catch (error) {
       throw toClientError(error);
     }
+    return this.clients.get(key) as ClientOf<Name>;
+  }
+
+  private checkOpen(): void {
+    if (this.closed) throw clientError('closed', 'this client was closed: make a new one');
   }
 
   /**
@@ -117,9 +141,8 @@ export class Channels {
 
   close(): void {
     this.closed = true;
-    for (const { address: _, ...clients } of this.coordinators.values())
-      for (const client of Object.values(clients)) client.close();
-    this.coordinators.clear();
+    for (const client of this.clients.values()) client.close();
+    this.clients.clear();
   }
 }
 
