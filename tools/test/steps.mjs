@@ -77,9 +77,11 @@ function unit(step, filters, { isComputing, timeoutMs }) {
   return step.jest('jest.config.cjs', args, { NODE_EXTRA_CA_CERTS: undefined });
 }
 
+/** Beside each other, with few threads each: every thread has to compile and optimise its world anew. */
 async function simulation(step) {
-  for (const args of SIMULATIONS)
-    await step.program(`simulator ${args.join(' ')}`, relative(ROOT, appMain('simulator')), args);
+  const main = relative(ROOT, appMain('simulator'));
+  const jobs = ['--jobs', String(Math.ceil(availableParallelism() / SIMULATIONS.length))];
+  await Promise.all(SIMULATIONS.map((args) => step.program(`simulator ${args.join(' ')}`, main, [...args, ...jobs])));
 }
 
 async function integration(step, filters) {

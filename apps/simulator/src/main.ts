@@ -58,7 +58,7 @@ async function campaign(world: World, options: SimulatorArguments): Promise<numb
   const broken = restricted ? [] : await runRegressions(world);
   for (const line of broken) process.stderr.write(`${line}\n`);
   const simulators =
-    jobs === 1 || runs === 1
+    runs === 1
       ? simulateHere(world, overrides)
       : simulateInThreads({ jobs: Math.min(jobs, runs), file: __filename, world: world.name, overrides });
   const startedMs = performance.now();
