@@ -7,15 +7,21 @@ const ROUNDS = 3;
 describe('cluster (3 coordinators) under load whose leader is lost again and again', () => {
   let cluster: LocalCluster;
 
-  beforeEach(async () => {
+  beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
   });
 
+  // A test that fails must leave a whole cluster to the next one.
   afterEach(async () => {
     LoadUnderTest.abortAll();
-    for (const process of cluster.processes.values()) process.kill('SIGCONT');
-    await cluster.stop();
+    for (const [id, process] of cluster.processes) {
+      if (process.isRunning) process.kill('SIGCONT');
+      else await cluster.startCoordinator(id);
+    }
+    await cluster.allWell();
   });
+
+  afterAll(() => cluster.stop());
 
   it('killed by SIGKILL and restarted: nothing acknowledged is lost, nothing runs twice, no read is stale', async () => {
     const load = await LoadUnderTest.start(cluster);
@@ -52,7 +58,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
     let network: NamespaceNetwork;
     let cluster: LocalCluster;
 
-    beforeEach(async () => {
+    beforeAll(async () => {
       network = await NamespaceNetwork.open(3);
       cluster = await LocalCluster.start({ coordinators: 3, agents: 0, network });
     });
@@ -60,8 +66,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
     afterEach(async () => {
       LoadUnderTest.abortAll();
       network.healAll();
-      await cluster.stop();
+      await cluster.allWell();
     });
+
+    afterAll(() => cluster.stop());
 
     it('the leader cut off from its peers, then from all: another one leads, and none of its own reads is stale', async () => {
       const load = await LoadUnderTest.start(cluster);
