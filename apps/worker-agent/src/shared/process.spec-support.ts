@@ -45,8 +45,6 @@ export function bundleEntry(entry: string, folder: string, name: string): string
       '--target=node20',
       `--outfile=${file}`,
       '--external:lmdb',
-      '--external:@grpc/grpc-js',
-      '--external:@grpc/proto-loader',
       '--external:@grpc/reflection',
       '--external:grpc-health-check',
       '--log-level=error',
