@@ -110,6 +110,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       '--noEmit',
       '--skipLibCheck',
       'false',
+      '--skipDefaultLibCheck',
       '--preserveSymlinks',
     ];
     const target = ['--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
