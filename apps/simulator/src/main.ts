@@ -80,7 +80,8 @@ async function campaign(world: World, options: SimulatorArguments): Promise<numb
   );
   await simulators.close();
   process.stdout.write(formatReport(report, world));
-  process.stdout.write(`took ${((performance.now() - startedMs) / 1_000).toFixed(0)} s with ${simulators.jobs} jobs\n`);
+  const seconds = ((performance.now() - startedMs) / 1_000).toFixed(0);
+  process.stdout.write(`${world.name} took ${seconds} s with --jobs ${simulators.jobs}\n`);
   if (options.jsonFile !== undefined) writeFile(options.jsonFile, `${JSON.stringify(report, undefined, 2)}\n`);
   if (options.markdownFile !== undefined) writeFile(options.markdownFile, formatMarkdown(report, world));
   return report.passed && broken.length === 0 ? 0 : 1;

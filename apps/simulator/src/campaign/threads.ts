@@ -96,7 +96,9 @@ class Thread {
     const { file, world, overrides } = options;
     this.worker = new Worker(file, { workerData: { world, overrides } satisfies ThreadData });
     this.worker.on('message', (report: RunReport) => this.finish(report, false));
-    this.worker.on('error', (error) => this.lose(error instanceof Error ? error.message : String(error)));
+    this.worker.on('error', (error) =>
+      this.lose(error instanceof Error ? (error.stack ?? error.message) : String(error)),
+    );
     this.worker.on('exit', (code) => this.lose(`its thread ended with ${code}`));
   }
 
