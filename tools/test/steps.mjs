@@ -6,12 +6,15 @@ import { ROOT, projects } from '../lib/workspace.mjs';
 import { findPython } from '../python.mjs';
 import { OPTIMISE_LESS } from './step.mjs';
 
+/** Of each simulation. They run beside each other, with few threads: every thread has to compile and optimise its world anew. */
+const THREADS = Math.ceil(availableParallelism() / 3);
 /** From 200 runs on a campaign must have reached every event; more runs are `npm run sim`. */
 const SIMULATIONS = [
-  ['--runs', '200', '--seed', '1'],
-  ['--world', 'scheduler', '--runs', '9', '--seed', '1'],
+  // Two threads at least: a seed that is repeated must give the same digest in another thread too.
+  ['--runs', '200', '--seed', '1', '--jobs', String(Math.max(2, THREADS))],
+  ['--world', 'scheduler', '--runs', '9', '--seed', '1', '--jobs', String(THREADS)],
   // Drained, kept and drained in a hurry.
-  ['--world', 'rolling-restart', '--runs', '3', '--seed', '21'],
+  ['--world', 'rolling-restart', '--runs', '3', '--seed', '21', '--jobs', String(THREADS)],
 ];
 /**
  * Spec files of e2e that say how long something takes at most: no other of them runs beside them. Each of the others has whole clusters, and
@@ -77,11 +80,9 @@ function unit(step, filters, { isComputing, timeoutMs }) {
   return step.jest('jest.config.cjs', args, { NODE_EXTRA_CA_CERTS: undefined });
 }
 
-/** Beside each other, with few threads each: every thread has to compile and optimise its world anew. */
 async function simulation(step) {
   const main = relative(ROOT, appMain('simulator'));
-  const jobs = ['--jobs', String(Math.ceil(availableParallelism() / SIMULATIONS.length))];
-  await Promise.all(SIMULATIONS.map((args) => step.program(`simulator ${args.join(' ')}`, main, [...args, ...jobs])));
+  await Promise.all(SIMULATIONS.map((args) => step.program(`simulator ${args.join(' ')}`, main, args)));
 }
 
 async function integration(step, filters) {
