@@ -25,10 +25,9 @@ const FIRST = [
 ];
 const THEN = [
   { steps: ['unit', 'integration'], niceness: 0 },
-  { steps: ['mutants'], niceness: 0 },
-  // `simulation` is the last: it has no limit by the clock, and takes all processors when the others have ended.
+  // Those with several threads come first: the tests of `integration` that run alone leave more than a processor free.
   {
-    steps: ['workspace', 'proto', 'format', 'unit-computing', 'typecheck', 'docs', 'lint', 'simulation'],
+    steps: ['workspace', 'proto', 'format', 'unit-computing', 'simulation', 'typecheck', 'docs', 'lint', 'mutants'],
     niceness: 10,
   },
 ];
