@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { silentLogger, systemClock, systemTimers } from '@synod/observability';
@@ -168,7 +168,27 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     expect(String(reading.next(3)?.data)).toBe('all');
     renameSync(output.root, `${dirname(output.root)}/removed`);
     expect(() => partsOf(reading)).toThrow('gone');
+    expect(() => partsOf(output.reading({ stdoutPosition: '3' }))).toThrow('gone');
     expect(output.reading().next(3)).toBeUndefined();
+  });
+
+  test('a reader may pass over bytes that are not printed yet, also before the attempt has a directory', async () => {
+    const output = new TestOutput();
+    const reading = output.reading({ stdoutPosition: '4' });
+    rmdirSync(output.root);
+    expect(partsOf(reading)).toEqual([]);
+    mkdirSync(output.root);
+    expect(partsOf(reading)).toEqual([]);
+    await output.write('stdout', '0123456789');
+    await output.end();
+    expect(partsOf(reading)).toEqual(['out 456789']);
+  });
+
+  test('a reader may pass over bytes that were never printed, and gets the other stream', async () => {
+    const output = new TestOutput();
+    await output.write('stderr', 'only this');
+    await output.end();
+    expect(partsOf(output.reading({ stdoutPosition: '4' }))).toEqual(['err only this']);
   });
 });
 

@@ -52,4 +52,11 @@ describe('the last lines of an output', () => {
     expect([cli.io.stdout.text, cli.io.stderr.text]).toEqual(['b\nc\n', '']);
     expect(cli.cluster.logsAsked.at(-1)).toMatchObject({ attempt: 1, stdoutPosition: '6', stderrPosition: '2' });
   });
+
+  it('are followed from the position that was given for a stream of which nothing came', async () => {
+    cli.cluster.fate = { attempt: { state: 'ATTEMPT_STATE_SUCCEEDED' }, output: [output('STDERR', 0, 'e\n')] };
+    await cli.run('submit', '--', 'true');
+    await expect(cli.run('logs', '-fn', '2', '--stdout-position', '4', 'j1')).resolves.toBe(0);
+    expect(cli.cluster.logsAsked.at(-1)).toMatchObject({ stdoutPosition: '4', stderrPosition: '2' });
+  });
 });

@@ -11,14 +11,14 @@ export async function* lastLines(
   wanted: (stream: LogChunk['stream']) => boolean,
 ): AsyncGenerator<LogChunk, void, undefined> {
   const kept = new LastLines(count);
-  let reached: LogOptions = {};
+  let reached = options;
   for await (const chunk of client.logs(jobId, { ...options, follow: false })) {
     const positions = { ...reached.positions, [chunk.stream]: chunk.position + chunk.data.length };
-    reached = { fromAttempt: chunk.attempt, positions };
+    reached = { ...options, fromAttempt: chunk.attempt, positions };
     if (wanted(chunk.stream)) kept.add(chunk);
   }
   yield* kept.take();
-  if (options.follow === true) yield* client.logs(jobId, { ...options, ...reached });
+  if (options.follow === true) yield* client.logs(jobId, reached);
 }
 
 /** Holds no more than it takes to have the last lines, of all streams together. */

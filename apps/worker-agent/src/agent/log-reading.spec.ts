@@ -85,8 +85,8 @@ describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
     const made = pusherOf('short', 'all of it\n');
     made.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, door.address);
-    // It looks once before it reads what there is, once for the order of the streams, and once to find that nothing is left.
-    await eventually('all was read and written', () => made.looks === 3 && door.standing.size === 1);
+    // Pusher and reading look once each for what there is, and once each to find that nothing is left.
+    await eventually('all was read and written', () => made.looks === 4 && door.standing.size === 1);
     expect(coordinator.logs).toEqual([]);
     door.open();
     await eventually('the log arrives and ends', () => coordinator.logsOver === 1);

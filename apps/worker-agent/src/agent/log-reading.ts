@@ -1,4 +1,4 @@
-import { watch, type FSWatcher } from 'node:fs';
+import { existsSync, watch, type FSWatcher } from 'node:fs';
 import { join } from 'node:path';
 import type { Timers } from '@synod/base';
 import type { LogReading } from '@synod/rpc';
@@ -58,16 +58,20 @@ export class FileLogReading implements LogReading {
     return this.modules.isActive(this.#key);
   }
 
+  /** @throws when the attempt's directory was removed, and the reader has had a part of its output */
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined {
+    const isActive = this.isActive();
     this.#hold?.readsOn({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
     const [hasStdout, hasStderr] = [this.#stdout.fill(), this.#stderr.fill()];
     if (!hasStdout && !hasStderr) {
+      const hasPart = this.#stdout.reached + this.#stderr.reached > 0;
+      if (hasPart && !isActive && !existsSync(this.#root)) throw new Error('the rest of the output is gone');
       this.#hold?.hasAll();
       return undefined;
     }
     const isStdout = hasStdout && (!hasStderr || this.#isStdoutFirst());
     const [next, other] = isStdout ? [this.#stdout, this.#stderr] : [this.#stderr, this.#stdout];
-    const mayGrow = this.#follow && this.isActive();
+    const mayGrow = this.#follow && isActive;
     if (other.isEmpty && mayGrow && !next.isNextAfter(other)) {
       // What had arrived before it is about to be written, or just was.
       if (other.fill()) return this.next(maxBytes);

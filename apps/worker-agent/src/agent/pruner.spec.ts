@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger, Timers } from '@synod/base';
 import { attemptDirectory, dataDirectory, writeJsonFile } from '../shared/data-directory.js';
 import { lendWorkDirectory } from '../shared/work-directory.js';
@@ -68,6 +69,21 @@ describe('pruning attempts', () => {
     attempt('b.1', 20, 5_000);
     attempt('c.1', 30, 100);
     expect(await left(10, 2_000)).toEqual(['c.1']);
+  });
+
+  test('a directory is whole for as long as it can be found', async () => {
+    attempt('a.1', 10, 0);
+    const files = attemptDirectory(dataDirectory(root), 'a.1');
+    const seen = new Set<string>();
+    const pruning = { isDone: false };
+    const pruned = left(0, 0).finally(() => (pruning.isDone = true));
+    do {
+      await turnOfEventLoop();
+      if (existsSync(files.endedFile)) seen.add('whole');
+      else seen.add(existsSync(files.root) ? 'in part' : 'gone');
+    } while (!pruning.isDone);
+    expect(await pruned).toEqual([]);
+    expect([...seen]).not.toContain('in part');
   });
 
   test('one that is held stays, whatever its age', async () => {

@@ -1,4 +1,4 @@
-import { readdir, rm, stat } from 'node:fs/promises';
+import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { attemptDirectory, type DataDirectory } from '../shared/data-directory.js';
@@ -82,11 +82,21 @@ export class Pruner {
       if (index < this.options.maxCount && bytes <= this.options.maxBytes) continue;
       const files = attemptDirectory(this.modules.directory, it.key);
       if (heldFrom(files.root, hostClock.wallMs()) !== undefined) continue;
-      for (const path of [outsideDirectory(files), files.root]) {
-        if (path !== undefined) await rm(path, { recursive: true, force: true });
-      }
+      const outside = outsideDirectory(files);
+      if (outside !== undefined) await rm(outside, { recursive: true, force: true });
+      await removeAtOnce(files.root);
     }
   }
+}
+
+/**
+ * Renames it first, so that no reader takes half an output for all of it. What a crash leaves under the new name is pruned like an
+ * attempt. A disk that has no room for a new name has the directory removed where it is.
+ */
+async function removeAtOnce(directory: string): Promise<void> {
+  const aside = `${directory}.removed`;
+  await rename(directory, aside).catch(() => undefined);
+  for (const path of [aside, directory]) await rm(path, { recursive: true, force: true });
 }
 
 async function bytesIn(directory: string): Promise<number> {

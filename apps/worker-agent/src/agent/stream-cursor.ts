@@ -1,5 +1,5 @@
 import { readTimes, type LogTime } from '../shared/log-times.js';
-import { listSegments, readStream } from '../shared/segments.js';
+import { readStream } from '../shared/segments.js';
 
 /** Read ahead at a time; a piece with more times than these is read in parts. */
 const PIECE_BYTES = 256 * 1024;
@@ -35,15 +35,12 @@ export class StreamCursor {
     this.#position = position;
   }
 
-  /** False when there is nothing at this place, or nothing yet. @throws when its files were removed */
+  /** False when there is nothing at this place, or nothing yet. */
   fill(): boolean {
     if (this.#data.length > 0) return true;
     if (this.#position >= this.end) return false;
     const { position, data } = readStream(this.base, this.#position, PIECE_BYTES);
-    if (data.length === 0) {
-      if (this.#position > 0 && listSegments(this.base).length === 0) throw new Error('the rest of the output is gone');
-      return false;
-    }
+    if (data.length === 0) return false;
     const { times, endPosition = position + data.length } = readTimes(this.base, position, data.length, MAX_TIMES);
     this.#truncated = position > this.#position;
     this.#position = position;
