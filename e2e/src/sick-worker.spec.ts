@@ -29,7 +29,8 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
   let load: SteadyLoad | undefined;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.create({ coordinators: 3, agents: 3 });
+    const argsOf = (id: string) => (id === 'w3' ? ['--labels', 'disk=small'] : []);
+    cluster = await LocalCluster.create({ coordinators: 3, agents: 3, argsOf });
     disk = SmallDisk.mount(cluster.dataOf('w3'), DISK_MIB);
     await cluster.startAll();
   });
@@ -103,4 +104,19 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     },
     120_000 + 2 * SICK_MS,
   );
+
+  (noMount === undefined ? it : it.skip)('a disk fills while a job prints: the status says so, and why', async () => {
+    const fill = `cat /dev/zero > ${join(disk.directory, 'filler')} 2> /dev/null`;
+    const script = `echo first; until [ -s ../stdout.0 ]; do sleep 0.05; done; ${fill}; seq 100000`;
+    const run = await cluster.cli(['run', '--worker-label', 'disk=small', '--', 'sh', '-c', script]);
+    disk.leaveFree(DISK_MIB * 2 ** 20);
+    expect(run.status).toBe(1);
+    expect(run.stdout).toMatch(/^first\n/);
+    expect(run.stderr).toContain('output before byte 588901 of stdout is no longer kept');
+    const jobId = /job (\w+): a part of its stdout is lost \(ENOSPC/.exec(run.stderr)?.[1] ?? run.stderr;
+    const { state, attempts } = await cluster.client.get(jobId);
+    expect([state, attempts.length]).toEqual(['succeeded', 1]);
+    expect(Buffer.from(attempts[0]?.stdoutTail ?? []).toString()).toMatch(/\n100000\n$/);
+    expect((await cluster.client.lines(jobId, { limit: 1 })).lines).toMatchObject([{ text: 'first' }]);
+  });
 });

@@ -42,10 +42,12 @@ function outcomeOf(job: Job): JobOutcome {
   return { status: EXIT.failure, line: `job ${job.jobId} ${how}${why}` };
 }
 
-/** The status to exit with; what it doesn't tell goes to stderr. */
-export function tellOutcome(session: Pick<CliSession, 'note'>, job: Job): number {
+/** The status to exit with; what it doesn't tell goes to stderr. Where the reader `missesOutput`, the worker's message may say why. */
+export function tellOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
   const { status, line } = outcomeOf(job);
+  const message = job.attempts.at(-1)?.message ?? '';
   if (line !== undefined) session.note(line);
+  else if (missesOutput && message !== '') session.note(`job ${job.jobId}: ${message}`);
   return status;
 }
 

@@ -1,14 +1,15 @@
-import { appendFileSync, mkdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, renameSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { silentLogger, systemClock, systemTimers } from '@synod/observability';
 import type { WireTailLogs } from '@synod/wire';
 import { FileLogReading } from './agent/log-reading.js';
 import { keepOutput } from './guard/output-file.js';
+import { SegmentWriter } from './guard/segment-writer.js';
 import { attemptDirectory, attemptKey, dataDirectory } from './shared/data-directory.js';
 import { encodeTime, timesPath } from './shared/log-times.js';
 import { cleanUp, eventually, temporaryFolder } from './shared/process.spec-support.js';
-import { segmentPath } from './shared/segments.js';
+import { listSegments, segmentPath, streamEnd } from './shared/segments.js';
 
 type Name = 'stdout' | 'stderr';
 
@@ -20,6 +21,7 @@ class TestOutput {
   passTime = (): void => undefined;
   readonly directory = dataDirectory(temporaryFolder());
   readonly root = attemptDirectory(this.directory, attemptKey('j', 1)).root;
+  readonly stdout = `${this.root}/stdout`;
   readonly sources = { stdout: new PassThrough(), stderr: new PassThrough() };
   readonly files;
   isActive = true;
@@ -242,5 +244,85 @@ describe('output above what is kept', () => {
     for (const file of held.files) file.finish();
     await held.end();
     reading.close();
+  });
+});
+
+describe('output that the disk refuses', () => {
+  /** A segment has 8 bytes. */
+  const KEPT_BYTES = 64;
+
+  /** Writes to stdout where a segment begins, and has the disk refuse it. */
+  async function lose(output: TestOutput, position: number, text: string): Promise<void> {
+    symlinkSync('/dev/full', segmentPath(output.stdout, position));
+    await output.write('stdout', text);
+    await eventually('it is lost', () => segmentsOf(output).at(-1) === position + text.length);
+  }
+
+  async function keep(output: TestOutput, position: number, text: string): Promise<void> {
+    await output.write('stdout', text);
+    await eventually('it is written', () => streamEnd(output.stdout) === position + text.length);
+  }
+
+  const segmentsOf = (output: TestOutput): number[] => listSegments(output.stdout).map(({ position }) => position);
+
+  function placedParts(reading: FileLogReading): string[] {
+    const parts: string[] = [];
+    for (let part = reading.next(100); part !== undefined; part = reading.next(100)) {
+      parts.push(`${part.truncated === true ? 'gap, ' : ''}${String(part.position)}:${String(part.data)}`);
+    }
+    return parts;
+  }
+
+  test('leaves a gap that readers are told of; what comes later is kept at its true position', async () => {
+    const output = new TestOutput(KEPT_BYTES);
+    const live = output.reading();
+    await keep(output, 0, '01234567');
+    await lose(output, 8, 'lost');
+    expect(placedParts(live)).toEqual(['0:01234567']);
+    await keep(output, 12, 'more');
+    expect(placedParts(live)).toEqual(['gap, 12:more']);
+    await output.end();
+    expect(placedParts(live)).toEqual([]);
+    expect(placedParts(output.reading({ stdoutPosition: '9' }))).toEqual(['gap, 12:more']);
+    expect(segmentsOf(output)).toEqual([0, 12]);
+    const [stdout, stderr] = output.files.map(({ loss }) => loss);
+    expect(stdout?.cause).toMatch(/ENOSPC: no space left on device$/);
+    expect([String(stdout?.tail), stderr]).toEqual(['01234567lostmore', undefined]);
+  });
+
+  test('at the end is a part without data, once the attempt has ended; who wants only the ends gets the last that is kept', async () => {
+    const output = new TestOutput(KEPT_BYTES);
+    const live = output.reading();
+    await keep(output, 0, '01234567');
+    await lose(output, 8, 'x'.repeat(1_000_000));
+    expect(placedParts(live)).toEqual(['0:01234567']);
+    await output.end();
+    expect(placedParts(live)).toEqual(['gap, 1000008:']);
+    expect(placedParts(output.reading({ stdoutPosition: '1000008' }))).toEqual([]);
+    expect(placedParts(output.reading({ endsOnly: true }))).toEqual(['0:01234567']);
+    expect(output.files[0]?.loss?.tail).toEqual(Buffer.alloc(4_096, 'x'));
+  });
+
+  test('is marked at the end when no file could be made before', async () => {
+    const output = new TestOutput(KEPT_BYTES);
+    const inTheWay = [0, 4].map((position) => timesPath(output.stdout, position));
+    for (const path of inTheWay) mkdirSync(path);
+    await output.write('stdout', 'lost');
+    await eventually('it is lost', () => output.files[0]?.loss);
+    expect(segmentsOf(output)).toEqual([]);
+    for (const path of inTheWay) rmdirSync(path);
+    await output.end();
+    expect(placedParts(output.reading())).toEqual(['gap, 4:']);
+  });
+
+  test('again and again makes many short segments, which count by their bytes against what is kept', async () => {
+    const writer = new SegmentWriter(`${temporaryFolder()}/stdout`, 1_024);
+    const arrived = [{ data: Buffer.alloc(64), atMs: 1, otherPosition: 0 }];
+    for (let round = 0; round < 16; round += 1) {
+      await writer.append(arrived, () => Promise.resolve());
+      await expect(writer.append(arrived, () => Promise.reject(new Error('no room')))).rejects.toThrow('no room');
+    }
+    await writer.close();
+    expect([listSegments(writer.base).length, writer.closedSegments]).toEqual([17, 1]);
   });
 });

@@ -45,6 +45,13 @@ describe('reached output', () => {
     expect(reached.isComplete(jobWith(tail))).toBe(complete);
   });
 
+  it.each(['', 'z'])('behind a gap only %j, which came after it, is compared with the tail', (after) => {
+    const reached = new ReachedOutput(0);
+    reached.take(message(0, 'ab'));
+    expect(reached.take({ ...message(5, after), truncated: true })).toMatchObject({ position: 5, truncated: true });
+    expect(reached.isComplete(jobWith(`abcde${after}`))).toBe(true);
+  });
+
   it('of a lost attempt nothing is missing', () => {
     expect(new ReachedOutput(1).isComplete(jobWith('abc', 'lost'))).toBe(true);
   });

@@ -56,7 +56,7 @@ export class ReachedOutput {
     times: readonly LogTime[] = [],
   ): LogChunk {
     this.positions[stream] = position + data.length;
-    const last = data.length >= KEPT_BYTES ? data : Buffer.concat([this.lastBytes[stream], data]);
+    const last = truncated || data.length >= KEPT_BYTES ? data : Buffer.concat([this.lastBytes[stream], data]);
     // A copy: a view would keep the whole message alive.
     this.lastBytes[stream] = Buffer.from(last.subarray(-KEPT_BYTES));
     return { attempt: this.attempt, stream, position, data, truncated, times };

@@ -393,7 +393,7 @@ export interface LogChunk {
   /** Position of the first byte of `data` in this stream of this attempt. */
   readonly position: number;
   readonly data: Uint8Array;
-  /** True when bytes before `position` are gone. */
+  /** True when bytes before `position` are gone. Where that is the end of the stream, `data` is empty. */
   readonly truncated: boolean;
   /**
    * When parts of `data` arrived at the worker, by rising position: each holds from its position to the next one's. The first may

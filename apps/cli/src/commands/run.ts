@@ -117,7 +117,7 @@ class JobRun {
       );
       return EXIT.interrupted;
     }
-    const status = tellOutcome(this.session, job);
+    const status = tellOutcome(this.session, job, this.isIncomplete);
     return status === EXIT.ok && this.isIncomplete ? EXIT.failure : status;
   }
 

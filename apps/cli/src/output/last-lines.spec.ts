@@ -36,6 +36,13 @@ describe('the last lines of an output', () => {
     },
   );
 
+  it('are not one fewer where the end is lost', () => {
+    const last = new LastLines(2);
+    for (const chunk of pieces('a\nb\nc\n', 6)) last.add(chunk);
+    last.add({ attempt: 1, stream: 'stdout', position: 99, data: Buffer.alloc(0), truncated: true, times: [] });
+    expect([...last.take()]).toMatchObject([{ data: Buffer.from('b\nc\n') }, { truncated: true }]);
+  });
+
   const cli = useCli();
 
   it('are those of the streams asked for, and following goes on behind them', async () => {

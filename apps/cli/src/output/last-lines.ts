@@ -43,7 +43,7 @@ export class LastLines {
   }
 
   *take(): Generator<LogChunk, void, undefined> {
-    const isLastOpen = this.chunks.at(-1)?.data.at(-1) !== NEWLINE;
+    const isLastOpen = this.chunks.findLast(({ data }) => data.length > 0)?.data.at(-1) !== NEWLINE;
     let tooMany = Math.max(0, this.ends + (isLastOpen ? 1 : 0) - this.count);
     for (const chunk of this.chunks) {
       const from = behindLines(chunk.data, tooMany);

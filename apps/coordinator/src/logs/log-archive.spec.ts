@@ -67,6 +67,15 @@ describe('log archive', () => {
     expect(chunks).toMatchObject(put);
   });
 
+  it('keeps the word that the end of a stream is lost, for all who are not behind that', async () => {
+    const writer = archive.writer('j1', 1);
+    const gap = { ...chunk(9, Buffer.alloc(0)), truncated: true };
+    for (const it of [chunk(0, Buffer.from('out')), gap]) await writer.add(it);
+    await writer.flush(true);
+    expect((await read('j1', { stdout: 3, stderr: 0 })).chunks).toMatchObject([gap]);
+    expect((await read('j1', { stdout: 9, stderr: 0 })).chunks).toEqual([]);
+  });
+
   it('goes on at any position of a log of many pieces', async () => {
     const bytes = 3 * PIECE_BYTES + 1_000;
     expect(await keep('j1', bytes)).toBe(true);

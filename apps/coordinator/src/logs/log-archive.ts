@@ -93,7 +93,8 @@ export class LogArchive {
         const stream = streamOf(chunk);
         const position = Number(chunk.position);
         const seen = Math.max(0, reached[stream] - position);
-        if (seen >= chunk.data.length) continue;
+        // A chunk without data is news, too, when it tells of a gap.
+        if (position + chunk.data.length <= reached[stream]) continue;
         reached[stream] = position + chunk.data.length;
         const rest = { ...chunk, position: String(position + seen), data: chunk.data.subarray(seen) };
         yield seen === 0 ? chunk : { ...rest, truncated: false };

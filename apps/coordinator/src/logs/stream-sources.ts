@@ -20,6 +20,8 @@ class Gathered {
 
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
     const [position, data] = [Number(at ?? 0), Buffer.from((bytes ?? []) as Uint8Array)];
+    // A gap at the end hides nothing.
+    if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
     this.isLastPart ||= position === 0 && truncated === true;
     this.pieces.push({

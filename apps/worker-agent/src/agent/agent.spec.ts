@@ -227,6 +227,25 @@ describe('logs', () => {
     await stop(agent);
   });
 
+  test('what the disk refuses: the reader is told, and the report has the cause and the last words', async () => {
+    const only = await startCoordinator();
+    const { agent, session } = await startUsable([only]);
+    session.assign('unheard', 1, 'ln -s /dev/full ../stderr.0; echo fine; echo last words >&2; exit 3');
+    const { end } = await only.ended('unheard');
+    expect(end).toMatchObject({
+      exitCode: 3,
+      message: 'exit status 3; a part of its stderr is lost (ENOSPC: no space left on device)',
+      stdoutTail: Buffer.from('fine\n'),
+      stderrTail: Buffer.from('last words\n'),
+    });
+    session.send({ tailLogs: { tailId: 't1', jobId: 'unheard', attempt: 1 } });
+    await eventually('the tail ends', () => only.logsOver === 1);
+    expect(only.logs.filter(({ chunk }) => chunk?.truncated)).toMatchObject([
+      { chunk: { stream: 'LOG_STREAM_STDERR', position: '11', data: Buffer.alloc(0) } },
+    ]);
+    await stop(agent);
+  });
+
   test('a job that prints 1 GB harms nobody: memory and disk stay bounded, other logs flow, positions stay true', async () => {
     const only = await startCoordinator();
     const outputBytes = 8 * 2 ** 20;

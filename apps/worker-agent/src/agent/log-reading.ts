@@ -62,7 +62,7 @@ export class FileLogReading implements LogReading {
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined {
     const isActive = this.isActive();
     this.#hold?.readsOn({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
-    const [hasStdout, hasStderr] = [this.#stdout.fill(), this.#stderr.fill()];
+    const [hasStdout, hasStderr] = [this.#stdout.fill(!isActive), this.#stderr.fill(!isActive)];
     if (!hasStdout && !hasStderr) {
       const hasPart = this.#stdout.reached + this.#stderr.reached > 0;
       if (hasPart && !isActive && !existsSync(this.#root)) throw new Error('the rest of the output is gone');
@@ -74,7 +74,7 @@ export class FileLogReading implements LogReading {
     const mayGrow = this.#follow && isActive;
     if (other.isEmpty && mayGrow && !next.isNextAfter(other)) {
       // What had arrived before it is about to be written, or just was.
-      if (other.fill()) return this.next(maxBytes);
+      if (other.fill(false)) return this.next(maxBytes);
       if (!this.#isTurnOver()) return undefined;
     }
     this.#endTurn();

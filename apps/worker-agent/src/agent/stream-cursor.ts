@@ -11,7 +11,7 @@ const NOTHING = Buffer.alloc(0);
 export interface StreamPart {
   readonly position: number;
   readonly data: Buffer;
-  /** Bytes before it were dropped. */
+  /** Bytes before it were dropped or lost. */
   readonly truncated: boolean;
   readonly times: readonly LogTime[];
 }
@@ -35,12 +35,12 @@ export class StreamCursor {
     this.#position = position;
   }
 
-  /** False when there is nothing at this place, or nothing yet. */
-  fill(): boolean {
-    if (this.#data.length > 0) return true;
+  /** False when there is nothing at this place, or nothing yet. When the stream `hasEnded` in a gap, that is a part without data. */
+  fill(hasEnded: boolean): boolean {
+    if (!this.isEmpty) return true;
     if (this.#position >= this.end) return false;
     const { position, data } = readStream(this.base, this.#position, PIECE_BYTES);
-    if (data.length === 0) return false;
+    if (data.length === 0 && !(hasEnded && position > this.#position)) return false;
     const { times, endPosition = position + data.length } = readTimes(this.base, position, data.length, MAX_TIMES);
     this.#truncated = position > this.#position;
     this.#position = position;
@@ -86,7 +86,7 @@ export class StreamCursor {
   }
 
   get isEmpty(): boolean {
-    return this.#data.length === 0;
+    return this.#data.length === 0 && !this.#truncated;
   }
 }
 

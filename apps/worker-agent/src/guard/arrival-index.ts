@@ -41,7 +41,7 @@ export class ArrivalIndex {
       }
       partPosition += data.length;
     }
-    if (records.length > 0) await this.file.write(Buffer.concat(records));
+    if (records.length > 0) await this.file.writeFile(Buffer.concat(records));
   }
 
   close(): Promise<void> {

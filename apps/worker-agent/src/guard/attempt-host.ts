@@ -8,7 +8,7 @@ import { processIdentity, signalGroup, type ProcessIdentity } from '../shared/pr
 import type { Cgroups, Containment } from './cgroups.js';
 import type { FifoPool } from './fifo-pool.js';
 import { launch, type Launched, type LaunchRefused } from './launch.js';
-import { keepOutput, type OutputLimits } from './output-file.js';
+import { keepOutput, type OutputLimits, type OutputLoss } from './output-file.js';
 import type { LeftResult } from './result-files.js';
 
 /** Signals to process groups, and who of an attempt lives. Zombies don't. */
@@ -42,6 +42,8 @@ export interface KeptOutput {
   finish(): void;
   /** Resolves when all is in the files. */
   readonly closed: Promise<void>;
+  /** There when the disk has refused a part. */
+  readonly loss?: OutputLoss | undefined;
 }
 
 /** All that an attempt needs of the host below it: processes, their output, and files that outlive the guard. */

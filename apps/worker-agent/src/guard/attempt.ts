@@ -14,6 +14,7 @@ import { AttemptProcesses } from './attempt-processes.js';
 import type { Containment } from './cgroups.js';
 import type { AttemptListener, GuardedWork } from './guarded-work.js';
 import type { LaunchRefused } from './launch.js';
+import type { OutputLoss } from './output-file.js';
 import type { LeftResult } from './result-files.js';
 
 export interface AttemptModules {
@@ -46,6 +47,17 @@ function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   return ending.outcome === 'succeeded'
     ? { ...ending, outcome: 'failed', exitCode: null, message: left.problem }
     : ending;
+}
+
+/** The outcome stays that of the command: it has done its work, and must not do it again for the sake of its output. */
+function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
+  if (losses.length === 0) return ending;
+  const told = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
+  return {
+    ...ending,
+    message: [ending.message, ...told].filter((part) => part !== '').join('; '),
+    tails: Object.fromEntries(losses.map(({ stream, tail }) => [stream, tail.toString('base64')])),
+  };
 }
 
 /**
@@ -169,7 +181,8 @@ export class GuardedAttempt implements GuardedWork {
     await Promise.all(outputs.map((output) => output.closed));
     const finishedAtMs = this.modules.clock.wallMs();
     await this.#explanation(how);
-    return withResult(this.#ended(how, finishedAtMs), left);
+    const losses = outputs.flatMap(({ loss }) => loss ?? []);
+    return withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
   }
 
   /**

@@ -1,14 +1,13 @@
-import { open, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { assert, type CancelTimer, type Clock, type Logger, type Timers } from '@synod/base';
-import { timesPath } from '../shared/log-times.js';
+import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import { TAIL_BYTES } from '../shared/attempt-report.js';
 import { heldFrom } from '../shared/output-holds.js';
 import { messageOf } from '../shared/platform.js';
-import { segmentPath } from '../shared/segments.js';
-import { ArrivalIndex, type Arrived } from './arrival-index.js';
+import type { Arrived } from './arrival-index.js';
 import { Masker } from './masker.js';
 import { leaveToCat } from './pipe-heir.js';
+import { SegmentWriter } from './segment-writer.js';
 
 export interface OutputLimits {
   /** Of one stream on disk; the oldest segment goes when it is exceeded. */
@@ -21,6 +20,14 @@ export interface OutputModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
+}
+
+/** The disk has refused a part of a stream. */
+export interface OutputLoss {
+  readonly stream: 'stdout' | 'stderr';
+  readonly cause: string;
+  /** The last bytes of the stream, which its files may lack. */
+  readonly tail: Buffer;
 }
 
 /** A reader that wants all of the output may take so long from the attempt's start until it is there. */
@@ -41,8 +48,8 @@ const DRAIN_BYTES = 1024 * 1024;
 
 /**
  * One output stream of an attempt: from a pipe into bounded, rotated files. The names carry the position of their first
- * byte, so that a reader can go on by position; beside each lies when its bytes arrived. A disk that refuses to take more loses
- * output, but never stops the job.
+ * byte, so that a reader can go on by position; beside each lies when its bytes arrived. What the disk refuses is lost,
+ * and that is said; it never stops the job.
  */
 export class OutputFile {
   readonly #closed: Promise<void>;
@@ -50,17 +57,13 @@ export class OutputFile {
   #queue: Arrived[] = [];
   #queuedBytes = 0;
   #arrivedBytes = 0;
-  #position = 0;
-  #segments: number[] = [];
-  #handle: FileHandle | undefined;
-  #arrivals: ArrivalIndex | undefined;
+  #tail = Buffer.alloc(0);
+  readonly #writer: SegmentWriter;
   #writing = false;
-  #failed = false;
+  #lossCause: string | undefined;
   #atEnd = false;
   #finishing = false;
   readonly #openedAtMs: number;
-  /** Path without the position: `…/stdout`. */
-  readonly base: string;
   #idle: CancelTimer | undefined;
   #drained: { bytes: number; readonly sinceMs: number } | undefined;
 
@@ -75,7 +78,7 @@ export class OutputFile {
     readonly other: () => Pick<OutputFile, 'arrivedBytes'>,
     readonly masker: Masker,
   ) {
-    this.base = join(root, name);
+    this.#writer = new SegmentWriter(join(root, name), limits.segmentBytes);
     this.#openedAtMs = modules.clock.monotonicMs();
     this.#closed = new Promise((resolve) => (this.#resolveClosed = resolve));
     source.on('data', (chunk: Buffer) => this.#take(chunk));
@@ -89,9 +92,13 @@ export class OutputFile {
     });
   }
 
-  /** Of all that will be in the file. */
+  /** With those that are not written yet, or lost. */
   get arrivedBytes(): number {
     return this.#arrivedBytes;
+  }
+
+  get loss(): OutputLoss | undefined {
+    return this.#lossCause === undefined ? undefined : { stream: this.name, cause: this.#lossCause, tail: this.#tail };
   }
 
   /** Resolves when the pipe has ended and all is in the file. */
@@ -124,7 +131,8 @@ export class OutputFile {
   }
 
   #keep(chunk: Buffer): void {
-    if (this.#failed || chunk.length === 0) return;
+    if (chunk.length === 0) return;
+    this.#tail = Buffer.concat([this.#tail, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
     const otherPosition = this.other().arrivedBytes;
     this.#queue.push({ data: chunk, atMs: this.modules.clock.wallMs(), otherPosition });
     this.#arrivedBytes += chunk.length;
@@ -143,14 +151,17 @@ export class OutputFile {
     const batch = this.#queue;
     this.#queue = [];
     this.#queuedBytes = 0;
-    void this.#write(batch).then(
-      () => this.#written(),
-      (error: unknown) => {
-        this.#failed = true;
-        this.modules.log.error({ file: this.base, error: messageOf(error) }, 'output is lost from here on');
-        this.#written();
-      },
-    );
+    void this.#writer
+      .append(batch, () => this.#dropOldest())
+      .catch((error: unknown) => this.#lost(messageOf(error)))
+      .then(() => this.#written());
+  }
+
+  #lost(error: string): void {
+    if (this.#lossCause !== undefined) return;
+    this.modules.log.error({ file: this.#writer.base, error }, 'output is lost');
+    // Node names the system call and the path behind a comma.
+    this.#lossCause = error.replace(/, .*/s, '');
   }
 
   #written(): void {
@@ -159,44 +170,18 @@ export class OutputFile {
     this.#pump();
   }
 
-  async #write(arrived: readonly Arrived[]): Promise<void> {
-    const batch = arrived.map(({ data }) => data);
-    const bytes = batch.reduce((sum, it) => sum + it.length, 0);
-    const segment = this.#segments.at(-1);
-    if (segment === undefined || this.#position - segment >= this.limits.segmentBytes) await this.#rotate();
-    assert(this.#handle !== undefined, 'a segment is open while output is written');
-    // Before the bytes themselves, so that none that is read is taken for one that came earlier.
-    await this.#arrivals?.add(this.#position, arrived);
-    let { bytesWritten } = await this.#handle.writev(batch);
-    // Only a disk that is about to be full takes a part.
-    while (bytesWritten < bytes) {
-      bytesWritten += (await this.#handle.write(Buffer.concat(batch).subarray(bytesWritten))).bytesWritten;
-    }
-    this.#position += bytes;
-  }
-
-  async #rotate(): Promise<void> {
-    await this.#handle?.close();
-    await this.#arrivals?.close();
-    this.#arrivals = await ArrivalIndex.create(this.base, this.#position, this.limits.segmentBytes);
-    this.#handle = await open(segmentPath(this.base, this.#position), 'w', 0o600);
-    this.#segments.push(this.#position);
-    await this.#dropOldest(Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes)));
-  }
-
-  /** Until so many segments are left. The child waits meanwhile for a reader who wants all of its output. */
-  async #dropOldest(keep: number): Promise<void> {
-    while (this.#segments.length > keep) {
-      const [oldest = 0, end = 0] = this.#segments;
-      if (this.#segments.length <= 2 * keep && this.#isHeld(end)) {
+  /** Until no more is left than is kept. The child waits meanwhile for a reader who wants all of its output. */
+  async #dropOldest(): Promise<void> {
+    const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
+    const writer = this.#writer;
+    while (writer.closedSegments > keep - 1) {
+      if (writer.closedSegments < 2 * keep && this.#isHeld(writer.positionBehindOldest)) {
         // The end of an attempt waits for nobody: what is still in the pipe is kept besides.
         if (this.#finishing) return;
         await new Promise<void>((resolve) => this.modules.timers.after(HOLD_LOOK_MS, resolve));
-        continue;
+      } else {
+        await writer.dropOldest();
       }
-      this.#segments.shift();
-      await unlink(segmentPath(this.base, oldest));
-      await unlink(timesPath(this.base, oldest));
     }
   }
 
@@ -210,10 +195,7 @@ export class OutputFile {
 
   async #close(): Promise<void> {
     this.#writing = true;
-    await this.#handle?.close().catch(() => undefined);
-    await this.#arrivals?.close().catch(() => undefined);
-    this.#handle = undefined;
-    this.#arrivals = undefined;
+    await this.#writer.close();
     this.#resolveClosed();
   }
 }

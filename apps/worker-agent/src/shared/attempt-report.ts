@@ -4,7 +4,7 @@ import type { AttemptEnding } from './guard-protocol.js';
 import { readTail } from './segments.js';
 
 /** Of each stream, with the end of an attempt. */
-const TAIL_BYTES = 4_096;
+export const TAIL_BYTES = 4_096;
 
 /** Output tails as base64. */
 export interface Tails {
@@ -32,7 +32,8 @@ export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails):
     message: ending.message,
     result: ending.result ?? '',
     ...(ending.errorType === undefined ? {} : { errorType: ending.errorType }),
-    ...tails,
+    stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,
+    stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };
   return { ...ref, startedAtMs: ending.startedAtMs ?? undefined, finishedAtMs: ending.finishedAtMs, end };
 }

@@ -88,7 +88,7 @@ export interface StopOrder {
 
 export type EndOutcome = 'succeeded' | 'failed' | 'timedOut' | 'cancelled' | 'lost';
 
-/** How an attempt ended. When this is said, no process of its group lives and all its output is in its files. */
+/** How an attempt ended. When this is said, no process of its group lives and nothing more comes into its files. */
 export interface AttemptEnding {
   readonly outcome: EndOutcome;
   /** Null when a signal ended it or it never ran. */
@@ -103,6 +103,8 @@ export interface AttemptEnding {
   readonly result?: string;
   /** There when the host is to blame for a loss. */
   readonly errorType?: HostFault;
+  /** Base64 of the last bytes of each stream of which the disk has refused a part. */
+  readonly tails?: { readonly stdout?: string; readonly stderr?: string };
 }
 
 /** `notStarted`: the command surely never ran. `hostFailed`: it may have. */

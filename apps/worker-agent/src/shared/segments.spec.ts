@@ -40,6 +40,15 @@ describe('a stream in segments', () => {
     expect(readStream(join(folder, 'stderr'), 7, 10)).toEqual({ position: 7, data: Buffer.alloc(0) });
   });
 
+  test('a gap is passed over, in the middle and at the end', () => {
+    writeFileSync(segmentPath(base, 1500), '');
+    writeFileSync(segmentPath(base, 2000), 'later');
+    writeFileSync(segmentPath(base, 3000), '');
+    expect(read(1004)).toEqual([2000, 'later']);
+    expect(read(2005)).toEqual([3000, '']);
+    expect(readTail(base, 3).toString()).toBe('ter');
+  });
+
   test('a tail is the last bytes, across segments', () => {
     expect(readTail(base, 3).toString()).toBe('est');
     expect(readTail(base, 6).toString()).toBe('xxrest');

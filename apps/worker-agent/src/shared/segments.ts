@@ -36,23 +36,29 @@ export interface StreamPiece {
   readonly data: Buffer;
 }
 
-/** Up to `maxBytes` from `position` on; empty data: nothing there yet. */
+/** Up to `maxBytes` from `position` on; empty data: nothing there yet. What was dropped or lost is passed over, also at the end. */
 export function readStream(base: string, position: number, maxBytes: number): StreamPiece {
-  // A segment may be dropped between listing and reading; the next listing shows what is left.
-  for (;;) {
+  for (let from = position; ;) {
     const segments = listSegments(base);
-    const at = Math.max(position, segments[0]?.position ?? 0);
-    const segment = segments.findLast((it) => it.position <= at);
+    const at = Math.max(from, segments[0]?.position ?? 0);
+    const index = segments.findLastIndex((it) => it.position <= at);
+    const [segment, next] = [segments[index], segments[index + 1]];
     if (segment === undefined) return { position, data: Buffer.alloc(0) };
     const data = readAt(segment.path, at - segment.position, maxBytes);
-    if (data !== undefined) return { position: data.length === 0 ? position : at, data };
+    // It was dropped between listing and reading; the next listing shows what is left.
+    if (data === undefined) continue;
+    if (data.length > 0 || next === undefined) return { position: at, data };
+    from = next.position;
   }
 }
 
-/** Where a stream ends now. */
+/** Behind the last byte of a stream that is in its files now. */
 export function streamEnd(base: string): number {
-  const last = listSegments(base).at(-1);
-  return last === undefined ? 0 : last.position + (sizeOf(last.path) ?? 0);
+  for (const { path, position } of listSegments(base).reverse()) {
+    const size = sizeOf(path) ?? 0;
+    if (size > 0) return position + size;
+  }
+  return 0;
 }
 
 /** The last `maxBytes` of a stream. */

@@ -406,7 +406,7 @@ export const comments: Readonly<Record<string, string>> = {
   "GetJobLogsRequest.lossless": "The job waits for this reader, as it would behind a pipe, rather than have output dropped that was not read yet. A reader that takes nothing for 10 minutes is waited for no longer.",
   "GetJobLogsRequest.endsOnly": "Only the sizes are wanted: all but the last part of each stream may be left out.",
   "GetJobLogsResponse.position": "Position of the first byte of data in this stream of this attempt.",
-  "GetJobLogsResponse.truncated": "True when bytes before this position were dropped (rotation, or only the last part is left).",
+  "GetJobLogsResponse.truncated": "True when bytes before this position are gone: rotated away, refused by the worker's disk, or only the last part is left. Where the end of the stream is gone, data is empty.",
   "GetJobLogsResponse.times": "When parts of data arrived at the guard, by rising position: each holds from its position to the next one's. The first may lie before data. Empty when that isn't known.",
   "LogTime.timeMs": "Unix milliseconds.",
   "GetJobLinesRequest.attempt": "0 means the last attempt.",
