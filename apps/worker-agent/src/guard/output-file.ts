@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import type { Clock, Logger, Timers } from '@synod/base';
 import { TAIL_BYTES } from '../shared/attempt-report.js';
 import { heldFrom } from '../shared/output-holds.js';
 import { messageOf } from '../shared/platform.js';
 import type { Arrived } from './arrival-index.js';
 import { Masker } from './masker.js';
-import { leaveToCat } from './pipe-heir.js';
+import { drainPipe } from './pipe-drain.js';
 import { SegmentWriter } from './segment-writer.js';
 
 export interface OutputLimits {
@@ -39,14 +39,6 @@ const HOLD_LOOK_MS = 50;
 const HIGH_WATER_BYTES = 256 * 1024;
 
 /**
- * After the attempt's processes have gone, a daemon may hold the pipe open for ever. What they had written is in the pipe; it has
- * been read when nothing came for 200 ms, or when the daemon has written for a second, or as much as the largest pipe holds.
- */
-const DRAIN_IDLE_MS = 200;
-const DRAIN_MS = 1_000;
-const DRAIN_BYTES = 1024 * 1024;
-
-/**
  * One output stream of an attempt: from a pipe into bounded, rotated files. The names carry the position of their first
  * byte, so that a reader can go on by position; beside each lies when its bytes arrived. What the disk refuses is lost,
  * and that is said; it never stops the job.
@@ -64,8 +56,6 @@ export class OutputFile {
   #atEnd = false;
   #finishing = false;
   readonly #openedAtMs: number;
-  #idle: CancelTimer | undefined;
-  #drained: { bytes: number; readonly sinceMs: number } | undefined;
 
   constructor(
     readonly source: Readable,
@@ -76,18 +66,17 @@ export class OutputFile {
     readonly modules: OutputModules,
     /** The other output stream of the attempt. */
     readonly other: () => Pick<OutputFile, 'arrivedBytes'>,
-    readonly masker: Masker,
+    masker: Masker,
   ) {
     this.#writer = new SegmentWriter(join(root, name), limits.segmentBytes);
     this.#openedAtMs = modules.clock.monotonicMs();
     this.#closed = new Promise((resolve) => (this.#resolveClosed = resolve));
-    source.on('data', (chunk: Buffer) => this.#take(chunk));
+    source.on('data', (chunk: Buffer) => this.#keep(masker.push(chunk)));
     // An error of the pipe is its end as well: 'close' follows.
     source.on('error', () => undefined);
     source.on('close', () => {
       this.#keep(masker.end());
       this.#atEnd = true;
-      this.#idle?.();
       this.#pump();
     });
   }
@@ -109,25 +98,7 @@ export class OutputFile {
   /** The attempt's processes have gone: read what is left and stop, even if somebody else holds the pipe. */
   finish(): void {
     this.#finishing = true;
-    if (this.#atEnd) return;
-    this.#drained ??= { bytes: 0, sinceMs: this.modules.clock.monotonicMs() };
-    this.#idle?.();
-    this.#idle = this.modules.timers.after(DRAIN_IDLE_MS, () => {
-      if (this.source.isPaused()) this.finish();
-      else leaveToCat(this.source);
-    });
-  }
-
-  #drain(drained: { bytes: number; readonly sinceMs: number }, bytes: number): void {
-    drained.bytes += bytes;
-    const isOver = this.modules.clock.monotonicMs() - drained.sinceMs >= DRAIN_MS || drained.bytes >= DRAIN_BYTES;
-    if (isOver) leaveToCat(this.source);
-    else this.finish();
-  }
-
-  #take(chunk: Buffer): void {
-    if (this.#drained !== undefined) this.#drain(this.#drained, chunk.length);
-    this.#keep(this.masker.push(chunk));
+    if (!this.#atEnd) drainPipe(this.source, this.modules.timers);
   }
 
   #keep(chunk: Buffer): void {

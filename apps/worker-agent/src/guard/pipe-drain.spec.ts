@@ -1,0 +1,75 @@
+import { PassThrough } from 'node:stream';
+import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
+import { VirtualClock } from '@synod/testkit';
+import { drainPipe } from './pipe-drain.js';
+
+/** A pipe that a daemon holds open. It has no descriptor, so nobody can take it over, as on a host without memory: it is only closed. */
+class HeldPipe {
+  readonly source = new PassThrough();
+  readonly time = new VirtualClock();
+  read = '';
+
+  constructor() {
+    this.source.on('data', (chunk: Buffer) => (this.read += chunk.toString()));
+  }
+
+  /** So many times: `act`, then 200 ms. */
+  async pass(looks: number, act: () => unknown = () => undefined): Promise<void> {
+    for (let look = 0; look < looks; look += 1) {
+      act();
+      await turnOfEventLoop();
+      this.time.advance(200);
+      await turnOfEventLoop();
+    }
+  }
+}
+
+describe('a pipe whose attempt has ended', () => {
+  test('is closed when nothing comes, and leaves no timer', async () => {
+    const pipe = new HeldPipe();
+    drainPipe(pipe.source, pipe.time);
+    await pipe.pass(1);
+    expect([pipe.source.destroyed, pipe.time.step()]).toEqual([true, false]);
+  });
+
+  test('is read for a second while a daemon talks', async () => {
+    const pipe = new HeldPipe();
+    drainPipe(pipe.source, pipe.time);
+    await pipe.pass(5, () => pipe.source.write('x'));
+    expect([pipe.source.destroyed, pipe.read]).toEqual([true, 'xxxxx']);
+  });
+
+  test('is read to its end behind a disk that takes a minute for each part', async () => {
+    const pipe = new HeldPipe();
+    pipe.source.on('data', () => pipe.source.pause());
+    pipe.source.write('a');
+    await turnOfEventLoop();
+    drainPipe(pipe.source, pipe.time);
+    for (const part of ['b', 'c']) {
+      pipe.source.write(part);
+      await pipe.pass(300);
+      pipe.source.resume();
+      await turnOfEventLoop();
+    }
+    expect([pipe.source.destroyed, pipe.read]).toEqual([false, 'abc']);
+    pipe.source.resume();
+    await pipe.pass(2);
+    expect(pipe.source.destroyed).toBe(true);
+  });
+
+  test('is not taken for silent by a guard that stood still before it could read', async () => {
+    const pipe = new HeldPipe();
+    drainPipe(pipe.source, pipe.time);
+    pipe.time.advance(200);
+    pipe.source.write('last words');
+    await turnOfEventLoop();
+    expect([pipe.source.destroyed, pipe.read]).toEqual([false, 'last words']);
+  });
+
+  test('is closed when more came than a pipe holds, however often the disk made it wait', async () => {
+    const pipe = new HeldPipe();
+    drainPipe(pipe.source, pipe.time);
+    await pipe.pass(16, () => pipe.source.pause().resume().write('x'.repeat(65_536)));
+    expect([pipe.source.destroyed, pipe.read.length]).toEqual([true, 2 ** 20]);
+  });
+});
