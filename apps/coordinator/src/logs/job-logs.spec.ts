@@ -251,6 +251,15 @@ describe('job logs', () => {
       expect([read.texts, read.outcome]).toEqual([['whole'], 'ended']);
     });
 
+    it('who is asked by another member does not pass off a part as the log that the worker has removed', async () => {
+      const test = gone();
+      test.worker = () => these();
+      test.archived = (stdout) => [stdout === 0 ? [chunk('part')] : [], false];
+      const read = test.read({ relayed: true });
+      await settled();
+      expect([read.texts, read.outcome]).toEqual([['part'], 'LOG_INCOMPLETE']);
+    });
+
     it('who is asked by another member gives what is kept here, asks nobody, and says when that is not all', async () => {
       const test = gone();
       test.archived = () => [[chunk('part')], false];

@@ -89,7 +89,9 @@ export class JobLogs {
       // A worker that has removed the files has nothing to say.
       if (!isMissing(attempt, position)) return 'complete';
       if (relayed) {
-        yield* this.kept(attempt, tail, position);
+        const isWhole = yield* this.kept(attempt, tail, position);
+        // The member that asks would take a part for all of it.
+        if (!isWhole && !isMissing(attempt, position)) throw logIncomplete(tail.jobId);
         return 'complete';
       }
     } catch (error) {

@@ -69,11 +69,13 @@ describe('log archive', () => {
 
   it('keeps the word that the end of a stream is lost, for all who are not behind that', async () => {
     const writer = archive.writer('j1', 1);
-    const gap = { ...chunk(9, Buffer.alloc(0)), truncated: true };
+    const gap = { ...chunk(MIB, Buffer.alloc(0)), truncated: true };
     for (const it of [chunk(0, Buffer.from('out')), gap]) await writer.add(it);
     await writer.flush(true);
     expect((await read('j1', { stdout: 3, stderr: 0 })).chunks).toMatchObject([gap]);
-    expect((await read('j1', { stdout: 9, stderr: 0 })).chunks).toEqual([]);
+    expect((await read('j1', { stdout: MIB, stderr: 0 })).chunks).toEqual([]);
+    const ends = archive.read('j1', 1, { stdout: 0, stderr: 0 }, true);
+    expect((await ends.next()).value).toMatchObject({ data: Buffer.from('out') });
   });
 
   it('goes on at any position of a log of many pieces', async () => {

@@ -27,6 +27,8 @@ interface Manifest {
   readonly complete: boolean;
   /** Where each piece ends. */
   readonly ends: readonly LogPositions[];
+  /** Behind the last bytes that are here; a gap may follow. The first release did not write it. */
+  readonly lastBytes?: LogPositions;
 }
 
 /** One write to the disk, and all that is in memory of a log that is copied. */
@@ -81,7 +83,7 @@ export class LogArchive {
   ): AsyncGenerator<WireGetJobLogsResponse, boolean> {
     const manifest = await this.manifest(jobId, attempt);
     if (manifest === undefined) return false;
-    const size = endsOnly ? manifest.ends.at(-1) : undefined;
+    const size = endsOnly ? (manifest.lastBytes ?? manifest.ends.at(-1)) : undefined;
     const startOf = (stream: keyof LogPositions): number =>
       Math.max(from[stream], (size?.[stream] ?? 0) - LOG_END_BYTES);
     const reached = { stdout: startOf('stdout'), stderr: startOf('stderr') };
@@ -113,6 +115,7 @@ export class LogArchive {
 export class LogWriter {
   private readonly ends: LogPositions[] = [];
   private readonly reached = { stdout: 0, stderr: 0 };
+  private readonly lastBytes = { stdout: 0, stderr: 0 };
   private parts: Buffer[] = [];
   private bytes = 0;
   private written = 0;
@@ -136,7 +139,9 @@ export class LogWriter {
     length.writeUInt32LE(body.length);
     this.parts.push(length, body);
     this.bytes += body.length;
-    this.reached[streamOf(chunk)] = Number(chunk.position) + chunk.data.length;
+    const stream = streamOf(chunk);
+    this.reached[stream] = Number(chunk.position) + chunk.data.length;
+    if (chunk.data.length > 0) this.lastBytes[stream] = this.reached[stream];
     this.dirty = true;
     if (this.bytes >= PIECE_BYTES) {
       await this.flush();
@@ -158,10 +163,11 @@ export class LogWriter {
     this.dirty = false;
     const { jobId, attempt, ends } = this;
     const open = this.bytes === 0 ? [] : [{ ...this.reached }];
+    const lastBytes = { ...this.lastBytes };
     // First what makes it go some day, last what makes it count.
     await this.store.putRecords([{ jobId, finishedAtMs: this.wallMs(), bytes: new Uint8Array(0) }]);
     if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.parts));
-    const manifest: Manifest = { complete, ends: [...ends, ...open] };
+    const manifest: Manifest = { complete, ends: [...ends, ...open], lastBytes };
     await this.store.putBlob(manifestName(jobId, attempt), Buffer.from(JSON.stringify(manifest)));
   }
 }
