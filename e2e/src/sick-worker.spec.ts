@@ -115,8 +115,12 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     expect(run.stderr).toContain('output before byte 588901 of stdout is no longer kept');
     const jobId = /job (\w+): a part of its stdout is lost \(ENOSPC/.exec(run.stderr)?.[1] ?? run.stderr;
     const { state, attempts } = await cluster.client.get(jobId);
-    expect([state, attempts.length]).toEqual(['succeeded', 1]);
+    expect([state, attempts.map(({ errorType }) => errorType)]).toEqual(['succeeded', ['outputLost']]);
     expect(Buffer.from(attempts[0]?.stdoutTail ?? []).toString()).toMatch(/\n100000\n$/);
     expect((await cluster.client.lines(jobId, { limit: 1 })).lines).toMatchObject([{ text: 'first' }]);
+    const textOf = async (query: string) =>
+      (await fetch(`${cluster.httpOf('c1')}/v1/jobs/${jobId}/logs${query}`)).text();
+    expect(await textOf('')).toBe(run.stdout);
+    await expect(textOf('?lossless=true')).rejects.toThrow();
   });
 });

@@ -323,6 +323,6 @@ describe('output that the disk refuses', () => {
       await expect(writer.append(arrived, () => Promise.reject(new Error('no room')))).rejects.toThrow('no room');
     }
     await writer.close();
-    expect([listSegments(writer.base).length, writer.closedSegments]).toEqual([17, 1]);
+    expect([listSegments(writer.base).length, writer.filledSegments]).toEqual([17, 1]);
   });
 });

@@ -245,7 +245,10 @@ export interface Attempt {
   readonly signal: string;
   /** Why it ended so, for people. */
   readonly message: string;
-  /** What kind of error it met, such as the name of the error that a handler threw; empty when that isn't known. */
+  /**
+   * What kind of error it met, such as the name of the error that a handler threw; empty when that isn't known. Of one that has succeeded:
+   * `outputLost` when its worker could not keep all of its output.
+   */
   readonly errorType: string;
   /** What a handler returned, or the answer to a request ({@link readHttpResult}). */
   readonly result: Uint8Array;

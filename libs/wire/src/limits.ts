@@ -153,6 +153,8 @@ export const BULK_MAX_JOBS = 10_000;
 export const LINES_MAX = 10_000;
 /** What a reader of sizes gets of the end of each stream. */
 export const LOG_END_BYTES = 128 * 1024;
+/** The `error_type` of an attempt that has succeeded, though its worker could not keep all of its output. */
+export const OUTPUT_LOST = 'outputLost';
 export const PAGE_DEFAULT_JOBS = 100;
 
 /** Jobs, and types, that one WatchEvents may name. */

@@ -52,6 +52,19 @@ describe('run', () => {
     await expect(run('run', '--', 'false')).resolves.toBe(7);
   });
 
+  it('a success is none either when only the record knows that output is lost, and the cause is said', async () => {
+    const message = 'a part of its stdout is lost (EROFS: read-only file system)';
+    fated({ attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0, errorType: 'outputLost', message } });
+    await expect(run('run', '--', 'true')).resolves.toBe(1);
+    expect(cli.io.stderr.text).toBe(`synod: job j1: ${message}\n`);
+  });
+
+  it('says so when the first output that it gets is of a later attempt', async () => {
+    fated({ output: [{ ...output('STDOUT', 0, 'again'), attempt: 2 }] });
+    await expect(run('run', '--', 'true')).resolves.toBe(0);
+    expect([cli.io.stderr.text, cli.io.stdout.text]).toEqual(['synod: attempt 2 of job j1 begins\n', 'again']);
+  });
+
   it('Ctrl-C cancels the job, waits for its end and exits with 130', async () => {
     fated({ runsOn: true, output: [output('STDOUT', 0, 'begun')] });
     const ended = run('run', '--', 'sleep', '1000');

@@ -1,5 +1,6 @@
 import { readHttpResult, SynodClientError, type Job, type JobSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
+import { OUTPUT_LOST } from '@synod/wire';
 import { refuseDataFile } from '../data-file.js';
 import { execSpec } from '../exec-options.js';
 import { EXIT } from '../failure.js';
@@ -117,8 +118,9 @@ class JobRun {
       );
       return EXIT.interrupted;
     }
-    const status = tellOutcome(this.session, job, this.isIncomplete);
-    return status === EXIT.ok && this.isIncomplete ? EXIT.failure : status;
+    const missesOutput = this.isIncomplete || job.attempts.at(-1)?.errorType === OUTPUT_LOST;
+    const status = tellOutcome(this.session, job, missesOutput);
+    return status === EXIT.ok && missesOutput ? EXIT.failure : status;
   }
 
   private tellMissing(what: string): void {
@@ -129,13 +131,12 @@ class JobRun {
   private async copyOutput(silence: SilenceLimit): Promise<void> {
     const { io, client, structured } = this.session;
     const signal = AbortSignal.any([silence.signal, this.leaving.signal]);
-    let attempt = 0;
+    let attempt = 1;
     try {
       for await (const chunk of client.logs(this.jobId, { follow: true, lossless: true, signal })) {
         if (this.lossStatus !== undefined) return;
         this.hasOutput = true;
-        if (attempt > 0 && chunk.attempt !== attempt)
-          this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
+        if (chunk.attempt !== attempt) this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
         attempt = chunk.attempt;
         if (chunk.truncated) this.tellMissing(goneText(chunk));
         await silence.during(writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, chunk.data));

@@ -1,5 +1,5 @@
 import type { AttemptRecord } from '@synod/jobs';
-import { RpcError, unavailable } from '@synod/rpc';
+import { failedPrecondition, RpcError, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 
 /** A tail in a job's record is cut at this length: a shorter one is the whole output. */
@@ -38,4 +38,8 @@ export function logIncomplete(jobId: string): Error {
     REASON,
     `The end of the output of job ${jobId} can't be had: its worker does not answer. Try again.`,
   );
+}
+
+export function logHasGap(jobId: string): Error {
+  return failedPrecondition(REASON, `A part of the output of job ${jobId} is gone. Without lossless you get the rest.`);
 }

@@ -145,8 +145,8 @@ export class OutputFile {
   async #dropOldest(): Promise<void> {
     const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
     const writer = this.#writer;
-    while (writer.closedSegments > keep - 1) {
-      if (writer.closedSegments < 2 * keep && this.#isHeld(writer.positionBehindOldest)) {
+    while (writer.filledSegments > keep - 1) {
+      if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionBehindOldest)) {
         // The end of an attempt waits for nobody: what is still in the pipe is kept besides.
         if (this.#finishing) return;
         await new Promise<void>((resolve) => this.modules.timers.after(HOLD_LOOK_MS, resolve));

@@ -17,7 +17,7 @@ interface OpenSegment {
 
 /**
  * Writes one output stream into its segments; each call is awaited before the next. What the disk refuses is left out, and the next
- * segment begins behind it. So positions stay true, and a reader sees the gap. An empty segment marks a gap at the end: it takes no room.
+ * segment begins behind it. So positions stay true, and a reader sees the gap. An empty segment marks a gap at the end: it needs no block.
  */
 export class SegmentWriter {
   /** Those on the disk, the oldest first. */
@@ -32,8 +32,8 @@ export class SegmentWriter {
     readonly segmentBytes: number,
   ) {}
 
-  /** How many segments are behind the writer. One that a gap has cut short counts by its part. */
-  get closedSegments(): number {
+  /** How many segments the writer has filled and left. One that a gap has cut short counts as a fraction. */
+  get filledSegments(): number {
     const closed = this.#segments.slice(0, -1);
     return closed.reduce((sum, { bytes }) => sum + Math.min(1, bytes / this.segmentBytes), 0);
   }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { AttemptEnd, AttemptRef, AttemptReport } from '@synod/jobs';
+import { OUTPUT_LOST } from '@synod/wire';
 import type { AttemptEnding } from './guard-protocol.js';
 import { readTail } from './segments.js';
 
@@ -25,13 +26,16 @@ export function startReport(ref: AttemptRef, startedAtMs: number): AttemptReport
 }
 
 export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
+  // On a disk that takes no file at all, readers find no mark of the gap: then only the record tells.
+  const lostOutput = ending.outcome === 'succeeded' && ending.tails !== undefined;
+  const errorType = lostOutput ? OUTPUT_LOST : ending.errorType;
   const end: AttemptEnd = {
     outcome: ending.outcome,
     exitCode: ending.exitCode ?? undefined,
     signal: ending.signal,
     message: ending.message,
     result: ending.result ?? '',
-    ...(ending.errorType === undefined ? {} : { errorType: ending.errorType }),
+    ...(errorType === undefined ? {} : { errorType }),
     stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,
     stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };

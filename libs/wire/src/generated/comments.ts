@@ -179,7 +179,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Attempt.message": "Why it ended so, for people.",
   "Attempt.result": "Result of a handler or of a request.",
   "Attempt.stdoutTail": "The last part of the output.",
-  "Attempt.errorType": "What kind of error a failed attempt met, such as the name of a handler's error; empty when unknown.",
+  "Attempt.errorType": "What kind of error a failed attempt met, such as the name of a handler's error; empty when unknown. Of one that has succeeded: \"outputLost\" when its worker could not keep all of its output.",
   "Job.attempts": "The last attempts, oldest first.",
   "Job.drainedAttempts": "Attempts that were ended because their worker was drained; they don't count towards max_lost_attempts.",
   "Job.failedAttempts": "Attempts that failed, of a job with a retry policy, since it was last retried by hand.",

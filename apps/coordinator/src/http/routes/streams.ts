@@ -1,5 +1,6 @@
 import type { Timers } from '@synod/base';
 import { EVENT_TYPES, jobLinesFromWire, jobLogsFromWire, watchEventsFromWire } from '@synod/contracts';
+import type { JobLogsQuery } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
 import type {
   WireGetJobLinesRequest,
@@ -13,6 +14,7 @@ import type { EventWatch } from '../../events/event-watch.js';
 import type { ReadGate } from '../../leader/read-gate.js';
 import { wantedLines } from '../../logs/job-lines.js';
 import type { JobLogs } from '../../logs/job-logs.js';
+import { logHasGap } from '../../logs/recorded-output.js';
 import { checkAttempt } from '../../services/check-attempt.js';
 import { patienceMs } from '../../services/service-context.js';
 import { LogFollower, placeFromId, placeToId } from '../log-follower.js';
@@ -173,7 +175,11 @@ async function readLogs(modules: StreamModules, input: RouteInput): Promise<Rout
   if (accept.includes(SSE_TYPE)) {
     return { status: 200, chunks: sseText(outputEvents(chunks), { ...modules, signal }), contentType: SSE_TYPE };
   }
-  return { status: 200, chunks: await begun(bytesOf(chunks), asked.follow), contentType: 'text/plain; charset=utf-8' };
+  return {
+    status: 200,
+    chunks: await begun(bytesOf(chunks, asked), asked.follow),
+    contentType: 'text/plain; charset=utf-8',
+  };
 }
 
 async function readLines(modules: StreamModules, { path, query, call }: RouteInput): Promise<RouteAnswer> {
@@ -216,8 +222,17 @@ async function* outputEvents(chunks: AsyncIterable<PlacedChunk>): AsyncGenerator
   yield { ...(place === undefined ? {} : { id: placeToId(place) }), event: 'end', data: {} };
 }
 
-async function* bytesOf(chunks: AsyncIterable<PlacedChunk>): AsyncGenerator<Uint8Array> {
-  for await (const { chunk } of chunks) yield chunk.data;
+/** Plain bytes can't mark a gap: for a reader who wants all of them, the answer then breaks off at its end. */
+async function* bytesOf(
+  chunks: AsyncIterable<PlacedChunk>,
+  { jobId, lossless }: JobLogsQuery,
+): AsyncGenerator<Uint8Array> {
+  let hasGap = false;
+  for await (const { chunk } of chunks) {
+    hasGap ||= chunk.truncated === true;
+    yield chunk.data;
+  }
+  if (hasGap && lossless) throw logHasGap(jobId);
 }
 
 /** What fails before its first byte is told with a status; not so what waits for it. */
