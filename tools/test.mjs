@@ -25,7 +25,7 @@ const FIRST = [
 ];
 const THEN = [
   { steps: ['unit', 'integration'], niceness: 0 },
-  // Those with several threads come first: the tests of `integration` that run alone leave more than a processor free.
+  // The long ones with several threads come early: the tests of `integration` that run alone leave more than a processor free.
   {
     steps: ['workspace', 'proto', 'format', 'unit-computing', 'simulation', 'typecheck', 'docs', 'lint', 'mutants'],
     niceness: 10,

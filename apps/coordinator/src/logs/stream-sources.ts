@@ -20,7 +20,7 @@ class Gathered {
 
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
     const [position, data] = [Number(at ?? 0), Buffer.from((bytes ?? []) as Uint8Array)];
-    // A gap at the end hides nothing.
+    // It tells of a gap at the end: the bytes before that are still shown.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
     this.isLastPart ||= position === 0 && truncated === true;
