@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createWebServer } from 'node:http';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -103,7 +103,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     says: (address) => `a web server answers at ${address}, not the gRPC port of a coordinator; give that port`,
   },
   'a coordinator whose connections break amid calls': {
-    at: () => breaksOff(cli.cluster.address),
+    // No call gets through, so any gRPC server does behind it.
+    at: async () => breaksOff(await strange({ insecure: false })),
     says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
   },
   'a gRPC server that is no coordinator': {
@@ -171,13 +172,18 @@ describe('where no coordinator is, one line says what is there instead and what 
   const possible = (faults: typeof FAULTS) =>
     Object.entries(faults).filter(([, { needsTls }]) => needsTls !== true || hasOpenssl);
 
-  /** Resolves with what was told otherwise. The commands run beside each other, as each tries for some seconds. */
+  /**
+   * Resolves with what was told otherwise. The commands run beside each other, as each tries for some seconds. Eight share a server:
+   * one for all, in this busy process, would take their connections too late.
+   */
   const toldOtherwise = async ({ at, says, env }: Fault, commands: readonly string[]) => {
-    const address = await at();
-    const wanted = says(address.split(',')[0] ?? '');
-    const said = commands.map((name) => saidBy(commandLine(name), { ...env?.(), SYNOD_ADDRESS: address }));
-    const told = (await Promise.all(said)).map((text, index) => ({ command: commands[index], text, wanted }));
-    return told.filter(({ text }) => !text.includes(wanted));
+    const servers: (Promise<string> | string)[] = [];
+    const told = commands.map(async (command, index) => {
+      const address = await (servers[Math.floor(index / 8)] ??= at());
+      const text = await saidBy(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
+      return { command, text, wanted: says(address.split(',')[0] ?? '') };
+    });
+    return (await Promise.all(told)).filter(({ text, wanted }) => !text.includes(wanted));
   };
 
   it.each(possible(FAULTS))('for every command: %s', async (_fault, fault) => {
@@ -307,9 +313,10 @@ async function expiredCertificate(): Promise<{ readonly cert: string; readonly k
   return issueCertificate(authority, request);
 }
 
-/** A certificate that is its own authority, by the openssl command, and its key. */
+/** A certificate that is its own authority, by the openssl command, and its key; made once for each name. */
 function certificate(name: string, subjectAltName: string): { tlsCertFile: string; tlsKeyFile: string } {
   const files = { tlsCertFile: pem(name), tlsKeyFile: join(folder, `${name}.key`) };
+  if (existsSync(files.tlsCertFile)) return files;
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', files.tlsKeyFile];
   const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=${subjectAltName}`];
   execFileSync('openssl', ['req', '-x509', ...key, '-days', '2', ...subject, '-out', files.tlsCertFile], {
