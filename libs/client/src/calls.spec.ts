@@ -64,6 +64,13 @@ describe('the tries of one call', () => {
     expect(given).toEqual([1_000, 3_000, 8_000]);
   });
 
+  it('a change gets five seconds, and of a short deadline a third, so that a coordinator that hangs does not take all', async () => {
+    const given: number[] = [];
+    const once = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => Promise.resolve(given.push(deadlineMs));
+    for (const deadlineMs of [60_000, 9_000, 2_000]) await callsOn(['c1']).change(once, { deadlineMs });
+    expect(given).toEqual([5_000, 3_000, 1_000]);
+  });
+
   it('a coordinator that is late is asked again for as long as the call may take; where nobody is, it is said sooner', async () => {
     const givenUpAfterMs = async (fault: () => Error) => {
       const time = new VirtualClock();

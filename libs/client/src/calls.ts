@@ -92,6 +92,16 @@ export class Calls {
   }
 
   /**
+   * As `withFailover`, for a change whose repetition finds it done and answers otherwise: "unchanged", "not found", another revision.
+   * A coordinator that is only slow is waited for, as long as that leaves time for two more tries.
+   * @throws SynodClientError
+   */
+  change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    const enoughMs = Math.min(LONGEST_TRY_MS, Math.floor((options.deadlineMs ?? this.deadlineMs) / 3));
+    return this.withFailover(once, { ...options, enoughMs });
+  }
+
+  /**
    * One try with the whole time, at a coordinator that has just answered a read: for what takes long, or must not be repeated unseen.
    * @throws SynodClientError
    */

@@ -246,16 +246,13 @@ export class SynodClient {
     jobId: string,
     { ifRevision = 0, ...options }: CallOptions & { readonly ifRevision?: number } = {},
   ): Promise<void> {
-    await this.calls.withFailover(
-      ({ jobs }, once) => callUnary(jobs, 'retryJob', { jobId, ifRevision }, once),
-      options,
-    );
+    await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', { jobId, ifRevision }, once), options);
   }
 
   /** Another priority or queue for a job that no worker has. */
   async change(jobId: string, { ifRevision = 0, priority, queue, ...options }: CallOptions & JobChange): Promise<void> {
     const request = { jobId, ifRevision, ...(priority === undefined ? {} : { priority }), queue: queue ?? '' };
-    await this.calls.withFailover(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+    await this.calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
   }
 
   /** What submitting these would do now, job by job and step by step. Nothing is submitted. */

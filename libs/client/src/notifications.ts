@@ -95,7 +95,7 @@ export class Notifications {
 
   /** Its incidents, and its messages that are not sent yet, go with it. */
   async delete(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.withFailover(
+    await this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'deleteNotification', { name }, once),
       options,
     );
@@ -112,7 +112,7 @@ export class Notifications {
 
   /** Sends its dead letters again, and the messages that wait for another try. Gives their number. */
   async redrive(name: string, options: CallOptions = {}): Promise<number> {
-    const { redriven } = await this.calls.withFailover(
+    const { redriven } = await this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'redriveNotification', { name }, once),
       options,
     );

@@ -80,7 +80,7 @@ export class QueuesClient {
     { ifRevision, ...options }: CallOptions & { readonly ifRevision?: number } = {},
   ): Promise<number> {
     const request = writeSetQueueRequest({ queue, settings: checked('QueueSettings', settings), ifRevision });
-    const { revision } = await this.calls.withFailover(
+    const { revision } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'setQueue', request, once),
       options,
     );
@@ -112,7 +112,7 @@ export class QueuesClient {
     queue: string,
     { limit = 0, ...options }: CallOptions & { readonly limit?: number } = {},
   ): Promise<{ readonly redriven: number; readonly more: boolean }> {
-    const { redriven, more } = await this.calls.withFailover(
+    const { redriven, more } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );

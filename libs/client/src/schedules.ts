@@ -54,7 +54,7 @@ export class Schedules {
     const { submitter } = this;
     const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
-    const { revision, change } = await this.calls.withFailover(
+    const { revision, change } = await this.calls.change(
       ({ schedules }, once) => callUnary(schedules, 'setSchedule', request, once),
       options,
     );
@@ -89,10 +89,7 @@ export class Schedules {
   /** Its jobs go on. */
   async delete(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<void> {
     const request = atRevision(scheduleId, ifRevision);
-    await this.calls.withFailover(
-      ({ schedules }, once) => callUnary(schedules, 'deleteSchedule', request, once),
-      options,
-    );
+    await this.calls.change(({ schedules }, once) => callUnary(schedules, 'deleteSchedule', request, once), options);
   }
 
   async pause(
@@ -100,19 +97,15 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<void> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    await this.calls.withFailover(
-      ({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once),
-      options,
-    );
+    // It may be urgent, and without a revision a repetition has the same answer.
+    const how = ifRevision === undefined ? 'withFailover' : 'change';
+    await this.calls[how](({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once), options);
   }
 
   /** Times that passed while it was paused are not made up for. */
   async resume(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<void> {
     const request = atRevision(scheduleId, ifRevision);
-    await this.calls.withFailover(
-      ({ schedules }, once) => callUnary(schedules, 'resumeSchedule', request, once),
-      options,
-    );
+    await this.calls.change(({ schedules }, once) => callUnary(schedules, 'resumeSchedule', request, once), options);
   }
 
   /**

@@ -1,0 +1,45 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { createRpcServer, unary } from '@synod/rpc';
+import { services } from '@synod/wire';
+import { SynodClient } from './client.js';
+
+/** Longer than the first try of a read may take. */
+const SLOW_MS = 1_200;
+
+it('a change that a coordinator is slow to answer is sent once, so that it does not find itself done', async () => {
+  const asked: string[] = [];
+  const server = createRpcServer({ security: { insecure: false }, reflection: false });
+  for (const service of [
+    services.JobService,
+    services.QueueService,
+    services.ScheduleService,
+    services.NotificationService,
+  ]) {
+    const slowly = (method: string) => unary(() => (asked.push(method), pause(SLOW_MS, {})));
+    const methods = Object.values(service.service as Record<string, { originalName: string }>).map(
+      (it) => it.originalName,
+    );
+    server.addService(service, Object.fromEntries(methods.map((method) => [method, slowly(method)])) as never);
+  }
+  const client = new SynodClient({ addresses: [await server.listen('127.0.0.1:0')] });
+  try {
+    const { schedules, queues, notifications } = client;
+    const changes = {
+      setSchedule: schedules.set('s', { cron: '* * * * *', job: { exec: { command: 'true' } } }),
+      pauseSchedule: schedules.pause('s', { ifRevision: 1 }),
+      resumeSchedule: schedules.resume('s', { ifRevision: 2 }),
+      deleteSchedule: schedules.delete('s'),
+      setQueue: queues.set('q', { maxRunning: 1 }, { ifRevision: 1 }),
+      redriveQueue: queues.redrive('q'),
+      redriveNotification: notifications.redrive('n'),
+      deleteNotification: notifications.delete('n'),
+      retryJob: client.retry('j'),
+      changeJob: client.change('j', { priority: 1, ifRevision: 1 }),
+    };
+    await Promise.all(Object.values(changes));
+    expect(asked.sort()).toEqual(Object.keys(changes).sort());
+  } finally {
+    client.close();
+    await server.stop(0);
+  }
+});
