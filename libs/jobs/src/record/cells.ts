@@ -192,7 +192,8 @@ export const SECRET_COLUMN = '{"secret":[';
 /** A field that says what else in its record is secret. */
 export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
   return {
-    ...shape,
+    mix: (lanes, value) => shape.mix(lanes, value),
+    equal: (left, right) => shape.equal(left, right),
     write: (values) => ({ secret: [shape.write(values)] }),
     read(column, count) {
       const inner = (column as { readonly secret?: unknown } | null | undefined)?.secret;

@@ -29,19 +29,25 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
   return new DeclaredRecord(fields) as unknown as RecordShape<Declared>;
 }
 
+/** Each function is made when it is first used: a program needs few of them, and making all would delay its start. */
 class DeclaredRecord implements Shape<AnyRecord> {
   private readonly shapes: readonly Shape<unknown>[];
-  private readonly rowOf: RowMaker;
-  readonly write: Shape<AnyRecord>['write'];
-  readonly mix: Shape<AnyRecord>['mix'];
-  readonly equal: Shape<AnyRecord>['equal'];
+  private rowOf: RowMaker | undefined;
 
   constructor(readonly fields: Fields) {
     this.shapes = Object.values(fields);
-    this.rowOf = rowMaker(fields);
-    this.write = writer(fields);
-    this.mix = mixer(fields);
-    this.equal = comparer(fields);
+  }
+
+  get write(): Shape<AnyRecord>['write'] {
+    return this.keep('write', writer(this.fields));
+  }
+
+  get mix(): Shape<AnyRecord>['mix'] {
+    return this.keep('mix', mixer(this.fields));
+  }
+
+  get equal(): Shape<AnyRecord>['equal'] {
+    return this.keep('equal', comparer(this.fields));
   }
 
   read(column: unknown, count: number): readonly AnyRecord[] {
@@ -49,8 +55,15 @@ class DeclaredRecord implements Shape<AnyRecord> {
     const columns = this.shapes.map((shape, at) => shape.read((column as readonly unknown[])[at] ?? ABSENT, count));
     const size = columns.every(({ length }) => length === 1) ? 1 : count;
     const rows = new Array<AnyRecord>(size);
-    for (let row = 0; row < size; row += 1) rows[row] = this.rowOf(columns, row);
+    const rowOf = (this.rowOf ??= rowMaker(this.fields));
+    for (let row = 0; row < size; row += 1) rows[row] = rowOf(columns, row);
     return rows;
+  }
+
+  /** From now on the function stands in front of its getter. */
+  private keep<Made>(name: keyof Shape<AnyRecord>, made: Made): Made {
+    Object.defineProperty(this, name, { value: made });
+    return made;
   }
 }
 
