@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 import { diskHealth, levelOf, watermarksOf } from './disk-health.js';
@@ -56,6 +56,34 @@ test('the ballast takes real room, is made once, and made again when it is short
     expect(await releaseBallastIfFull(directory, options)).toBe('held');
   }
   expect(readdirSync(directory)).toEqual(['ballast']);
+});
+
+const canReserve = spawnSync('fallocate', ['-l', '4096', join(newDirectory(), 'probe')]).status === 0;
+if (!canReserve) process.stderr.write('skipped: fallocate does not work here, so no room is reserved\n');
+
+(canReserve ? test : test.skip)('nothing is written to a ballast that can be reserved', async () => {
+  const directory = newDirectory();
+  expect(await makeBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
+  expect(readFileSync(join(directory, 'ballast')).equals(Buffer.alloc(MEBIBYTE))).toBe(true);
+});
+
+test.each([
+  ['is missing', undefined],
+  ['fails', 'exit 1'],
+  ['says yes and reserves nothing', 'truncate -s "$2" "$3"'],
+])('the ballast takes real room where fallocate %s', async (_how, script) => {
+  const [directory, programs] = [newDirectory(), newDirectory()];
+  const path = process.env['PATH'] ?? '';
+  if (script !== undefined)
+    writeFileSync(join(programs, 'fallocate'), `#!/bin/sh\nPATH='${path}'\n${script}\n`, { mode: 0o755 });
+  process.env['PATH'] = programs;
+  try {
+    expect(await makeBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
+  } finally {
+    process.env['PATH'] = path;
+  }
+  const bytes = readFileSync(join(directory, 'ballast'));
+  expect([bytes.length, new Set(bytes).size]).toEqual([MEBIBYTE, 256]);
 });
 
 test('no ballast where the disk would be low with it', async () => {

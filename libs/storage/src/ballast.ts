@@ -1,5 +1,6 @@
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { open, rm, stat } from 'node:fs/promises';
+import { open, rm, stat, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskHealth, watermarksOf } from './disk-health.js';
 import type { DiskHealthOptions } from './disk-health.js';
@@ -54,17 +55,29 @@ export async function makeBallastIfRoom(directory: string, options: BallastOptio
   return 'held';
 }
 
-/** Random bytes, which no file system leaves out or makes smaller. */
 async function fill(path: string, bytes: number): Promise<void> {
-  const step = randomBytes(Math.min(STEP_BYTES, bytes));
   const file = await open(path, 'w', 0o644);
   try {
-    for (let position = 0; position < bytes;) {
-      position = await writeAll(file, step.subarray(0, Math.min(step.length, bytes - position)), position);
-    }
+    if (!(await reserve(path, bytes))) await writeRandomBytes(file, bytes);
     await file.sync();
   } finally {
     await file.close();
+  }
+}
+
+/** Takes the room without writing to it, so that the first commits of a node don't wait behind it. False where that can't be done. */
+async function reserve(path: string, bytes: number): Promise<boolean> {
+  // Only the result counts: the program may be missing or fail, and some file systems say yes and reserve nothing.
+  const ended = new Promise((end) => execFile('fallocate', ['-l', String(bytes), path], { env: process.env }, end));
+  await ended.catch(() => undefined);
+  return (await allocatedBytes(path)) >= bytes;
+}
+
+/** No file system leaves them out or makes them smaller. */
+async function writeRandomBytes(file: FileHandle, bytes: number): Promise<void> {
+  const step = randomBytes(Math.min(STEP_BYTES, bytes));
+  for (let position = 0; position < bytes;) {
+    position = await writeAll(file, step.subarray(0, Math.min(step.length, bytes - position)), position);
   }
 }
 
