@@ -1,5 +1,5 @@
 import { SynodClient, SynodClientError } from '@synod/client';
-import type { Job } from '@synod/client';
+import type { Job, UnavailableNotice } from '@synod/client';
 
 export interface FreshReadsOptions {
   /** Each is read from by a client that knows no other. */
@@ -14,6 +14,10 @@ export interface FreshReadsOptions {
 /** Reads of one coordinator under way, at most: one that hangs answers none of them. */
 const MAX_UNDER_WAY = 64;
 const READ_DEADLINE_MS = 10_000;
+/** A try that fails sooner has found no connection; a later one has waited for an answer. */
+const NO_CONNECTION_MS = 500;
+/** A coordinator that stops takes no new reads, but answers those that it has: it is gone only after this silence. */
+const GONE_AFTER_MS = 1_000;
 /** At the end, answers are awaited for so long: a coordinator that is gone gives none. */
 const LAST_ANSWERS_MS = 2_000;
 /** Every other read is of a job that was acknowledged just now, the others are of one among so many. */
@@ -32,11 +36,14 @@ export class FreshReads {
   private readonly clients: readonly SynodClient[];
   private readonly revisions = new Map<string, number>();
   private timers: NodeJS.Timeout[] = [];
-  private readonly underWay = new Set<Promise<void>>();
+  private readonly lastAnswerMs = new Map<string, number>();
+  /** Each read, with the controller that aborts it. */
+  private readonly underWay = new Map<Promise<void>, { readonly address: string; readonly giveUp: AbortController }>();
 
   constructor(private readonly options: FreshReadsOptions) {
+    const onUnavailable = (notice: UnavailableNotice): void => this.giveUpUnconnected(notice);
     this.clients = options.addresses.map(
-      (address) => new SynodClient({ addresses: [address], deadlineMs: READ_DEADLINE_MS }),
+      (address) => new SynodClient({ addresses: [address], deadlineMs: READ_DEADLINE_MS, onUnavailable }),
     );
   }
 
@@ -49,11 +56,12 @@ export class FreshReads {
         const client = this.clients[index];
         if (jobId === undefined || client === undefined || ownUnderWay >= MAX_UNDER_WAY) return;
         ownUnderWay += 1;
-        const read = this.readOnce(client, address, jobId).finally(() => {
+        const giveUp = new AbortController();
+        const read = this.readOnce(client, address, jobId, giveUp.signal).finally(() => {
           ownUnderWay -= 1;
           this.underWay.delete(read);
         });
-        this.underWay.add(read);
+        this.underWay.set(read, { address, giveUp });
       }, this.options.intervalMs);
     });
   }
@@ -62,7 +70,7 @@ export class FreshReads {
     for (const timer of this.timers) clearInterval(timer);
     let timer: NodeJS.Timeout | undefined;
     const graceEnds = new Promise((resolve) => (timer = setTimeout(resolve, LAST_ANSWERS_MS)));
-    await Promise.race([Promise.all(this.underWay), graceEnds]);
+    await Promise.race([Promise.all(this.underWay.keys()), graceEnds]);
     clearTimeout(timer);
     for (const client of this.clients) client.close();
   }
@@ -73,17 +81,25 @@ export class FreshReads {
     for (const client of this.clients) client.close();
   }
 
+  /** Reads at a coordinator that is gone are not tried again: the next one comes in a moment, and has more to check. */
+  private giveUpUnconnected({ address, said, sinceMs }: UnavailableNotice): void {
+    const silentMs = performance.now() - (this.lastAnswerMs.get(address) ?? 0);
+    if (said !== '' || sinceMs >= NO_CONNECTION_MS || silentMs < GONE_AFTER_MS) return;
+    for (const read of this.underWay.values()) if (read.address === address) read.giveUp.abort();
+  }
+
   private pick(count: number): string | undefined {
     const acknowledged = this.options.acknowledged();
     const back = count % 2 === 0 ? 0 : Math.floor(Math.random() * Math.min(RECENT, acknowledged.length));
     return acknowledged[acknowledged.length - 1 - back];
   }
 
-  private async readOnce(client: SynodClient, address: string, jobId: string): Promise<void> {
+  private async readOnce(client: SynodClient, address: string, jobId: string, signal: AbortSignal): Promise<void> {
     const atLeast = this.revisions.get(jobId) ?? 0;
     const expected = this.options.expected?.(jobId);
     try {
-      const job = await client.get(jobId);
+      const job = await client.get(jobId, { signal });
+      this.lastAnswerMs.set(address, performance.now());
       const { revision } = job;
       const unexpected = expected?.(job);
       if (unexpected !== undefined) this.stale.push(`${address}: ${jobId} ${unexpected}`);
