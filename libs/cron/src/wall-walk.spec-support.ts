@@ -58,17 +58,18 @@ function has(field: string, value: number, minimum: number, maximum: number): bo
   });
 }
 
-function matches(expression: string, { minute, hour, day, month, weekday }: Shown): boolean {
-  const [minutes, hours, days, months, weekdays] = expression.split(' ') as [string, string, string, string, string];
-  const isDay = has(days, day, 1, 31);
-  const isWeekday = has(weekdays, weekday, 0, 6);
-  const bothDays = days.startsWith('*') || weekdays.startsWith('*');
-  return (
-    has(minutes, minute, 0, 59) &&
-    has(hours, hour, 0, 23) &&
-    has(months, month, 1, 12) &&
-    (bothDays ? isDay && isWeekday : isDay || isWeekday)
-  );
+/** Each field is read once, for all its values: a walk has hundreds of thousands of minutes. */
+function matcherOf(expression: string): (shown: Shown) => boolean {
+  const fields = expression.split(' ') as [string, string, string, string, string];
+  const table = (field: string, minimum: number, maximum: number): boolean[] =>
+    Array.from({ length: maximum + 1 }, (_, value) => has(field, value, minimum, maximum));
+  const [minutes, hours] = [table(fields[0], 0, 59), table(fields[1], 0, 23)];
+  const [days, months, weekdays] = [table(fields[2], 1, 31), table(fields[3], 1, 12), table(fields[4], 0, 6)];
+  const bothDays = fields[2].startsWith('*') || fields[4].startsWith('*');
+  return ({ minute, hour, day, month, weekday }) => {
+    const isDay = bothDays ? days[day] && weekdays[weekday] : days[day] || weekdays[weekday];
+    return (isDay && minutes[minute] && hours[hour] && months[month]) === true;
+  };
 }
 
 /**
@@ -78,13 +79,14 @@ function matches(expression: string, { minute, hour, day, month, weekday }: Show
  */
 export function debianTimes(expression: string, shown: readonly Shown[]): number[] {
   const isWildcard = /^\*|^\S+ \*/.test(expression);
+  const matches = matcherOf(expression);
   const times: number[] = [];
   const minuteOf = ({ wallMs }: Shown): number => Math.floor(wallMs / MINUTE_MS);
   let virtual = minuteOf(shown[0] as Shown);
   for (const now of shown.slice(1)) {
     const find = (wallMinute: number, wild: boolean, fixed: boolean): void => {
       if (!(isWildcard ? wild : fixed)) return;
-      if (matches(expression, shownAt(now.atMs, wallMinute * MINUTE_MS))) times.push(now.atMs);
+      if (matches(shownAt(now.atMs, wallMinute * MINUTE_MS))) times.push(now.atMs);
     };
     const running = minuteOf(now);
     const ahead = running - virtual;
@@ -105,14 +107,15 @@ export function debianTimes(expression: string, shown: readonly Shown[]): number
 
 /** The times of an expression among the minutes walked; the first of them only says where the clock stood. */
 export function walkedTimes(expression: string, rule: 'skip' | 'once' | 'both', shown: readonly Shown[]): number[] {
+  const matches = matcherOf(expression);
   const times: number[] = [];
   let latestWallMs = (shown[0] as Shown).wallMs;
   for (const minute of shown.slice(1)) {
     const isNew = minute.wallMs > latestWallMs;
-    let isDue = matches(expression, minute) && (isNew || rule === 'both');
+    let isDue = matches(minute) && (isNew || rule === 'both');
     if (isNew && rule === 'once') {
       for (let wallMs = latestWallMs + MINUTE_MS; wallMs < minute.wallMs; wallMs += MINUTE_MS) {
-        isDue ||= matches(expression, shownAt(minute.atMs, wallMs));
+        isDue ||= matches(shownAt(minute.atMs, wallMs));
       }
     }
     if (isDue) times.push(minute.atMs);
