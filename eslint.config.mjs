@@ -26,7 +26,7 @@ const NODE_GLOBALS = Object.fromEntries(
     .map((name) => [name, 'readonly']),
 );
 
-/** Rules that need types are in .oxlintrc.json. */
+/** Rules that need types, and two slow ones, are in .oxlintrc.json. */
 export default tseslint.config(
   {
     ignores: [
@@ -60,10 +60,8 @@ export default tseslint.config(
       'no-constant-condition': ['error', { checkLoops: false }],
       '@typescript-eslint/consistent-type-imports': 'error',
       '@typescript-eslint/no-explicit-any': 'error',
-      '@typescript-eslint/no-unused-vars': [
-        'error',
-        { argsIgnorePattern: '^_', varsIgnorePattern: '^_', caughtErrorsIgnorePattern: '^_' },
-      ],
+      '@typescript-eslint/no-unused-vars': 'off',
+      'no-useless-assignment': 'off',
     },
   },
   {

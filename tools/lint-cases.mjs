@@ -16,8 +16,8 @@ await nxDevkit.createProjectGraphAsync({ exitOnError: true });
 
 const eslint = new ESLint({ cwd: ROOT });
 
-/** Rules that need types are those of oxlint, which reads files. */
-async function reportedWithTypes({ code }) {
+/** It reads files, and names its rules as `plugin(rule)`. */
+async function reportedByOxlint({ code }) {
   const folder = mkdtempSync(join(tmpdir(), 'synod-lint-'));
   try {
     writeFileSync(join(folder, 'case.ts'), code);
@@ -30,7 +30,7 @@ async function reportedWithTypes({ code }) {
 }
 
 async function reportedFor({ as, code, rule }) {
-  if (rule?.startsWith('typescript(')) return reportedWithTypes({ code });
+  if (rule?.endsWith(')')) return reportedByOxlint({ code });
   const [result] = await eslint.lintText(code, { filePath: join(ROOT, as) });
   return (result?.messages ?? []).map(({ ruleId, message, severity }) => ({ ruleId, message, severity }));
 }

@@ -255,6 +255,13 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
     rule: 'typescript(no-floating-promises)',
     code: `const f = async (): Promise<void> => {};\nf();\n`,
   },
+  { name: 'an unused import', as: ADAPTER, rule: 'eslint(no-unused-vars)', code: `import { join } from 'node:path';\n` },
+  {
+    name: 'a value that is never read',
+    as: ADAPTER,
+    rule: 'eslint(no-useless-assignment)',
+    code: `export function f(): number {\n  let x = 1;\n  x = 2;\n  return x;\n}\n`,
+  },
   {
     name: 'an explicit any',
     as: ADAPTER,
