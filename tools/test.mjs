@@ -14,23 +14,23 @@ import { Turns } from './test/turns.mjs';
 
 const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(process.env.CI);
 
-/**
- * What runs beside what: lists of steps one after the other. Those that have time limits are given a processor as soon as they want
- * one; steps that only compute take what is left (`niceness`).
- */
+/** One after the other, before all else. */
 const FIRST = [
   'build',
   // Never beside `typecheck`: both write the declarations of libraries, and one would read the other's half-written files.
   'packages',
 ];
-const THEN = [
-  { steps: ['unit', 'integration'], niceness: 0 },
-  // The long ones with several threads come early: the tests of `integration` that run alone leave more than a processor free.
-  {
-    steps: ['workspace', 'proto', 'format', 'unit-computing', 'simulation', 'typecheck', 'docs', 'lint', 'mutants'],
-    niceness: 10,
-  },
+/** Then these, one after the other. They have tight time limits, and get a processor as soon as they want one. */
+const TIMED = ['unit', 'integration'];
+/** Beside them, steps that only compute take what is left. Each row is a stage, whose lists run beside each other. */
+const COMPUTING_STAGES = [
+  // Early, while the tests of `integration` that run alone leave a processor free.
+  [['workspace', 'proto', 'format', 'unit-computing']],
+  // The longest simulation has one thread, and so has eslint: alone, each would leave a processor idle.
+  [['simulation'], ['typecheck', 'docs', 'lint']],
+  [['mutants']],
 ];
+const COMPUTING_NICENESS = 10;
 
 /** Steps that run with the one that is asked for. */
 const BRINGS_ALONG = { unit: ['unit-computing'], docs: ['typecheck'], simulation: ['build'], integration: ['build'] };
@@ -87,18 +87,21 @@ async function runSteps(chosen) {
   const runsIntegration = chosen.includes('integration');
   const needsServers = runsIntegration || chosen.includes('unit');
   const wanted = chosen.flatMap((name) => [name, ...(BRINGS_ALONG[name] ?? [])]);
-  const inOrder = async ({ steps, niceness }) => {
+  const inOrder = async (steps, niceness = 0) => {
     for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
   };
   const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(runsIntegration ? [BROWSER_FETCHER] : [])];
   if (runsIntegration && positionals.length === 0) fetchers.push(PYTHON_FETCHER);
-  await Promise.all([inOrder({ steps: FIRST, niceness: 0 }), ...fetchers.map(fetchAhead)]);
+  await Promise.all([inOrder(FIRST), ...fetchers.map(fetchAhead)]);
   if (needsServers) {
     provideConsul();
     provideServers();
   }
   if (runsIntegration) provideChromium();
-  await Promise.all(THEN.map(inOrder));
+  const compute = async () => {
+    for (const stage of COMPUTING_STAGES) await Promise.all(stage.map((steps) => inOrder(steps, COMPUTING_NICENESS)));
+  };
+  await Promise.all([inOrder(TIMED), compute()]);
 }
 
 async function runStep(name, niceness) {

@@ -2,17 +2,10 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nx, run } from '../lib/ensure.mjs';
+import { OPTIMISE_LESS } from '../lib/v8-flags.mjs';
 import { ROOT, readJson } from '../lib/workspace.mjs';
 
 const JEST = join(ROOT, 'node_modules/jest/bin/jest.js');
-
-/**
- * For jest and eslint, which run much code for a short time each: V8's optimiser takes a sixth of their processor time. With these flags
- * it begins later and inlines less. Programs that tests start don't get them. Later Nodes have other flags.
- */
-export const OPTIMISE_LESS = process.versions.node.startsWith('20.')
-  ? ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200', '--no-allocation-site-pretenuring']
-  : [];
 
 /** The programs of one step: what they print goes to `print`, what they find to `results`. */
 export class Step {

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { NX_ENV, appMain, run } from '../lib/ensure.mjs';
+import { INLINE_LESS, OPTIMISE_LESS } from '../lib/v8-flags.mjs';
 import { ROOT, projects } from '../lib/workspace.mjs';
 import { findPython } from '../python.mjs';
-import { OPTIMISE_LESS } from './step.mjs';
 
 /** Of each simulation. They run beside each other, with few threads: every thread has to compile and optimise its world anew. */
 const THREADS = Math.ceil(availableParallelism() / 3);
@@ -43,7 +43,7 @@ export const STEPS = {
   simulation,
   mutants: async (step) => {
     await step.program('mutants: anchors', 'tools/mutants.mjs', ['--anchors']);
-    await step.program('mutants: smoke', 'tools/mutants.mjs', ['--smoke']);
+    await step.program('mutants: smoke', 'tools/mutants.mjs', ['--smoke', '--jobs', String(availableParallelism())]);
   },
   packages: (step) => step.projects('package', PACKAGED),
   docs: (step) => step.projects('docs', ['client']),
@@ -82,7 +82,8 @@ function unit(step, filters, { isComputing, timeoutMs }) {
 
 async function simulation(step) {
   const main = relative(ROOT, appMain('simulator'));
-  await Promise.all(SIMULATIONS.map((args) => step.program(`simulator ${args.join(' ')}`, main, args)));
+  const simulate = (args) => step.program(`simulator ${args.join(' ')}`, main, args, { nodeFlags: INLINE_LESS });
+  await Promise.all(SIMULATIONS.map(simulate));
 }
 
 async function integration(step, filters) {
