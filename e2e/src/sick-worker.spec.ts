@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Job } from '@synod/client';
@@ -42,10 +42,13 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     await cluster.stop();
   });
 
-  /** Agent and guard of the worker, as whoever starts them may limit them. */
-  function limitFiles(most: number): void {
-    const lock = JSON.parse(readFileSync(join(cluster.dataOf('w3'), 'guard', 'guard.lock'), 'utf8')) as { pid: number };
-    for (const pid of [cluster.process('w3').pid, lock.pid]) {
+  function guardPid(): number {
+    return (JSON.parse(readFileSync(join(cluster.dataOf('w3'), 'guard', 'guard.lock'), 'utf8')) as { pid: number }).pid;
+  }
+
+  /** By default of agent and guard of the worker, as whoever starts them may limit them. */
+  function limitFiles(most: number, pids = [cluster.process('w3').pid, guardPid()]): void {
+    for (const pid of pids) {
       execFileSync('prlimit', ['--pid', String(pid), `--nofile=${String(most)}:`]);
     }
   }
@@ -104,6 +107,25 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     },
     120_000 + 2 * SICK_MS,
   );
+
+  it.each([
+    ['has succeeded', 'true', ['succeeded']],
+    ['with a result, which cannot be read then, runs again', 'echo 7 > "$SYNOD_RESULT"', ['lost', 'succeeded']],
+  ])('a command that ends well while its guard can open no file %s', async (_claim, last, states) => {
+    const marks = mkdtempSync(join(cluster.directory, 'marks-'));
+    const script = `touch ${marks}/began; until [ -e ${marks}/done ]; do sleep 0.05; done; ${last}`;
+    const exec = { command: 'sh', args: ['-c', script] };
+    const { jobId } = await cluster.client.submit({ exec, workerLabels: { disk: 'small' } });
+    await until('the command to run', () => existsSync(join(marks, 'began')) || undefined);
+    limitFiles(5, [guardPid()]);
+    writeFileSync(join(marks, 'done'), '');
+    const firstEnd = async () => (await cluster.client.get(jobId)).attempts[0]?.finishedAtMs;
+    await until('its end', firstEnd).finally(() => limitFiles(1_000));
+    const { attempts } = await cluster.client.wait(jobId);
+    // In between, the worker may have given it back without starting it.
+    expect([...new Set(attempts.map(({ state }) => state))]).toEqual(states);
+    await until('the worker to take work again', () => scheduling('active'));
+  });
 
   (noMount === undefined ? it : it.skip)('a disk fills while a job prints: the status says so, and why', async () => {
     const fill = `cat /dev/zero > ${join(disk.directory, 'filler')} 2> /dev/null`;

@@ -45,7 +45,7 @@ function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
 function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
   return ending.outcome === 'succeeded'
-    ? { ...ending, outcome: 'failed', exitCode: null, message: left.problem }
+    ? { ...ending, outcome: left.byHost ? 'lost' : 'failed', exitCode: null, message: left.problem }
     : ending;
 }
 

@@ -1,12 +1,13 @@
-import { closeSync, constants, fstatSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { chown, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RESULT_MAX_BYTES } from '@synod/wire';
 import { errnoOf } from '../shared/platform.js';
+import { isShortage } from './errors.js';
 import { masked } from './masker.js';
 
-/** What a command left as its result, in base64; or why that is none. */
-export type LeftResult = { readonly result: string } | { readonly problem: string };
+/** What a command left as its result, in base64; or why that is none, and whether the host is to blame. */
+export type LeftResult = { readonly result: string } | { readonly problem: string; readonly byHost?: true };
 
 interface Owner {
   readonly uid: number;
@@ -48,6 +49,8 @@ export class ResultFiles {
   take(hidden: readonly Buffer[]): LeftResult {
     let fd: number | undefined;
     try {
+      // Most commands leave none. To see that takes no descriptor, of which the host may be short.
+      if (lstatSync(this.own, { throwIfNoEntry: false }) === undefined) return { result: '' };
       fd = openSync(this.own, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const stat = fstatSync(fd);
       if (!stat.isFile() || stat.uid !== (this.owner?.uid ?? stat.uid)) return { problem: NO_FILE };
@@ -61,6 +64,7 @@ export class ResultFiles {
         problem: `its result has ${size} bytes, more than ${RESULT_MAX_BYTES}: store it, and write where to $SYNOD_RESULT`,
       };
     } catch (error) {
+      if (isShortage(error)) return { problem: `the host could not read its result (${errnoOf(error)})`, byHost: true };
       return errnoOf(error) === 'ENOENT' ? { result: '' } : { problem: `${NO_FILE} (${errnoOf(error)})` };
     } finally {
       if (fd !== undefined) closeSync(fd);
