@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { JobEvent, SynodClient } from '@synod/client';
-import { LocalCluster, until } from '@synod/e2e';
+import { LocalCluster, until, untilWithin } from '@synod/e2e';
 import { AgentProcess } from './agent-process.js';
 import { cpuSeconds, memoryMib } from './process-costs.js';
 import type { Row } from './report.js';
@@ -51,7 +51,7 @@ export async function measureAgents({ agents }: AgentsOptions): Promise<Row[]> {
       crowds.push(await AgentProcess.start(cluster.addresses, prefix, count, JOBS));
     }
     const openedMs = performance.now() - startedAtMs;
-    await until(
+    await untilWithin(
       `${String(agents)} agents online`,
       async () => ((await homes(cluster.client)).size === agents ? true : undefined),
       OPENED_LIMIT_MS,
@@ -97,7 +97,7 @@ async function loseMany(
     for (let sent = 0; sent < agents; sent += SUBMIT_BATCH) {
       await client.submitMany(Array.from({ length: Math.min(SUBMIT_BATCH, agents - sent) }, () => job));
     }
-    const workers = await until(
+    const workers = await untilWithin(
       'all jobs assigned',
       async () => {
         const all = await client.workers();
@@ -111,7 +111,7 @@ async function loseMany(
     const idle = workers.filter(({ activeAttempts }) => activeAttempts === 0).length;
     const killedAtMs = performance.now();
     await crowds[0]?.kill();
-    await until(
+    await untilWithin(
       'all of theirs elsewhere',
       () => (watch.again.size >= doomedJobs ? true : undefined),
       REASSIGNED_LIMIT_MS,

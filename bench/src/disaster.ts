@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LoadUnderTest, LocalCluster, until } from '@synod/e2e';
+import { LoadUnderTest, LocalCluster, untilWithin } from '@synod/e2e';
 import { imagesWritten, submitSeparate } from './backlog/separate-jobs.js';
 import { longestHoldMs } from './event-loop.js';
 import { mostJobsPerS } from './most-jobs.js';
@@ -61,7 +61,7 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
     ownDisk = diskInMemory(cluster.dataOf(NEW_MEMBER));
     await during('a lost member replaced', async () => {
       await cluster.joinCoordinator(NEW_MEMBER, lost);
-      await until(`${NEW_MEMBER} has its vote`, () => hasVote(cluster), LIMIT_MS);
+      await untilWithin(`${NEW_MEMBER} has its vote`, () => hasVote(cluster), LIMIT_MS);
       await cluster.voters(...others, NEW_MEMBER);
     });
     LoadUnderTest.abortAll();

@@ -3,7 +3,7 @@ import { cp, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterMember } from '@synod/client';
-import { LocalCluster, until } from '@synod/e2e';
+import { LocalCluster, untilWithin } from '@synod/e2e';
 import { median, quantile } from './report.js';
 import type { Row, Span } from './report.js';
 import { SteadyStream, WAITING_JOB } from './steady-stream.js';
@@ -192,7 +192,7 @@ async function fallBehind(
   const before = await memberOf(cluster, away);
   const answeredBefore = load.answered;
   await cluster.process(away).end('SIGKILL');
-  const trimmed = await until(
+  const trimmed = await untilWithin(
     'the leader to trim past the member that is away',
     async () => {
       const member = await memberOf(cluster, leader);
@@ -208,7 +208,7 @@ async function catchUpOf(cluster: LocalCluster, away: string): Promise<number> {
   let leader = '';
   let leaderChanges = 0;
   let told = '';
-  await until(
+  await untilWithin(
     'the member to catch up',
     async () => {
       // Each question goes to all members, and is answered by those that are measured.

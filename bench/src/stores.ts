@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClient } from '@synod/client';
 import { RealServer, redisKind, sentinelKind } from '@synod/conformance';
-import { LocalCluster, until } from '@synod/e2e';
+import { LocalCluster, untilWithin } from '@synod/e2e';
 import { openRedisTaskStore } from '@synod/task-store';
 import { JOB } from './life/run-jobs.js';
 import { startHandlers } from './programs.js';
@@ -47,13 +47,13 @@ export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: numbe
     const store = openRedisTaskStore({ url, name: clusterId, keptForMs: KEPT_FOR_MS });
     const before = performance.now();
     const ids = await submitAll(cluster, jobs, troubles);
-    await until(
+    await untilWithin(
       'all jobs have ended',
       async () => (await unended(cluster.client)) === 0 || undefined,
       CATCH_UP_LIMIT_MS,
     );
     const ended = performance.now();
-    await until(
+    await untilWithin(
       'Redis has them',
       async () => (await store.stats()).records >= ids.size || undefined,
       CATCH_UP_LIMIT_MS,
@@ -94,7 +94,11 @@ async function submitAll(
     sent += batches * BATCH;
     const next = troubles[begun.length];
     if (next !== undefined && sent > (jobs * (begun.length + 1)) / (troubles.length + 1)) begun.push(next());
-    await until('room for more', async () => (await unended(client)) < MAX_UNENDED / 2 || undefined, CATCH_UP_LIMIT_MS);
+    await untilWithin(
+      'room for more',
+      async () => (await unended(client)) < MAX_UNENDED / 2 || undefined,
+      CATCH_UP_LIMIT_MS,
+    );
   }
   await Promise.all(begun);
   await submitter.close();

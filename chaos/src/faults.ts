@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import type { FaultyNetwork, LocalCluster, ProxyNetwork, SmallDisk } from '@synod/e2e';
-import { CLIENTS, FlushFault, isolate, until } from '@synod/e2e';
+import { CLIENTS, FlushFault, isolate, untilWithin } from '@synod/e2e';
 import type { SeededRandom } from '@synod/testkit';
 
 /** What a fault can lay its hands on. */
@@ -236,5 +236,5 @@ function fillDisk(name: string, freeBytes: number): FaultKind {
 async function startDead({ cluster }: Scene): Promise<void> {
   const start = (id: string): Promise<boolean | undefined> =>
     cluster.process(id).isRunning ? Promise.resolve(true) : cluster.startMember(id).then(() => true);
-  await Promise.all(cluster.coordinatorIds().map((id) => until(`${id} runs`, () => start(id), HEAL_LIMIT_MS)));
+  await Promise.all(cluster.coordinatorIds().map((id) => untilWithin(`${id} runs`, () => start(id), HEAL_LIMIT_MS)));
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Job, SynodClient } from '@synod/client';
 import { isFinal, SynodClientError } from '@synod/client';
 import type { LocalCluster } from '@synod/e2e';
-import { until } from '@synod/e2e';
+import { untilWithin } from '@synod/e2e';
 import type { Submission, Workload } from './workload.js';
 
 /** What an episode came to, once all faults had ended. */
@@ -47,7 +47,7 @@ export async function finalChecks(cluster: LocalCluster, workload: Workload): Pr
 /** The job when it has ended; undefined when it doesn't. */
 async function endOf(client: SynodClient, jobId: string): Promise<Job | 'lost' | undefined> {
   try {
-    return await until(
+    return await untilWithin(
       `the end of ${jobId}`,
       async () => {
         try {

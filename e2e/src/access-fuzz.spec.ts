@@ -5,6 +5,8 @@ import type { Entrance } from './harness/closed-cluster.js';
 
 /** `SYNOD_E2E_MESSAGES=1000000` is the long run; it prints its figures. */
 const MESSAGES = Number(process.env['SYNOD_E2E_MESSAGES'] ?? 2_000);
+/** The long run needs more time than jest gives a test. */
+const TEST_LIMIT_MS = MESSAGES > 2_000 ? 600_000 + MESSAGES * 5 : undefined;
 const AT_ONCE = 32;
 
 /** Some bytes flipped, cut, inserted or repeated, as `dice` say. */
@@ -87,6 +89,6 @@ describe('mutated messages at every method and route', () => {
         await stop();
       }
     },
-    180_000 + MESSAGES * 5,
+    TEST_LIMIT_MS,
   );
 });

@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LocalCluster, until } from './index.js';
+import { hasEnded, LocalCluster, until } from './index.js';
 
 const KEY = 'a passphrase';
 const WAITS = { exec: { command: 'true' }, delayMs: 3_600_000 };
@@ -16,13 +16,20 @@ describe('backups that coordinators make by themselves', () => {
     rmSync(backups, { recursive: true });
   });
 
-  /** The job is acknowledged seconds before the first backup is made. */
-  const startWithJob = async (coordinatorArgs: readonly string[], dirOf?: (id: string) => string): Promise<string> => {
-    cluster = await LocalCluster.create({
-      ...{ coordinators: 3, joining: 1, agents: 0, coordinatorArgs: [...coordinatorArgs, '--backup-key', KEY] },
-      coordinatorWrapper: (id) => (dirOf === undefined ? [] : ['env', `SYNOD_BACKUP_DIR=${dirOf(id)}`]),
+  /** Submits a job, then restarts the coordinators with backups turned on, so that even the first backup has the job. */
+  const startWithJob = async (backupArgs: readonly string[], dirOf?: (id: string) => string): Promise<string> => {
+    let makesBackups = false;
+    cluster = await LocalCluster.start({
+      coordinators: 3,
+      joining: 1,
+      agents: 0,
+      argsOf: () => (makesBackups ? [...backupArgs, '--backup-key', KEY] : []),
+      coordinatorWrapper: (id) => (makesBackups && dirOf !== undefined ? ['env', `SYNOD_BACKUP_DIR=${dirOf(id)}`] : []),
     });
-    const [{ jobId }] = await Promise.all([cluster.client.submit(WAITS, { deadlineMs: 30_000 }), cluster.startAll()]);
+    const { jobId } = await cluster.client.submit(WAITS);
+    await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
+    makesBackups = true;
+    await cluster.startAll();
     return jobId;
   };
   const restoredFrom = async (file: string, jobId: string): Promise<string> => {
@@ -55,14 +62,8 @@ describe('backups that coordinators make by themselves', () => {
     const jobId = await startWithJob(['--backup-command', command]);
     const pid = await until('the command', () => Number(readFileSync(join(first, 'pid'), 'utf8')) || undefined);
     await cluster.process(await cluster.leader()).end('SIGKILL');
-    await until('its end', () => (isRunning(pid) ? undefined : true), 5_000);
+    await until('its end', () => hasEnded(pid) || undefined);
     const name = await until('a backup', () => readdirSync(backups).find((it) => it.endsWith('.backup')));
     expect(await restoredFrom(join(backups, name), jobId)).toBe('waiting');
   });
 });
-
-/** One that nobody has waited for yet has ended, too. */
-function isRunning(pid: number): boolean {
-  const status = `/proc/${String(pid)}/status`;
-  return existsSync(status) && !/^State:\s+Z/m.test(readFileSync(status, 'utf8'));
-}

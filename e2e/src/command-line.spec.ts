@@ -212,7 +212,7 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
     expect((await coordinator.endsByItself()).code).toBe(status);
     expect(coordinator.stderr).toMatch(says);
     expect(coordinator.stderr).not.toMatch(/\n\s+at /);
-    expect((await cluster.status()).members.every((member) => member.happy)).toBe(true);
+    await cluster.allWell();
   });
 
   async function makeDirectoryOf(id: string, directory: string): Promise<void> {

@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { Browser, Page } from 'playwright-core';
 import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
-const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] }, lostAfterMs: 120_000 });
+const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] }, lostAfterMs: HANG_LIMIT_MS });
 const itself = chromiumMissing() === undefined ? describe : describe.skip;
 
 itself('console in Chromium (3 coordinators, tokens), after the leader that served it was killed', () => {

@@ -3,19 +3,15 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { JobSpec } from '@synod/client';
 import { findConsul } from '@synod/conformance';
-import { AppProcess, freePorts, LocalCluster, until } from './index.js';
+import { AppProcess, freePorts, Gate, LocalCluster, until, untilRunning } from './index.js';
 import { ConsulCluster } from './harness/consul-cluster.js';
 import type { ConsulNode } from './harness/consul-cluster.js';
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(8);
-/** The longer the outage, the longer it is compared with. */
-const BEFORE_MS = Math.min(OUTAGE_MS / 2, 20_000);
-/** Part of the rate before that must go on: of a few seconds one may be lost to an election on a loaded host, of a minute not. */
-const LEAST_RATE = OUTAGE_MS >= 30_000 ? 0.9 : 0.75;
-/** The TTL of checks is 10 s; time for Consul itself. */
-const LAPSED_LIMIT_MS = 30_000;
+/** This many jobs must run in each phase of an outage. `npm run bench -- outages` measures their rate. */
+const JOBS_PER_PHASE = 150;
 
 const consul = findConsul();
 const itself = 'path' in consul ? describe : describe.skip;
@@ -59,35 +55,26 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     }
   });
 
-  it(
-    `its leader and a client agent killed, then all of it away for ${String(OUTAGE_MS / 1_000)} s, under load: as many jobs a second, nothing reassigned, all registered again`,
-    async () => {
-      const load = await LoadUnderTest.start(cluster);
-      await load.servesAgain();
-      const seconds = 2 + (2 * BEFORE_MS + OUTAGE_MS) / 1_000;
-      const long = await submitSleeps(cluster, [{}, {}, {}, {}], seconds);
-      const rates = { before: 0, withoutLeader: 0, away: 0 };
-      rates.before = await rateDuring(load, () => pause(BEFORE_MS));
-      const [leader, client] = [await consuls.leader(), consuls.clients[1] as ConsulNode];
-      await Promise.all([leader.kill(), client.kill()]);
-      rates.withoutLeader = await rateDuring(load, () => Promise.all([pause(BEFORE_MS), consuls.newLeader(leader)]));
-      await consuls.stop();
-      rates.away = await rateDuring(load, () => pause(OUTAGE_MS));
-      for (const node of consuls.nodes) node.start();
-      await consuls.ready();
-      await allPassing();
-      const outcome = await load.finish();
-      expect(outcome).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
-      process.stderr.write(`jobs a second: ${JSON.stringify(rates)}\n`);
-      expect(rates.withoutLeader / rates.before).toBeGreaterThan(LEAST_RATE);
-      expect(rates.away / rates.before).toBeGreaterThan(LEAST_RATE);
-      await expectOneAttemptEach(cluster, long);
-    },
-    120_000 + 3 * OUTAGE_MS,
-  );
+  it(`its leader and a client agent killed, then all of it away for ${String(OUTAGE_MS / 1_000)} s, under load: jobs go on, nothing reassigned, all registered again`, async () => {
+    const load = await LoadUnderTest.start(cluster);
+    await load.servesAgain();
+    const long = await startLongJobs(cluster, [{}, {}, {}, {}]);
+    const leader = await consuls.leader();
+    await Promise.all([leader.kill(), consuls.clients[1]?.kill()]);
+    await Promise.all([load.runsMore(JOBS_PER_PHASE), consuls.newLeader(leader)]);
+    await consuls.stop();
+    await Promise.all([load.runsMore(JOBS_PER_PHASE), pause(OUTAGE_MS)]);
+    // Jobs still run at the end of the outage, not only until a cache has expired.
+    await load.runsMore(10);
+    for (const node of consuls.nodes) node.start();
+    await consuls.ready();
+    await allPassing();
+    expect(await load.finish()).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
+    await expectOneAttemptEach(cluster, long);
+  });
 
   it('all of Consul stopped and wiped: everything is registered again in the new one by itself, nothing is reassigned', async () => {
-    const running = await submitSleeps(cluster, [{}, {}], 4);
+    const running = await startLongJobs(cluster, [{}, {}]);
     await consuls.stop();
     for (const node of consuls.nodes) node.wipe();
     for (const node of consuls.nodes) node.start();
@@ -112,7 +99,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     const onThird = { workerLabels: { third: 'yes' } };
     await cluster.workersOnline(3);
     await passing('synod-worker', 3);
-    const running = await submitSleeps(cluster, [{}, {}, onThird], 16);
+    const running = await startLongJobs(cluster, [{}, {}, onThird]);
     for (const registry of registries) {
       await registry.end('SIGKILL');
       const { jobId } = await cluster.client.submit({ ...onThird, exec: { command: 'true' } });
@@ -147,40 +134,36 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
 
   /** Each of these Consul agents sees so many instances whose checks pass. */
   async function passing(service: string, count: number, seenBy = consuls.clients): Promise<void> {
-    await until(
-      `${String(count)} passing ${service}`,
-      async () => {
-        const seen = await Promise.all(
-          seenBy.map(async (node) => (await node.get<unknown[]>(`health/service/${service}?passing`)).length),
-        );
-        return seen.every((length) => length === count) ? true : undefined;
-      },
-      LAPSED_LIMIT_MS,
-    );
+    await until(`${String(count)} passing ${service}`, async () => {
+      const seen = await Promise.all(
+        seenBy.map(async (node) => (await node.get<unknown[]>(`health/service/${service}?passing`)).length),
+      );
+      return seen.every((length) => length === count) ? true : undefined;
+    });
   }
 });
 
-/** A job for each of these, that takes this many seconds; all of them run. */
-async function submitSleeps(cluster: LocalCluster, specs: readonly Pick<JobSpec, 'workerLabels'>[], seconds: number) {
-  const exec = { command: 'sleep', args: [String(seconds)] };
-  const jobIds = await cluster.client.submitMany(specs.map((spec) => ({ ...spec, exec })));
-  await until('all of them running', async () => {
-    const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.get(jobId)));
-    return jobs.every(({ state }) => state === 'running') ? true : undefined;
-  });
-  return jobIds;
+interface LongJobs {
+  readonly jobIds: readonly string[];
+  readonly gate: Gate;
 }
 
-async function expectOneAttemptEach(cluster: LocalCluster, jobIds: readonly string[]): Promise<void> {
+/** Starts a job for each spec. The jobs run until their gate is opened. */
+async function startLongJobs(
+  cluster: LocalCluster,
+  specs: readonly Pick<JobSpec, 'workerLabels'>[],
+): Promise<LongJobs> {
+  const gate = new Gate(cluster.directory);
+  const jobIds = await cluster.client.submitMany(specs.map((spec) => ({ ...spec, exec: gate.task })));
+  await untilRunning(cluster.client, jobIds);
+  return { jobIds, gate };
+}
+
+/** Lets the jobs end, and checks that none of them was started again. */
+async function expectOneAttemptEach(cluster: LocalCluster, { jobIds, gate }: LongJobs): Promise<void> {
+  gate.open();
   const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.wait(jobId)));
   expect(jobs.map(({ attempts }) => attempts.map(({ state }) => state))).toEqual(jobIds.map(() => ['succeeded']));
-}
-
-/** Jobs of the load that ran in each second of this, on the average: what an election holds up comes right behind it, and counts. */
-async function rateDuring(load: LoadUnderTest, work: () => Promise<unknown>): Promise<number> {
-  const [fromMs, ranBefore] = [performance.now(), load.ranAtMs.length];
-  await work();
-  return ((load.ranAtMs.length - ranBefore) * 1_000) / (performance.now() - fromMs);
 }
 
 /** All checks of Synod's services on this agent fail now; their owners let them pass again. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ConsulAgent, findConsul } from '@synod/conformance';
-import { AppProcess, LocalCluster, freePorts, runToEnd, until } from './index.js';
+import { AppProcess, freePorts, Gate, LocalCluster, runToEnd, until, untilRunning } from './index.js';
 import { appMain } from './harness/processes.js';
 
 const consul = findConsul();
@@ -54,12 +54,15 @@ itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
   });
 
   it('Consul killed: jobs run on and nothing is reassigned; Consul back and empty: all register again', async () => {
-    const { jobId: long } = await cluster.client.submit({ exec: { command: 'sleep', args: ['3'] } });
+    const gate = new Gate(cluster.directory);
+    const { jobId: long } = await cluster.client.submit({ exec: gate.task });
+    await untilRunning(cluster.client, [long]);
     await agent.kill();
     const run = await runToEnd(process.execPath, [appMain('cli'), 'run', '--', 'echo', 'without Consul'], {
       env: { SYNOD_ADDRESS: cluster.addresses.join(',') },
     });
     expect(run).toMatchObject({ status: 0, stdout: 'without Consul\n' });
+    gate.open();
     const job = await cluster.client.wait(long);
     expect(job.state).toBe('succeeded');
     expect(job.attempts).toHaveLength(1);

@@ -1,6 +1,7 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, Receivers, until } from './index.js';
 
 interface ImportedLine {
@@ -73,7 +74,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
 
   async function run(scheduleId: string): Promise<string> {
     const { jobId = '' } = await cluster.client.schedules.trigger(scheduleId);
-    await cluster.client.wait(jobId, { timeoutMs: 20_000 });
+    await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
     return jobId;
   }
 

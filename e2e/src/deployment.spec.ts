@@ -12,7 +12,6 @@ import { ROOT, runToEnd, SteadyLoad, until } from './index.js';
 const COORDINATORS = ['a', 'b', 'c'];
 const AGENTS = ['d', 'e'];
 const HOSTS = [...COORDINATORS, ...AGENTS];
-const PATIENCE_MS = 120_000;
 
 const blocks = snippetsOf(readFileSync(join(ROOT, 'docs/deployment.md'), 'utf8')).filter(isRun);
 const below = (heading: string) => blocks.filter((block) => block.heading === heading);
@@ -75,19 +74,15 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
   const idOf = (host: string) => (AGENTS.includes(host) ? host : `c-${host}`);
   const certificates = () => HOSTS.map((host) => textOf(host, `${folderOf(host)}/${idOf(host)}.pem`));
   const inConsul = (service: string, nodes: readonly string[]) =>
-    until(
-      `${service} in Consul`,
-      async () => {
-        const listed = await hosts.run('e', `consul catalog nodes -service ${service}`);
-        return (
-          listed
-            .match(/^[a-e](?= )/gm)
-            ?.toSorted()
-            .join() === nodes.join() || undefined
-        );
-      },
-      PATIENCE_MS,
-    );
+    until(`${service} in Consul`, async () => {
+      const listed = await hosts.run('e', `consul catalog nodes -service ${service}`);
+      return (
+        listed
+          .match(/^[a-e](?= )/gm)
+          ?.toSorted()
+          .join() === nodes.join() || undefined
+      );
+    });
 
   it('a job runs; then no request fails while certificates are renewed, the authority is replaced and all coordinators restart', async () => {
     expect(await follow('Set it up')).toMatch(/^hello from [de]\n$/);
@@ -105,14 +100,10 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     const connection = { addresses: COORDINATORS.map((host) => hosts.addressOf(host)), security, token };
     const cluster = (client = new SynodClient(connection));
     const members = () =>
-      until(
-        'three members that vote and answer',
-        async () => {
-          const all = (await cluster.clusterStatus()).members;
-          return all.filter(({ learner, role }) => !learner && role !== 'unreachable').length === 3 ? all : undefined;
-        },
-        PATIENCE_MS,
-      );
+      until('three members that vote and answer', async () => {
+        const all = (await cluster.clusterStatus()).members;
+        return all.filter(({ learner, role }) => !learner && role !== 'unreachable').length === 3 ? all : undefined;
+      });
     const before = await members();
     load = new SteadyLoad({ ...connection, clients: 2, intervalMs: 500, spec: { exec: { command: 'true' } } });
     load.start();
@@ -127,7 +118,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     await follow('Renew certificates');
     expect(certificates().filter((it) => first.includes(it))).toEqual([]);
     const isRenewed = (host: string) => hosts.logOf(host).includes('new TLS files are in use');
-    await until('all to use their new files', () => HOSTS.every(isRenewed) || undefined, PATIENCE_MS);
+    await until('all to use their new files', () => HOSTS.every(isRenewed) || undefined);
 
     await follow('Replace the authority');
     const authority = textOf('a', '/run/home/new-ca/ca.pem');
@@ -153,5 +144,5 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     const search = `grep -rlF --exclude ballast -e '${line}' /var/lib/synod-coordinator /run/shared /etc/synod || true`;
     const places = await Promise.all(COORDINATORS.map((host) => hosts.run(host, search)));
     expect(places).toEqual(['/etc/synod/coordinator/ca.key\n', '', '']);
-  }, 900_000);
+  });
 });

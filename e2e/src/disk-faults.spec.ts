@@ -1,5 +1,5 @@
-import { SynodClient } from '@synod/client';
-import { FlushFault, LocalCluster, mountMissing, SmallDisk, straceMissing, until } from './index.js';
+import { SynodClient, SynodClientError } from '@synod/client';
+import { FlushFault, LocalCluster, mountMissing, SmallDisk, straceMissing, until, untilPasses } from './index.js';
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
 const MIB = 1024 * 1024;
@@ -7,6 +7,8 @@ const MIB = 1024 * 1024;
 const DISK_MIB = 512;
 const LOW_BYTES = 30 * MIB;
 const ROOMY_BYTES = DISK_MIB * MIB;
+/** A flush hangs until the test ends the fault: no test lasts this long. */
+const HUNG_FLUSH_MS = 1_200_000;
 
 const noStrace = straceMissing();
 const noMount = mountMissing();
@@ -58,7 +60,6 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await cluster.allWell();
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
     },
-    120_000,
   );
 
   withStrace(
@@ -66,20 +67,18 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
     async () => {
       const load = await start();
       const { leader } = await roles();
-      const fault = await FlushFault.inject(cluster.process(leader).pid, { delayMs: 60_000 });
+      const fault = await FlushFault.inject(cluster.process(leader).pid, { delayMs: HUNG_FLUSH_MS });
       await until('another leader', async () => ((await cluster.leader()) === leader ? undefined : true));
       await load.servesAgain();
-      expect(
-        await until('its word', async () => ((await member(leader))?.happy === false ? 'unwell' : undefined)),
-      ).toBe('unwell');
-      expect(await member(leader)).toMatchObject({ unfitReason: 'disk', diskState: 'slow' });
+      await untilPasses('the old leader to report its slow disk', async () => {
+        expect(await member(leader)).toMatchObject({ happy: false, unfitReason: 'disk', diskState: 'slow' });
+      });
       expect(await cluster.leader()).not.toBe(leader);
       await fault.end();
       await cluster.allWell();
       expect(cluster.process(leader).isRunning).toBe(true);
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
     },
-    120_000,
   );
 
   withMount(
@@ -103,16 +102,17 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await load.servesAgain();
       expect(await cluster.leader()).not.toBe('c1');
       // Seen in time it takes no part; a write that is under way ends it, also just after it has said so. It never hangs.
-      expect(await member('c1')).toMatchObject(
-        cluster.process('c1').isRunning ? { diskState: 'full' } : { role: 'unreachable' },
-      );
+      await untilPasses('c1 to report its full disk, or to have ended', async () => {
+        expect(await member('c1')).toMatchObject(
+          cluster.process('c1').isRunning ? { diskState: 'full' } : { role: 'unreachable' },
+        );
+      });
 
       disk?.leaveFree(ROOMY_BYTES);
       if (!cluster.process('c1').isRunning) await cluster.startCoordinator('c1');
       await cluster.allWell();
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
     },
-    120_000,
   );
 
   withMount(
@@ -132,14 +132,17 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await load.servesAgain();
       const itself = new SynodClient({ addresses: [cluster.addressOf('c1')] });
       const spec = { exec: { command: 'true' } };
-      await expect(itself.submit(spec, { deadlineMs: 1_000 })).rejects.toMatchObject({
-        facts: { reason: 'DISK_FULL' },
+      // The client retries until its deadline, and then reports the last refusal. A busy coordinator may not have answered by then.
+      const outcome = await until('an answer from c1', async () => {
+        const result = await itself.submit(spec, { deadlineMs: 1_000 }).catch((error: unknown) => error);
+        if (result instanceof SynodClientError && result.facts.reason !== 'DISK_FULL') throw result;
+        return result;
       });
+      expect(outcome).toMatchObject({ facts: { reason: 'DISK_FULL' } });
       itself.close();
       disk?.leaveFree(ROOMY_BYTES);
       await cluster.allWell();
       expect(await load.finish()).toMatchObject(NOTHING_AMISS);
     },
-    120_000,
   );
 });

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from './harness/cluster.js';
-import { Examples } from './harness/examples.js';
+import { Examples, withEndlessGrace } from './harness/examples.js';
 import { until } from './harness/until.js';
 
 interface Request {
@@ -69,8 +69,14 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
   });
 
   it('timeouts.yaml: what runs for too long is ended, tried again only where that is of use, and not started too late', async () => {
-    const [stubborn, hangs, once, late] = await examples.submit('timeouts.yaml');
-    expect(await examples.ended([stubborn, hangs, once, late])).toEqual(['failed', 'failed', 'failed', 'expired']);
+    // On a busy machine the time-out can come before the stubborn shell has set its trap. The shell writes its line after that.
+    const jobIds = await until('a stubborn job that ignores SIGTERM', async () => {
+      const submitted = await examples.submit('timeouts.yaml');
+      await examples.ended(submitted);
+      return examples.lines('stubborn').length > 0 ? submitted : undefined;
+    });
+    const [stubborn, hangs, once, late] = jobIds;
+    expect(await examples.ended(jobIds)).toEqual(['failed', 'failed', 'failed', 'expired']);
     expect(await attemptsOf(stubborn)).toMatchObject([{ state: 'timedOut', signal: 'SIGKILL' }]);
     expect((await attemptsOf(hangs)).map(({ state }) => state)).toEqual(['timedOut', 'timedOut']);
     expect((await attemptsOf(once)).map(({ state }) => state)).toEqual(['timedOut']);
@@ -79,7 +85,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
   });
 
   it('cancel.yaml: what runs gets SIGTERM and its grace, then SIGKILL; what waits does not start', async () => {
-    const jobIds = await examples.submit('cancel.yaml');
+    const jobIds = await examples.submit('cancel.yaml', withEndlessGrace);
     const [orderly, ignores, notYet] = jobIds;
     await Promise.all([seen('orderly-up'), seen('ignores-up')]);
     for (const jobId of jobIds) expect(await cluster.cli(['job', 'cancel', jobId])).toMatchObject({ status: 0 });

@@ -70,17 +70,21 @@ describe('job files (3 coordinators, 2 agents)', () => {
   });
 
   it('queues.yaml: never more at a time than the queue allows, never faster, and by key', async () => {
-    const jobIds = await submit('queues.yaml');
+    // The first job of the narrow queue waits for the second, so that two run at once however slowly they start.
+    const begin = 'echo + >> "$OUT/narrow";';
+    const waitForSecond = 'until [ $(grep -c + "$OUT/narrow") -ge 2 ]; do sleep 0.05; done;';
+    const jobIds = await examples.submit('queues.yaml', (text) => text.replace(begin, `${begin} ${waitForSecond}`));
     expect(new Set(await ended(jobIds))).toEqual(new Set(['succeeded']));
     expect(mostAtOnce(lines('narrow'))).toBe(2);
     expect(mostAtOnce(lines('a'))).toBe(1);
     expect(lines('b')).toEqual(['ran']);
-    const starts = lines('slow')
-      .map(Number)
-      .sort((left, right) => left - right);
-    expect(starts).toHaveLength(5);
-    // A burst of two, then one each half second: the fifth comes 1.5 s after the first; starting a process takes a while, too.
-    expect((starts[4] ?? 0) - (starts[0] ?? 0)).toBeGreaterThan(1_200);
+    expect(lines('slow')).toHaveLength(5);
+    const jobs = await Promise.all(jobIds.map(show));
+    const assignedAtMs = jobs
+      .filter(({ spec }) => spec.queue === 'slow')
+      .map(({ attempts }) => attempts[0]?.assignedAtMs ?? 0);
+    // A burst of two, then one each half second: the fifth is assigned 1.5 s after the first, or later.
+    expect(Math.max(...assignedAtMs) - Math.min(...assignedAtMs)).toBeGreaterThan(1_200);
   });
 
   it('paused.yaml: starts when the queue is resumed', async () => {

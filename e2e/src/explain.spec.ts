@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 import { until } from './harness/until.js';
 
@@ -17,7 +18,7 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
   afterEach(async () => {
     for await (const { jobId } of cluster.client.list({ states: ['running', 'assigned', 'ready', 'waiting'] })) {
       await cluster.client.cancel(jobId);
-      await cluster.client.wait(jobId, { timeoutMs: 30_000 });
+      await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
     }
   });
 

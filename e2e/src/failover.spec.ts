@@ -1,13 +1,15 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Job } from '@synod/client';
+import type { Job, JobOptions } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
-import { until } from './harness/until.js';
+import { Gate } from './harness/gate.js';
+import { untilRunning } from './harness/jobs.js';
 
 const JOBS = 500;
-/** Some jobs are long enough that the kill of an agent meets them. */
+/** Arguments: the job's key, the journal, and the command that the job runs between its two lines. */
 const SCRIPT =
-  'echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN start" >> "$2"; sleep $3; echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN end" >> "$2"';
+  'echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN start" >> "$2"; eval "$3"; echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN end" >> "$2"';
 
 interface Line {
   readonly key: string;
@@ -37,8 +39,8 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     let killedAgent = '';
     for (let index = 0; index < JOBS; index += 10) {
       if (index === 150) killedLeader = await killLeader();
-      if (index === 320) killedAgent = await killBusyAgent();
-      await submitTen(index);
+      if (index === 320) killedAgent = await submitTenAndKillAgent(index);
+      else await submitTen(index, 'sleep 4');
     }
     const jobs = await Promise.all([...acknowledged.keys()].map((jobId) => cluster.client.wait(jobId)));
     expect(jobs.filter((job) => job.state !== 'succeeded')).toEqual([]);
@@ -63,9 +65,15 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   });
 
   it('all three coordinators killed with work under way, and restarted: nothing acknowledged is lost, nothing runs twice', async () => {
-    for (let index = JOBS; index < JOBS + 60; index += 10) await submitTen(index);
+    const gate = new Gate(cluster.directory);
+    const held: string[] = [];
+    // The leases outlast the restart, however long it takes.
+    const options = { lostAfterMs: HANG_LIMIT_MS };
+    for (let index = JOBS; index < JOBS + 60; index += 10) held.push(await submitTen(index, gate.waitCommand, options));
+    await untilRunning(cluster.client, held.slice(0, 1));
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.startCoordinator(id)));
+    gate.open();
     const jobs = await Promise.all([...acknowledged.keys()].map((jobId) => cluster.client.wait(jobId)));
     expect(jobs.filter((job) => job.state !== 'succeeded')).toEqual([]);
     expectJournal(jobs, new Set(jobs.filter((job) => job.attempts.length > 1).map((job) => job.jobId)));
@@ -73,14 +81,17 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
   });
 
-  async function submitTen(from: number): Promise<void> {
+  /** Submits one job that runs `longCommand`, and nine short ones. Returns the id of the long job. */
+  async function submitTen(from: number, longCommand: string, options: JobOptions = {}): Promise<string> {
     const keys = Array.from({ length: 10 }, (_value, offset) => `k${String(from + offset)}`);
     const jobIds = await cluster.client.submitMany(
       keys.map((key, offset) => ({
-        exec: { command: 'sh', args: ['-c', SCRIPT, 'sh', key, journal, offset === 0 ? '4' : '0.1'] },
+        ...options,
+        exec: { command: 'sh', args: ['-c', SCRIPT, 'sh', key, journal, offset === 0 ? longCommand : 'sleep 0.1'] },
       })),
     );
     jobIds.forEach((jobId, offset) => acknowledged.set(jobId, keys[offset] ?? ''));
+    return jobIds[0] ?? '';
   }
 
   async function killLeader(): Promise<string> {
@@ -89,14 +100,13 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     return leader;
   }
 
-  /** Kills an agent while it runs something. */
-  async function killBusyAgent(): Promise<string> {
-    const busy = await until('a busy agent', async () => {
-      const workers = await cluster.client.workers();
-      return workers.find((worker) => worker.activeAttempts > 0)?.workerId;
-    });
-    await cluster.process(busy).end('SIGKILL');
-    return busy;
+  /** Kills the agent that runs the long job. The job's first attempt never ends, so the kill is certain to meet it. */
+  async function submitTenAndKillAgent(from: number): Promise<string> {
+    const jobId = await submitTen(from, 'if [ "$SYNOD_ATTEMPT" = 1 ]; then sleep 600; fi', { priority: 1 });
+    await untilRunning(cluster.client, [jobId]);
+    const workerId = (await cluster.client.get(jobId)).attempts[0]?.workerId ?? '';
+    await cluster.process(workerId).end('SIGKILL');
+    return workerId;
   }
 
   function expectJournal(jobs: readonly Job[], repeated: ReadonlySet<string>): void {

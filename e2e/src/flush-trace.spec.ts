@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from './harness/cluster.js';
+import { until } from './harness/until.js';
 
 const COORDINATORS = 3;
 const QUORUM = 2;
@@ -50,6 +51,12 @@ const hasStrace = (() => {
       const { jobId } = await cluster.client.submit({ handler: { handler: 'nobody' }, labels: { marker } });
       samples.push({ marker, jobId });
     }
+    // The tracer logs a call when it has returned, which can be after the client has received the answer.
+    await until('every acknowledgement in the traces', () => {
+      const traces = cluster.coordinatorIds().map((id) => readTrace(cluster.directory, id));
+      const isTraced = (jobId: string): boolean => traces.some((own) => Number.isFinite(firstSent(own, jobId)));
+      return samples.every(({ jobId }) => isTraced(jobId)) || undefined;
+    });
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
     const calls = cluster.coordinatorIds().map((id) => readTrace(cluster.directory, id));
     for (const { marker, jobId } of samples) {

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LocalCluster, runToEnd, until } from './index.js';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { LocalCluster, runToEnd, until, untilPasses } from './index.js';
 import { ResumingEvents } from './harness/event-stream.js';
 
 /** Lines of the job that is followed while its coordinator dies, and how long each takes. */
@@ -61,7 +62,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     const script = `for i in $(seq ${String(LINES)}); do echo "line $i"; sleep ${String(LINE_SECONDS)}; ${halfTime}; done`;
     const jobId = await submit(
       bases,
-      { exec: { command: 'sh', args: ['-c', script] }, lostAfterMs: 30_000 },
+      { exec: { command: 'sh', args: ['-c', script] }, lostAfterMs: HANG_LIMIT_MS },
       'followed',
     );
 
@@ -113,10 +114,13 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       try {
         const base = cluster.httpOf(alone);
         const statusOf = async (path: string) => (await fetch(`${base}${path}`)).status;
-        await until('readyz to tell', async () => ((await statusOf('/readyz')) === 503 ? true : undefined));
-        const ready = (await (await fetch(`${base}/readyz`)).json()) as { checks: { name: string; ok: boolean }[] };
-        expect(ready.checks.filter(({ ok }) => !ok).map(({ name }) => name)).toEqual(['leader']);
-        expect(await statusOf('/healthz')).toBe(200);
+        await untilPasses('readyz to name the missing leader alone', async () => {
+          const response = await fetch(`${base}/readyz`);
+          const { checks } = (await response.json()) as { checks: { name: string; ok: boolean }[] };
+          expect(response.status).toBe(503);
+          expect(checks.filter(({ ok }) => !ok).map(({ name }) => name)).toEqual(['leader']);
+          expect(await statusOf('/healthz')).toBe(200);
+        });
         const refused = await post(base, '/v1/jobs', { exec: { command: 'true' } }, { prefer: 'wait=1' });
         expect(refused.status).toBe(503);
         expect(Number(refused.headers.get('retry-after'))).toBeGreaterThanOrEqual(1);

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { LocalCluster, until } from './index.js';
+import { LocalCluster, until, untilPasses } from './index.js';
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
 describe('cluster (3 coordinators) and a member that comes back', () => {
@@ -23,8 +23,10 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
       );
     }
     await load.servesAgain();
-    const { members } = await cluster.status();
-    expect(members.filter(({ role }) => role === 'unreachable').map(({ id }) => id)).toEqual(['c2']);
+    await untilPasses('all members but c2 to answer', async () => {
+      const { members } = await cluster.status();
+      expect(members.filter(({ role }) => role === 'unreachable').map(({ id }) => id)).toEqual(['c2']);
+    });
     expect(await load.finish(2)).toMatchObject(NOTHING_AMISS);
   });
 
@@ -38,19 +40,17 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     await cluster.process(away).end('SIGKILL');
     // It can't have had more than this.
     const before = Math.max(...(await cluster.status()).members.map(({ appliedSlot }) => appliedSlot));
-    await until(
-      'the others to trim their logs past it',
-      async () => {
-        const others = (await cluster.status()).members.filter(({ id }) => id !== away);
-        return others.every(({ trimmedThroughSlot }) => trimmedThroughSlot > before) ? true : undefined;
-      },
-      90_000,
-    );
+    await until('the others to trim their logs past it', async () => {
+      const others = (await cluster.status()).members.filter(({ id }) => id !== away);
+      return others.every(({ trimmedThroughSlot }) => trimmedThroughSlot > before) ? true : undefined;
+    });
     await cluster.startCoordinator(away);
     await cluster.allWell();
-    const back = (await cluster.status()).members.find(({ id }) => id === away);
+    const back = await until(`${away} to answer`, async () =>
+      (await cluster.status()).members.find(({ id, role }) => id === away && role !== 'unreachable'),
+    );
     // What it has below this slot came by the snapshot: the log of the others no longer had it.
-    expect(back?.trimmedThroughSlot).toBeGreaterThan(before);
+    expect(back.trimmedThroughSlot).toBeGreaterThan(before);
     expect(await load.finish()).toMatchObject(NOTHING_AMISS);
   });
 });

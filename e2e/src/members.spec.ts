@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './index.js';
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
@@ -19,7 +20,7 @@ describe('members that come and go under load', () => {
     const leader = await cluster.leader();
     const leaving = [leader, ...['c1', 'c2', 'c3'].filter((id) => id !== leader)].slice(0, 2);
     for (const id of leaving) {
-      expect((await cluster.client.removeMember(id, { deadlineMs: 30_000 })).wasMember).toBe(true);
+      expect((await cluster.client.removeMember(id, { deadlineMs: HANG_LIMIT_MS })).wasMember).toBe(true);
       // It finds out by itself that it isn't needed.
       expect((await cluster.process(id).endsByItself()).code).toBe(0);
       rmSync(cluster.dataOf(id), { recursive: true });

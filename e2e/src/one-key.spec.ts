@@ -1,4 +1,5 @@
 import { SynodClient } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 
 const CLIENTS = 50;
@@ -26,7 +27,7 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
       const addresses = cluster.addresses.map(
         (_, turn) => cluster.addresses[(at + turn) % cluster.addresses.length] ?? '',
       );
-      clients.push(new SynodClient({ addresses, deadlineMs: 30_000 }));
+      clients.push(new SynodClient({ addresses, deadlineMs: HANG_LIMIT_MS }));
     }
     const submit = (client: SynodClient) =>
       client.submit({ exec: { command: 'true' }, queue: 'once' }, { idempotencyKey: 'invoice-2026-11' });

@@ -1,10 +1,9 @@
 import { once } from 'node:events';
 import { defineHandler, SynodWorker, workflow } from '@synod/client';
 import type { HandlerContext, JobOptions, SynodWorkerOptions } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 import { until } from './harness/until.js';
-
-jest.setTimeout(120_000);
 
 let cluster: LocalCluster;
 const workers: SynodWorker[] = [];
@@ -140,7 +139,11 @@ it('an array whose leader is killed in the middle runs each index once; a retry 
     if ([17, 4_095, 4_096].includes(index) && runs[index] === 1) throw new Error('not yet');
   };
   await startWorker({ handlers: { count }, capacity: 500 });
-  const { jobId } = await client.submit({ handler: { handler: 'count' }, array: runs.length, lostAfterMs: 60_000 });
+  const { jobId } = await client.submit({
+    handler: { handler: 'count' },
+    array: runs.length,
+    lostAfterMs: HANG_LIMIT_MS,
+  });
   expect(await client.wait(jobId)).toMatchObject({
     state: 'failed',
     parts: { succeeded: 11_997, failedIndexes: '17,4095-4096' },

@@ -1,12 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { PlacementPolicy } from '@synod/client';
 import { LocalCluster, SteadyLoad, until } from './index.js';
 
 /** 40 jobs a second of 100 ms each: while something changes, there are always some that run, and some that just come. */
 const INTERVAL_MS = 50;
-const BETWEEN_CHANGES_MS = 1_000;
+const JOBS_BETWEEN_CHANGES = 40;
+/** A client skips its turn while this many submissions are unanswered, so a busy machine gets no more than it can answer. */
+const MAX_UNANSWERED = 8;
 const POLICIES: Record<PlacementPolicy, true> = {
   ...{ random: true, roundRobin: true, weightedRoundRobin: true, leastLoaded: true, powerOfChoices: true },
   ...{ consistentHash: true, boundedHash: true, binPack: true, spread: true },
@@ -24,6 +25,12 @@ class Journal {
       const [jobId = '', workerId = ''] = line.split(' ');
       return { jobId, workerId };
     });
+  }
+
+  /** Resolves when this many more jobs have begun. */
+  async grows(count: number): Promise<void> {
+    const wanted = this.begun.length + count;
+    await until(`${String(count)} more jobs`, () => this.begun.length >= wanted || undefined);
   }
 
   /** Resolves when this worker began another job. */
@@ -57,7 +64,7 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
   async function changePolicies(): Promise<void> {
     for (const placement of Object.keys(POLICIES) as PlacementPolicy[]) {
       await cluster.client.queues.set('open', { placement });
-      await pause(BETWEEN_CHANGES_MS);
+      await journal.grows(JOBS_BETWEEN_CHANGES);
     }
   }
 
@@ -66,11 +73,11 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     await startAgent('w4');
     await journal.begins('w4');
     await cluster.client.setWorkerScheduling('w1', { scheduling: 'draining' });
-    await pause(BETWEEN_CHANGES_MS);
+    await journal.grows(JOBS_BETWEEN_CHANGES);
     await cluster.client.setWorkerScheduling('w1', { scheduling: 'active' });
     await journal.begins('w1');
     await cluster.process('w2').end('SIGTERM');
-    await pause(BETWEEN_CHANGES_MS);
+    await journal.grows(JOBS_BETWEEN_CHANGES);
   }
 
   it('each policy in turn, while workers join, drain and leave: every job runs exactly once', async () => {
@@ -84,7 +91,13 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
       { queue: 'keyed', placementKey: 'customer', exec },
     ];
     loads = specs.map((spec) => {
-      return new SteadyLoad({ addresses: cluster.addresses, clients: 2, intervalMs: INTERVAL_MS, spec });
+      return new SteadyLoad({
+        addresses: cluster.addresses,
+        clients: 2,
+        intervalMs: INTERVAL_MS,
+        maxUnanswered: MAX_UNANSWERED,
+        spec,
+      });
     });
     for (const load of loads) load.start();
     await Promise.all([changePolicies(), changeWorkers()]);

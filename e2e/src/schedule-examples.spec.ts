@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FiringDecision, Schedule } from '@synod/client';
 import { LocalCluster, until } from './index.js';
+import { withEndlessGrace } from './harness/examples.js';
 
 const EXAMPLES = join(__dirname, '..', '..', 'examples', 'schedules');
 /** The examples that this file submits; a new one has to be looked at here. */
@@ -107,7 +108,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 
   it('overlap.yaml: each policy does what it is called', async () => {
-    await submit('overlap.yaml');
+    await submit('overlap.yaml', withEndlessGrace);
     const thrice = async (id: string): Promise<string[]> => [await trigger(id), await trigger(id), await trigger(id)];
     expect(await thrice('overlap-skip')).toEqual(['due', 'overlap', 'overlap']);
     expect(await thrice('overlap-bufferOne')).toEqual(['due', 'waitsForOthers', 'bufferFull']);
@@ -155,21 +156,35 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(lines('failing')).toEqual(['x', 'x']);
   });
 
+  /**
+   * Submits catch-up.yaml with a `latest` schedule that fires each second and ends in `leadMs`. Resolves when the schedules have
+   * fired and `latest` still has several firings ahead. If the machine was too slow for that, it starts over with new schedules
+   * and twice the time.
+   */
+  async function startCatchUp(prefix: string, leadMs: number): Promise<{ policies: string[]; untilMs: number }> {
+    const untilMs = Date.now() + leadMs;
+    const policies = ['none', 'latest', 'all', 'window'].map((policy) => `${prefix}${policy}`);
+    const eachSecond = `every: 1s, until: ${new Date(untilMs).toISOString()}`;
+    await submit('catch-up.yaml', (text) => text.replace('every: 6h', eachSecond).replaceAll('catch-up-', prefix));
+    const isTooLate = (): boolean => Date.now() > untilMs - 3 * SECOND;
+    await until(
+      'two firings',
+      async () => (await show(`${prefix}latest`)).counts.fired >= 2 || isTooLate() || undefined,
+    );
+    if (!isTooLate()) return { policies, untilMs };
+    for (const id of policies) await cluster.client.schedules.delete(id);
+    return startCatchUp(`${prefix}again-`, 2 * leadMs);
+  }
+
   it('catch-up.yaml: what passed while all coordinators were dead, by each policy', async () => {
-    const untilMs = Date.now() + 9_000;
-    // In the example it fires too seldom to be seen here.
-    const seen = `every: 1s, until: ${new Date(untilMs).toISOString()}`;
-    await submit('catch-up.yaml', (text) => text.replace('every: 6h', seen));
-    await until('two firings', async () => ((await show('catch-up-all')).counts.fired >= 2 ? true : undefined));
+    const { policies, untilMs } = await startCatchUp('catch-up-', 9 * SECOND);
     const ids = cluster.coordinatorIds();
-    await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
     const killedAtMs = Date.now();
-    expect(killedAtMs).toBeLessThan(untilMs - 2 * SECOND);
+    await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
     // All times of the one that ends are late then, and some of the others too late for the window.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();
-    const policies = ['none', 'latest', 'all', 'window'].map((policy) => `catch-up-${policy}`);
     for (const id of policies) {
       await until(`times on time of ${id}`, async () => {
         const { ledger, counts } = await show(id);
@@ -187,14 +202,14 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(outcomes(window)).toEqual(['caughtUp due', 'fired due', 'missed outsideWindow']);
     const [madeUp] = timed(latest?.ledger ?? []).filter(({ outcome }) => outcome === 'caughtUp');
     expect(madeUp?.fromMs).toBe(Math.floor(untilMs / SECOND) * SECOND);
-    // And what the ledger says has run.
-    for (const it of [none, latest, all, window]) {
-      const ran = timed(it?.ledger ?? []).filter(({ jobId }) => jobId !== undefined);
-      await until(
-        `all of ${it?.scheduleId ?? ''}`,
-        () => numbers(it?.scheduleId ?? '').length >= ran.length || undefined,
-      );
-      expect(numbers(it?.scheduleId ?? '')).toEqual(ran.map(({ fromMs }) => fromMs));
+    // Every firing has run once. The ledger keeps only its last lines, and the counts cover the earlier ones.
+    for (const id of policies) {
+      const { ledger, counts } = await show(id);
+      const firings = counts.fired + counts.caughtUp;
+      await lined(id, firings);
+      const inLedger = timed(ledger).filter(({ jobId }) => jobId !== undefined);
+      expect(numbers(id)).toHaveLength(firings);
+      expect(numbers(id).slice(-inLedger.length)).toEqual(inLedger.map(({ fromMs }) => fromMs));
     }
   });
 });

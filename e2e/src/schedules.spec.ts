@@ -1,5 +1,5 @@
 import type { FiringDecision, Job, Schedule } from '@synod/client';
-import { LocalCluster, until } from './index.js';
+import { Gate, LocalCluster, until } from './index.js';
 
 const SECOND = 1_000;
 
@@ -68,8 +68,12 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
 
   it('runs what a schedule fires, skips what overlaps, and says so in the ledger', async () => {
     const { schedules } = cluster.client;
-    const job = { exec: { command: 'sleep', args: ['2.5'] } };
+    const gate = new Gate(cluster.directory);
+    const job = { exec: gate.task };
     await schedules.set('slow', { timing: { cron: '* * * * * *' }, job, overlap: 'skip' });
+    await until('a skipped firing', async () => (await schedule('slow')).counts.skipped > 0 || undefined);
+    expect((await schedule('slow')).counts.fired).toBe(1);
+    gate.open();
     const seen = await until('a second job', async () => {
       const found = await schedule('slow');
       return found.counts.fired >= 2 ? found : undefined;

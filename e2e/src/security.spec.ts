@@ -85,9 +85,13 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       token: running.token,
     });
     load.start();
-    const expiry = async () => (await running.status()).members.map((it) => it.certificateExpiresAtMs);
+    const expiry = () =>
+      until('every member to report its certificate', async () => {
+        const times = (await running.status()).members.map((it) => it.certificateExpiresAtMs);
+        return times.every((it) => it !== undefined) ? times : undefined;
+      });
     const before = await expiry();
-    expect(before.every((it) => it !== undefined && it > Date.now())).toBe(true);
+    expect(before.every((it) => it > Date.now())).toBe(true);
     /** All processes read the files at once. */
     const read = () => {
       for (const pid of running.pids().values()) process.kill(pid, 'SIGHUP');
@@ -107,6 +111,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       const now = await expiry();
       return now.every((it, index) => it !== before[index]) || undefined;
     });
+    await until('the agent to read its files too', () => logsSay(running, 'new TLS files are in use', 2) || undefined);
     copyFileSync(join(second, 'ca.pem'), join(inUse, 'ca.pem'));
     read();
     // Of one, all connections are new: to and from the other members, of the agent and of clients.

@@ -1,28 +1,20 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Job } from '@synod/client';
-import { LocalCluster, mountMissing, SmallDisk, SteadyLoad, until } from './index.js';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { guardPidOf, limitOpenFiles, LocalCluster, mountMissing, SmallDisk, SteadyLoad, until } from './index.js';
 import { outageMs } from './harness/outage.js';
 
 const DISK_MIB = 64;
 /** How long the worker can't run jobs, each time. */
 const SICK_MS = outageMs(2);
-/** A run at full length has the machine for itself: only there times say something. */
-const IS_MEASURED = process.env['SYNOD_E2E_OUTAGE_SECONDS'] !== undefined;
-const JOBS_PER_SECOND = IS_MEASURED ? 50 : 10;
-const BACK_WITHIN_MS = IS_MEASURED ? 10_000 : 60_000;
-const LONGEST_WAIT_MS = IS_MEASURED ? 5_000 : 60_000;
+const LOAD_INTERVAL_MS = 100;
 
 const noMount = mountMissing();
 if (noMount !== undefined) process.stderr.write(`skipped: a worker whose disk is full: ${noMount}\n`);
 
-/** From its submission to the start of the attempt that counted. */
-function waitMs({ submittedAtMs, attempts }: Job): number {
-  return (attempts.at(-1)?.startedAtMs ?? 0) - submittedAtMs;
-}
-
+/** `npm run bench -- recovery` measures how long jobs wait, and how soon the worker is back. */
 describe('cluster (3 coordinators, 3 workers) under load', () => {
   let cluster: LocalCluster;
   let disk: SmallDisk;
@@ -42,15 +34,9 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     await cluster.stop();
   });
 
-  function guardPid(): number {
-    return (JSON.parse(readFileSync(join(cluster.dataOf('w3'), 'guard', 'guard.lock'), 'utf8')) as { pid: number }).pid;
-  }
-
-  /** By default of agent and guard of the worker, as whoever starts them may limit them. */
-  function limitFiles(most: number, pids = [cluster.process('w3').pid, guardPid()]): void {
-    for (const pid of pids) {
-      execFileSync('prlimit', ['--pid', String(pid), `--nofile=${String(most)}:`]);
-    }
+  /** Limits the open files of the agent w3 and of its guard. */
+  function limitFiles(most: number): void {
+    limitOpenFiles([cluster.process('w3').pid, guardPidOf(cluster, 'w3')], most);
   }
 
   const scheduling = async (wanted: string): Promise<string | undefined> => {
@@ -58,54 +44,53 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     return worker.scheduling === wanted ? worker.schedulingReason : undefined;
   };
 
-  /** Resolves when the worker has been sick for its time and takes work again; with what it said, and how long it took to come back. */
-  async function fallIll(begin: () => void, end: () => void): Promise<{ reason: string; backAfterMs: number }> {
+  /** Waits for every job of the load that has been acknowledged so far. */
+  async function endedJobs(): Promise<Job[]> {
+    const jobIds = load?.jobIds.slice() ?? [];
+    const jobs: Job[] = [];
+    for (const jobId of jobIds) jobs.push(await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS }));
+    return jobs;
+  }
+
+  /** Makes the worker sick and cures it. Resolves, with the reason that the worker gave, when it takes work again. */
+  async function fallIll(begin: () => void, end: () => void): Promise<string> {
     begin();
     const reason = await until('the worker to say that it is sick', () => scheduling('draining'));
     await pause(SICK_MS);
+    // No job waits for the cure: all of them end while the worker is still sick.
+    await endedJobs();
     end();
-    const since = performance.now();
-    await until('the worker to take work again', () => scheduling('active'), BACK_WITHIN_MS);
-    const backAfterMs = performance.now() - since;
-    return { reason, backAfterMs };
+    await until('the worker to take work again', () => scheduling('active'));
+    return reason;
   }
 
   (noMount === undefined ? it : it.skip)(
     'one worker without room on its disk, then without files: no job fails or waits for it, and it comes back by itself',
     async () => {
       const spec = { exec: { command: 'true' } };
-      load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 1_000 / JOBS_PER_SECOND, spec });
+      load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: LOAD_INTERVAL_MS, spec });
       load.start();
       const full = await fallIll(
         () => disk.leaveFree(0),
         () => disk.leaveFree(DISK_MIB * 2 ** 20),
       );
-      expect(full.reason).toContain("can't run jobs: no space left in ");
+      expect(full).toContain("can't run jobs: no space left in ");
       const without = await fallIll(
         () => limitFiles(5),
         () => limitFiles(1_000),
       );
-      expect(without.reason).toMatch(/can't run jobs: .*EMFILE/);
-      const backAtMs = Date.now();
-      await until('work for it', async () => {
-        // Of a second ago, so that it has run by now.
-        const job = await cluster.client.get(load?.jobIds.at(-JOBS_PER_SECOND) ?? '');
-        const attempt = job.attempts.at(-1);
-        return attempt?.workerId === 'w3' && (attempt.startedAtMs ?? 0) > backAtMs ? true : undefined;
+      expect(without).toMatch(/can't run jobs: .*EMFILE/);
+      let next = load.jobIds.length;
+      await until('a new job to run on the worker', async () => {
+        const jobId = load?.jobIds[next];
+        if (jobId === undefined) return undefined;
+        next += 1;
+        return (await cluster.client.wait(jobId)).attempts.at(-1)?.workerId === 'w3' || undefined;
       });
       await load.stop();
       expect(load.failures).toEqual([]);
-      const jobs: Job[] = [];
-      for (const jobId of load.jobIds) jobs.push(await cluster.client.wait(jobId));
-      const givenBack = jobs.filter(({ attempts }) => attempts.length > 1);
-      const longestWaitMs = Math.max(0, ...givenBack.map(waitMs));
-      const ofAllMs = Math.max(...jobs.map(waitMs));
-      const figures = { jobs: jobs.length, givenBack: givenBack.length, longestWaitMs, ofAllMs, full, without };
-      if (IS_MEASURED) process.stderr.write(`a sick worker: ${JSON.stringify(figures)}\n`);
-      expect(jobs.filter(({ state }) => state !== 'succeeded')).toEqual([]);
-      expect(figures.longestWaitMs).toBeLessThan(LONGEST_WAIT_MS);
+      expect((await endedJobs()).filter(({ state }) => state !== 'succeeded')).toEqual([]);
     },
-    120_000 + 2 * SICK_MS,
   );
 
   it.each([
@@ -117,7 +102,7 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     const exec = { command: 'sh', args: ['-c', script] };
     const { jobId } = await cluster.client.submit({ exec, workerLabels: { disk: 'small' } });
     await until('the command to run', () => existsSync(join(marks, 'began')) || undefined);
-    limitFiles(5, [guardPid()]);
+    limitOpenFiles([guardPidOf(cluster, 'w3')], 5);
     writeFileSync(join(marks, 'done'), '');
     const firstEnd = async () => (await cluster.client.get(jobId)).attempts[0]?.finishedAtMs;
     await until('its end', firstEnd).finally(() => limitFiles(1_000));

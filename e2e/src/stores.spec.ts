@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { findServer, memcachedKind, RealServer, redisKind, zooKeeperKind } from '@synod/conformance';
-import { LoadUnderTest, LocalCluster, until } from './index.js';
+import { LoadUnderTest, LocalCluster, until, untilPasses } from './index.js';
 import { NOTHING_AMISS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(5);
-/** How soon a store has all again, once it is back. */
-const CATCH_UP_MS = 10_000;
+/** This many jobs must run while the stores are away. `npm run bench -- outages` measures their rate. */
+const JOBS_IN_OUTAGE = 125;
 
 const names = ['redis-server', 'memcached', 'zookeeper'] as const;
 const itself = names.every((name) => 'path' in findServer(name)) ? describe : describe.skip;
@@ -52,34 +52,28 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
   };
   const inRedis = async (): Promise<number> => Number((await redis.ask(`ZCARD ${finished}`)).slice(1));
 
-  it(
-    `all of them away for ${String(OUTAGE_MS / 1_000)} s under load, then the leader killed: nothing waits, nothing is reassigned, each job is in Redis once`,
-    async () => {
-      const load = await LoadUnderTest.start(cluster);
-      await load.servesAgain();
-      await until('the first jobs are in Redis', async () => (await inRedis()) > 0 || undefined);
-      await Promise.all([redis, ...others].map((server) => server.kill()));
-      const before = load.ranAtMs.length;
-      await pause(OUTAGE_MS);
+  it(`all of them away for ${String(OUTAGE_MS / 1_000)} s under load, then the leader killed: nothing waits, nothing is reassigned, each job is in Redis once`, async () => {
+    const load = await LoadUnderTest.start(cluster);
+    await load.servesAgain();
+    await until('the first jobs are in Redis', async () => (await inRedis()) > 0 || undefined);
+    await Promise.all([redis, ...others].map((server) => server.kill()));
+    await Promise.all([load.runsMore(JOBS_IN_OUTAGE), pause(OUTAGE_MS)]);
+    await untilPasses('the outage to be reported', async () => {
       expect(await problems()).toEqual(expect.arrayContaining(['nodeStore', 'taskStore']));
-      expect(load.ranAtMs.length - before).toBeGreaterThan(OUTAGE_MS / 40);
-      await Promise.all([redis, ...others].map((server) => server.start()));
-      const leader = await cluster.leader();
-      await cluster.process(leader).end('SIGKILL');
-      await load.servesAgain();
-      await cluster.startCoordinator(leader);
-      const outcome = await load.finish();
-      expect(outcome).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
-      const endsAt = Date.now() + CATCH_UP_MS;
-      await until('all jobs are in Redis', async () => (await inRedis()) >= outcome.acknowledged || undefined);
-      expect([Date.now() < endsAt, await inRedis()]).toEqual([true, outcome.acknowledged]);
-      await until('all is well', async () => {
-        expect(await problems()).toEqual([]);
-        return true;
-      });
-    },
-    120_000 + OUTAGE_MS,
-  );
+    });
+    await Promise.all([redis, ...others].map((server) => server.start()));
+    const leader = await cluster.leader();
+    await cluster.process(leader).end('SIGKILL');
+    await load.servesAgain();
+    await cluster.startCoordinator(leader);
+    const outcome = await load.finish();
+    expect(outcome).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
+    await until('all jobs are in Redis', async () => (await inRedis()) >= outcome.acknowledged || undefined);
+    expect(await inRedis()).toBe(outcome.acknowledged);
+    await untilPasses('all is well', async () => {
+      expect(await problems()).toEqual([]);
+    });
+  });
 
   it('a dead letter is in Redis as soon as it has ended', async () => {
     const before = await inRedis();

@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Job } from '@synod/client';
-import { LocalCluster, ROOT, SteadyLoad, until } from './index.js';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { LocalCluster, ROOT, SteadyLoad, until, untilPasses } from './index.js';
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
 /** The last commit of feature level 4: its coordinators can't join or leave. */
@@ -16,7 +17,6 @@ const earlier = built.stdout.trim();
 
 /** What runs is left to the next agent, which may be slow to start beside other tests. */
 const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
-const LOST_AFTER_MS = 60_000;
 
 (isMissing ? describe.skip : describe)('an upgrade of a cluster (3 coordinators, 2 agents) under load', () => {
   let cluster: LocalCluster;
@@ -61,7 +61,9 @@ const LOST_AFTER_MS = 60_000;
     await restart(second, undefined);
     await load.servesAgain();
     expect(differentStates(await cluster.convergedHashes(3))).toEqual([]);
-    expect(await levels()).toEqual([EARLIER.featureLevel]);
+    await untilPasses('every member to report the earlier level', async () => {
+      expect(await levels()).toEqual([EARLIER.featureLevel]);
+    });
     await restart(last, undefined);
     await until('the new feature level', async () => ((await levels())[0] ?? 0) > EARLIER.featureLevel || undefined);
     await restartAgent('w1', undefined);
@@ -90,7 +92,7 @@ const LOST_AFTER_MS = 60_000;
   /** They end when there is a file `done`. Resolves when they run, on both agents. */
   async function startLongJobs(done: string): Promise<readonly string[]> {
     const exec = { command: 'sh', args: ['-c', `while [ ! -e ${done} ]; do sleep 0.5; done; echo whole`] };
-    const spec = { exec, lostAfterMs: LOST_AFTER_MS };
+    const spec = { exec, lostAfterMs: HANG_LIMIT_MS };
     const jobIds = await cluster.client.submitMany([spec, spec, spec, spec]);
     await until('all long jobs to run, on both agents', async () => {
       const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.get(jobId)));
@@ -107,7 +109,7 @@ const LOST_AFTER_MS = 60_000;
     await cluster.startCoordinator(id);
     const reached = Math.max(...(await appliedSlots()));
     const caughtUp = async () => (await appliedSlots()).every((slot) => slot >= reached) || undefined;
-    await until(`${id} to catch up`, caughtUp, 90_000);
+    await until(`${id} to catch up`, caughtUp);
   }
 
   async function restartAgent(id: string, apps: string | undefined): Promise<void> {

@@ -1,71 +1,23 @@
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { SynodClient, type Job, type JobOptions } from '@synod/client';
-import { FencedFiles, FOR_EVER, isolate, LocalCluster, NamespaceNetwork, namespacesMissing, until } from './index.js';
+import { SynodClient } from '@synod/client';
+import {
+  FencedFiles,
+  FencedJobs,
+  Gate,
+  isolate,
+  LocalCluster,
+  NamespaceNetwork,
+  namespacesMissing,
+  numbered,
+  until,
+  untilRunning,
+} from './index.js';
 
 const SHORTEST_MS = 3_000;
 const DEFAULT_MS = 10_000;
-/** Writes after which a later attempt has shown that it runs, and ends well. */
-const LATER_WRITES = 10;
 
-/** Jobs that each write a fenced file, and how long it took until another attempt wrote it. */
-class FencedJobs {
-  private readonly files = new Map<string, string>();
-
-  constructor(
-    private readonly cluster: LocalCluster,
-    readonly server: FencedFiles,
-  ) {}
-
-  /** Submits one job for each name, and waits until each writes; every attempt but the first ends by itself. */
-  async start(names: readonly string[], options: JobOptions): Promise<void> {
-    const specs = names.map((name) => ({ ...options, exec: this.server.writer(name, FOR_EVER, LATER_WRITES) }));
-    const jobIds = await this.cluster.client.submitMany(specs);
-    jobIds.forEach((jobId, index) => this.files.set(names[index] ?? '', jobId));
-    await Promise.all(names.map((name) => this.server.firstWrite(name, 1)));
-  }
-
-  job(name: string): Promise<Job> {
-    return this.cluster.client.get(this.files.get(name) ?? '');
-  }
-
-  /** Of these, the ones whose present attempt is at this worker. */
-  async at(workerId: string, names: readonly string[]): Promise<string[]> {
-    const jobs = await Promise.all(names.map((name) => this.job(name)));
-    return names.filter((_name, index) => jobs[index]?.attempts.at(-1)?.workerId === workerId);
-  }
-
-  /** Time from then to the first write of another attempt, the longest of these. */
-  async movedAfterMs(names: readonly string[], sinceMs: number): Promise<number> {
-    const writes = await Promise.all(names.map((name) => this.server.firstWrite(name, 2, 40_000)));
-    return Math.max(...writes.map(({ atMs }) => atMs)) - sinceMs;
-  }
-
-  /** The states of all attempts once the jobs have ended. */
-  async ends(names: readonly string[]): Promise<string[][]> {
-    const ids = names.map((name) => this.files.get(name) ?? '');
-    const jobs = await Promise.all(ids.map((jobId) => this.cluster.client.wait(jobId)));
-    return jobs.map(({ attempts }) => attempts.map(({ state }) => state));
-  }
-
-  /** Ends all jobs, and waits until everybody is heard of again, so that the next test finds work spread over both. */
-  async clear(): Promise<void> {
-    for (const jobId of this.files.values()) {
-      await this.cluster.client.cancel(jobId);
-      await this.cluster.client.wait(jobId);
-    }
-    this.files.clear();
-    await this.cluster.allWell();
-    await until('both workers at work', async () => {
-      const jobIds = await this.cluster.client.submitMany(numbered('t', 4).map(() => ({ exec: { command: 'true' } })));
-      const jobs = await Promise.all(jobIds.map((jobId) => this.cluster.client.wait(jobId)));
-      return new Set(jobs.map(({ attempts }) => attempts.at(-1)?.workerId)).size === 2 ? true : undefined;
-    });
-  }
-}
-
-const numbered = (prefix: string, count: number): string[] =>
-  Array.from({ length: count }, (_value, index) => `${prefix}${String(index + 1)}`);
+// These tests show order and outcome. `npm run bench -- recovery` measures how soon jobs run elsewhere.
 
 describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
   let cluster: LocalCluster;
@@ -89,16 +41,15 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     expect(jobs.server.overlaps(['own'])).toEqual(['own']);
   });
 
-  it('an agent killed by SIGKILL: its jobs run elsewhere within 5 s, and no old attempt writes after a new one', async () => {
+  it('an agent killed by SIGKILL: its jobs run elsewhere, and no old attempt writes after a new one', async () => {
     const names = numbered('f', 6);
     await jobs.start(names, {});
     const victim = 'w1';
     const moved = await jobs.at(victim, names);
     expect(moved.length).toBeGreaterThan(0);
-    const killedAtMs = Date.now();
     await cluster.process(victim).end('SIGKILL');
-    expect(await jobs.movedAfterMs(moved, killedAtMs)).toBeLessThan(5_000);
-    expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
+    await jobs.movedFrom(victim, moved);
+    expect(await jobs.finish(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
     expect(jobs.server.overlaps(names)).toEqual([]);
     // What the other one ran was left alone.
     const stayed = names.filter((name) => !moved.includes(name));
@@ -107,36 +58,34 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     await jobs.clear();
   });
 
-  it('a follower that hangs costs no job its worker, not even with the shortest patience', async () => {
+  it('a follower that hangs costs no job its worker, though it hangs for longer than their leases', async () => {
     const leader = await cluster.leader();
+    const gate = new Gate(cluster.directory);
     const ids = await cluster.client.submitMany(
-      numbered('h', 8).map(() => ({ exec: { command: 'sleep', args: ['14'] }, lostAfterMs: 3_000 })),
+      Array.from({ length: 8 }, () => ({ exec: gate.task, lostAfterMs: DEFAULT_MS })),
     );
-    await until('all to run', async () => {
-      const started = await Promise.all(ids.map((jobId) => cluster.client.get(jobId)));
-      return started.every(({ state }) => state === 'running') ? true : undefined;
-    });
+    await untilRunning(cluster.client, ids);
     for (const follower of cluster.coordinatorIds().filter((id) => id !== leader)) {
       cluster.process(follower).kill('SIGSTOP');
-      await setTimeout(5_000);
+      await setTimeout(DEFAULT_MS + 2_000);
       cluster.process(follower).kill('SIGCONT');
       await cluster.allWell();
     }
+    gate.open();
     const ended = await Promise.all(ids.map((jobId) => cluster.client.wait(jobId)));
     expect(ended.map(({ attempts }) => attempts.map(({ state }) => state))).toEqual(ids.map(() => ['succeeded']));
   });
 
-  it('the leader and an agent killed at once: within 7 s, and no overlap', async () => {
+  it('the leader and an agent killed at once: its jobs run elsewhere, and no overlap', async () => {
     const names = numbered('g', 6);
     await jobs.start(names, {});
     const moved = await jobs.at('w1', names);
     expect(moved.length).toBeGreaterThan(0);
     const leader = await cluster.leader();
-    const killedAtMs = Date.now();
     cluster.process(leader).kill('SIGKILL');
     await cluster.process('w1').end('SIGKILL');
-    expect(await jobs.movedAfterMs(moved, killedAtMs)).toBeLessThan(7_000);
-    expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
+    await jobs.movedFrom('w1', moved);
+    expect(await jobs.finish(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
     expect(jobs.server.overlaps(names)).toEqual([]);
   });
 });
@@ -176,26 +125,25 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
         network.hosts.filter((other) => other !== 'files'),
       );
 
-    it('an agent cut off that still reaches the files: lostAfter 3 s moves within 5 s, the default of 10 s within 12 s, no overlap', async () => {
+    it('an agent cut off that still reaches the files: jobs with a lostAfter of 3 s and of 10 s move, no overlap', async () => {
       const fast = numbered('fast', 4);
       const slow = numbered('slow', 4);
       await jobs.start(fast, { lostAfterMs: SHORTEST_MS });
       await jobs.start(slow, { lostAfterMs: DEFAULT_MS });
-      const [fastMoved, slowMoved] = [await jobs.at('w1', fast), await jobs.at('w1', slow)];
+      const fastMoved = await jobs.at('w1', fast);
+      const slowMoved = await jobs.at('w1', slow);
       expect(fastMoved.length).toBeGreaterThan(0);
       expect(slowMoved.length).toBeGreaterThan(0);
       cutOff('w1');
-      const cutAtMs = Date.now();
-      expect(await jobs.movedAfterMs(fastMoved, cutAtMs)).toBeLessThan(SHORTEST_MS + 2_000);
-      expect(await jobs.movedAfterMs(slowMoved, cutAtMs)).toBeLessThan(DEFAULT_MS + 2_000);
       const moved = [...fastMoved, ...slowMoved];
-      expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
+      await jobs.movedFrom('w1', moved);
+      expect(await jobs.finish(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
       expect(jobs.server.overlaps([...fast, ...slow])).toEqual([]);
       network.healAll();
       await jobs.clear();
     });
 
-    it('the leader and an agent cut off at once: 2 s more at most, and no overlap', async () => {
+    it('the leader and an agent cut off at once: its jobs move, and no overlap', async () => {
       const names = numbered('f', 6);
       await jobs.start(names, { lostAfterMs: SHORTEST_MS });
       const moved = await jobs.at('w1', names);
@@ -203,12 +151,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       const leader = await cluster.leader();
       cutOff('w1');
       isolate(network, leader, network.hosts);
-      // Each link is cut by a program of its own: only now is the leader alone.
-      const cutAtMs = Date.now();
-      expect(await jobs.movedAfterMs(moved, cutAtMs)).toBeLessThan(SHORTEST_MS + 4_000);
+      await jobs.movedFrom('w1', moved);
       expect(jobs.server.overlaps(names)).toEqual([]);
       network.healAll();
-      expect(await jobs.ends(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
+      expect(await jobs.finish(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
       await jobs.clear();
     });
 
@@ -233,9 +179,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
 
     it('atLeastOnce leaves an attempt alone that is cut off: then only the token keeps its writes out', async () => {
       await jobs.start(['f'], { mode: 'atLeastOnce', lostAfterMs: SHORTEST_MS });
-      const [{ workerId = '' } = {}] = (await jobs.job('f')).attempts;
+      const workerId = await jobs.workerOf('f');
       cutOff(workerId);
-      const { token } = await jobs.server.firstWrite('f', 2);
+      const [firstWrite] = await jobs.movedFrom(workerId, ['f']);
+      const token = firstWrite?.token ?? 0n;
       await until('a write that is refused', () => jobs.server.writes('f').find(({ accepted }) => !accepted));
       const firstNew = jobs.server.writes('f').findIndex((write) => write.token === token);
       const lateAfterNew = jobs.server

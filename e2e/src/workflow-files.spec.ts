@@ -14,8 +14,6 @@ import { SnippetRun } from './harness/snippets.js';
 const EXAMPLES = join(ROOT, 'examples/workflows');
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
 
-jest.setTimeout(90_000);
-
 let cluster: LocalCluster;
 let client: SynodClient;
 let ids: Readonly<Record<string, string | undefined>>;

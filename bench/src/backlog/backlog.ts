@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LocalCluster, until } from '@synod/e2e';
+import { LocalCluster, untilWithin } from '@synod/e2e';
 import { startHandlers } from '../programs.js';
 import type { Row } from '../report.js';
 import { imagesWritten, submitSeparate } from './separate-jobs.js';
@@ -78,7 +78,7 @@ async function endRate(cluster: LocalCluster, count: number): Promise<number> {
       submitter.submitMany(Array.from({ length: 100 }, () => ({ handler: { handler: 'noop' }, queue: 'ends' }))),
     );
     await Promise.all(batches);
-    await until(
+    await untilWithin(
       'all to end',
       async () => {
         const queue = (await cluster.client.queues.list()).find((it) => it.queue === 'ends');

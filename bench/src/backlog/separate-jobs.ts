@@ -1,4 +1,4 @@
-import { until } from '@synod/e2e';
+import { untilWithin } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 
 const BATCH_JOBS = 1_000;
@@ -8,7 +8,7 @@ const LIMIT_MS = 600_000;
 
 /** What is applied is in every member's image: until then each writes the backlog down, behind what is measured. */
 export async function imagesWritten(cluster: LocalCluster): Promise<void> {
-  await until(
+  await untilWithin(
     'all images to be written',
     async () => {
       const { members } = await cluster.status();

@@ -5,7 +5,7 @@ import { chownSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { endWithThis, freePorts, ROOT, until, whenThisEnds } from '@synod/e2e';
+import { endWithThis, freePorts, ROOT, untilWithin, whenThisEnds } from '@synod/e2e';
 
 type ServerName = 'redis' | 'postgres' | 'etcd';
 
@@ -98,7 +98,7 @@ export class PeerServer {
     const [command = '', ...args] = commandFor(directory, String(port), options);
     const child = spawn(command, args, { ...options, stdio: 'ignore' });
     endWithThis(child);
-    await until(`${command} to listen`, () => listens(port, child), START_LIMIT_MS);
+    await untilWithin(`${command} to listen`, () => listens(port, child), START_LIMIT_MS);
     return new PeerServer(child, `${HOST}:${String(port)}`, endSignal, () => {
       remove();
       forget();

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { ROOT } from './processes.js';
 
@@ -12,8 +13,6 @@ const FLAGS = [
   '--disable-component-update',
   '--disable-sync',
 ];
-/** Only ends a wait that would hang. */
-const WAIT_LIMIT_MS = 60_000;
 
 let found: { readonly path: string; readonly missing: string | undefined } | undefined;
 
@@ -34,7 +33,7 @@ export async function launchChromium(): Promise<Browser> {
   if (missing !== undefined) throw new Error(missing);
   // Takes long to load, and most users of the harness need no browser.
   const { chromium } = await import('playwright-core');
-  return chromium.launch({ executablePath: path, args: FLAGS });
+  return chromium.launch({ executablePath: path, args: FLAGS, timeout: HANG_LIMIT_MS });
 }
 
 /** One person's browser: tabs that share cookies and a SharedWorker. */
@@ -43,7 +42,7 @@ export class Visitor {
   readonly faults: string[] = [];
 
   private constructor(readonly context: BrowserContext) {
-    context.setDefaultTimeout(WAIT_LIMIT_MS);
+    context.setDefaultTimeout(HANG_LIMIT_MS);
     context.on('weberror', (thrown) => this.faults.push(String(thrown.error().stack)));
     context.on('console', (message) => {
       if (message.text().includes('Content Security Policy')) this.faults.push(message.text());

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { endWithThis } from './leftovers.js';
 import { freePorts } from './ports.js';
 import { until } from './until.js';
@@ -84,7 +85,7 @@ export class ConsulNode {
 
   async get<T>(path: string): Promise<T> {
     const headers: Record<string, string> = this.token === undefined ? {} : { 'x-consul-token': this.token };
-    const response = await fetch(`${this.url}/v1/${path}`, { headers, signal: AbortSignal.timeout(3_000) });
+    const response = await fetch(`${this.url}/v1/${path}`, { headers, signal: AbortSignal.timeout(HANG_LIMIT_MS) });
     if (!response.ok) throw new Error(`${path}: ${String(response.status)} ${await response.text()}`);
     return (await response.json()) as T;
   }

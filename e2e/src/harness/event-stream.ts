@@ -1,4 +1,4 @@
-import { SseParser } from '@synod/testkit';
+import { HANG_LIMIT_MS, SseParser } from '@synod/testkit';
 import type { ReceivedEvent } from '@synod/testkit';
 import { until } from './until.js';
 
@@ -23,10 +23,10 @@ export class ResumingEvents {
   ) {}
 
   /** Reads until `isOver` says so of an event; resolves with all that came. */
-  async follow(isOver: (event: ReceivedEvent) => boolean, limitMs = 60_000): Promise<readonly ReceivedEvent[]> {
+  async follow(isOver: (event: ReceivedEvent) => boolean): Promise<readonly ReceivedEvent[]> {
     const timer = setTimeout(() => {
       this.abort.abort();
-    }, limitMs);
+    }, HANG_LIMIT_MS);
     try {
       for (let turn = 0; ; turn += 1) {
         const base = this.bases[turn % this.bases.length] ?? '';

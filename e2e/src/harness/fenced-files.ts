@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecTaskSpec } from '@synod/client';
+import type { Gate } from './gate.js';
 import { endWithThis } from './leftovers.js';
 import { ROOT } from './processes.js';
 import { until } from './until.js';
@@ -54,6 +55,11 @@ export class FencedFiles {
     return { command: process.execPath, args };
   }
 
+  /** A task that writes this file every 50 ms, in every attempt, until the gate is open. */
+  writerUntil(name: string, gate: Gate): ExecTaskSpec {
+    return { ...this.writer(name, FOR_EVER, FOR_EVER), env: { GATE_FILE: gate.path } };
+  }
+
   /** One write with this token from here; the status that it is answered with. */
   async write(name: string, token: string | undefined): Promise<number> {
     const headers: Record<string, string> = token === undefined ? {} : { 'synod-fencing-token': token };
@@ -82,11 +88,9 @@ export class FencedFiles {
   }
 
   /** Waits for the first write of an attempt of this number or a later one. */
-  firstWrite(name: string, attempt: number, limitMs?: number): Promise<FencedWrite> {
-    return until(
-      `a write of attempt ${String(attempt)} of ${name}`,
-      () => this.writes(name).find((write) => write.attempt >= attempt),
-      limitMs,
+  firstWrite(name: string, attempt: number): Promise<FencedWrite> {
+    return until(`a write of attempt ${String(attempt)} of ${name}`, () =>
+      this.writes(name).find((write) => write.attempt >= attempt),
     );
   }
 

@@ -3,6 +3,7 @@ import type { Job } from '@synod/client';
 import type { LocalCluster } from './cluster.js';
 import { FreshReads } from './fresh-reads.js';
 import { SteadyLoad, type SteadyLoadOptions } from './steady-load.js';
+import { until } from './until.js';
 
 const CLIENTS = 4;
 const SUBMIT_INTERVAL_MS = 20;
@@ -89,6 +90,12 @@ export class LoadUnderTest {
   /** Resolves when every client has an answer to something that it sent from now on. */
   async servesAgain(): Promise<void> {
     await this.load.firstAnswersSince(performance.now());
+  }
+
+  /** Resolves when this many more attempts have run. */
+  async runsMore(count: number): Promise<void> {
+    const wanted = this.ranAtMs.length + count;
+    await until(`${String(count)} more jobs to run`, () => this.ranAtMs.length >= wanted || undefined);
   }
 
   /** Ends the load, then looks at all that was acknowledged. So many members must run and be reachable by then; default: all. */

@@ -51,18 +51,21 @@ describe('proxy network', () => {
     expect(await answered).toBe(text);
     return performance.now() - before;
   };
-  /** A busy machine delays some answers; the proxy would delay all. */
-  const quickest = async (text: string): Promise<number> => {
-    const times: number[] = [];
-    while (times.length < 5) times.push(await timed(text));
-    return Math.min(...times);
+  /** The proxy's clock stands still meanwhile, so the answer comes only if the proxy adds no delay at all. */
+  const expectNoDelay = async (text: string): Promise<void> => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
+    try {
+      expect(await timed(text)).toBe(0);
+    } finally {
+      jest.useRealTimers();
+    }
   };
 
   it('knows who opened a connection by its process, and delays each direction by its own conditions', async () => {
     expect((echo.address() as AddressInfo).port).toBeGreaterThan(0);
-    expect(await quickest('plain')).toBeLessThan(100);
+    await expectNoDelay('plain');
     network.set(CLIENTS, 'c1', { delayMs: 5_000 });
-    expect(await timed('not ours')).toBeLessThan(1_000);
+    await expectNoDelay('not ours');
     network.set('self', 'c1', { delayMs: 120 });
     network.set('c1', 'self', { delayMs: 80 });
     expect(await timed('delayed')).toBeGreaterThanOrEqual(195);
@@ -72,7 +75,7 @@ describe('proxy network', () => {
     network.set('self', 'c1', { lossChance: 0.4 });
     chances = [0.1, 0.9];
     expect(await timed('lost once')).toBeGreaterThanOrEqual(195);
-    expect(await quickest('not lost')).toBeLessThan(150);
+    await expectNoDelay('not lost');
   });
 
   it('over a one-way cut nothing passes, nothing is lost, and the other direction goes on', async () => {

@@ -60,7 +60,7 @@ export class Receivers {
 
   /** Waits for the first that has this text. */
   first(to: string, part: string): Promise<Received> {
-    return until(`"${part}" at ${to}`, () => this.with(to, part)[0], 60_000);
+    return until(`"${part}" at ${to}`, () => this.with(to, part)[0]);
   }
 
   async stop(): Promise<void> {

@@ -1,18 +1,29 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 
 /** A look that took long met a busy machine, and made it busier: the pause after it is longer. */
 const PAUSE_MS = { least: 50, most: 300, perMsOfLook: 4 };
-const DEFAULT_LIMIT_MS = 30_000;
+
+type Look<T> = () => Promise<T | undefined> | T | undefined;
 
 /**
- * Looks until `look` gives something, for processes that tell of a state only when asked. Errors count as "not yet"; after the
- * limit the last of them says why.
+ * Calls `look` until it returns a value, for processes that report a state only when asked. An error counts as "not yet". If the
+ * wait hangs, the last error becomes the cause of the failure.
  */
-export async function until<T>(
-  what: string,
-  look: () => Promise<T | undefined> | T | undefined,
-  limitMs = DEFAULT_LIMIT_MS,
-): Promise<T> {
+export function until<T>(what: string, look: Look<T>): Promise<T> {
+  return untilWithin(what, look, HANG_LIMIT_MS);
+}
+
+/** Repeats `assertions` until they pass. Use it for a state that must come about, never for one that must hold all the time. */
+export async function untilPasses(what: string, assertions: () => Promise<void> | void): Promise<void> {
+  await until(what, async () => {
+    await assertions();
+    return true;
+  });
+}
+
+/** `until` with a limit of its own, for benchmarks and chaos runs. Tests don't choose limits. */
+export async function untilWithin<T>(what: string, look: Look<T>, limitMs: number): Promise<T> {
   const deadline = Date.now() + limitMs;
   let cause: unknown;
   while (Date.now() < deadline) {

@@ -1,0 +1,90 @@
+import type { Job, JobOptions } from '@synod/client';
+import type { LocalCluster } from './cluster.js';
+import type { FencedFiles, FencedWrite } from './fenced-files.js';
+import { Gate } from './gate.js';
+import { statesWithLossesMerged } from './jobs.js';
+import { until } from './until.js';
+
+/** A new attempt writes this often before it may end, so that an old attempt that lived on would write in between. */
+const WRITES_AFTER_MOVE = 10;
+
+/** `count` names that begin with `prefix`. */
+export function numbered(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_value, index) => `${prefix}${String(index + 1)}`);
+}
+
+/** Jobs that each write one fenced file until they are told to finish. A job is known by the name of its file. */
+export class FencedJobs {
+  private readonly jobs = new Map<string, { readonly jobId: string; readonly gate: Gate }>();
+
+  constructor(
+    private readonly cluster: LocalCluster,
+    readonly server: FencedFiles,
+  ) {}
+
+  /** Submits one job for each name, and waits until each job writes. */
+  async start(names: readonly string[], options: JobOptions): Promise<void> {
+    const gated = names.map((name) => ({ name, gate: new Gate(this.cluster.directory) }));
+    const specs = gated.map(({ name, gate }) => ({ ...options, exec: this.server.writerUntil(name, gate) }));
+    const jobIds = await this.cluster.client.submitMany(specs);
+    gated.forEach(({ name, gate }, index) => this.jobs.set(name, { jobId: jobIds[index] ?? '', gate }));
+    await Promise.all(names.map((name) => this.server.firstWrite(name, 1)));
+  }
+
+  /** The worker of the job's latest attempt. */
+  async workerOf(name: string): Promise<string> {
+    return (await this.job(name)).attempts.at(-1)?.workerId ?? '';
+  }
+
+  /** Those of the jobs whose latest attempt is at this worker. */
+  async at(workerId: string, names: readonly string[]): Promise<string[]> {
+    const workerIds = await Promise.all(names.map((name) => this.workerOf(name)));
+    return names.filter((_name, index) => workerIds[index] === workerId);
+  }
+
+  /** Waits until each job runs at another worker than this one. Returns the first write of each new attempt. */
+  async movedFrom(workerId: string, names: readonly string[]): Promise<FencedWrite[]> {
+    const firstWrites: FencedWrite[] = [];
+    for (const name of names) {
+      const firstWrite = await until(`${name} to be written from another worker than ${workerId}`, async () => {
+        const { attempts } = await this.job(name);
+        if (attempts.at(-1)?.workerId === workerId) return undefined;
+        const writes = this.server.writes(name).filter(({ attempt }) => attempt === attempts.length);
+        return writes.length >= WRITES_AFTER_MOVE ? writes[0] : undefined;
+      });
+      firstWrites.push(firstWrite);
+    }
+    return firstWrites;
+  }
+
+  /** Lets the jobs end. Returns the states of each job's attempts, with consecutive losses counted as one. */
+  async finish(names: readonly string[]): Promise<string[][]> {
+    for (const name of names) this.jobs.get(name)?.gate.open();
+    const jobs = await Promise.all(names.map((name) => this.cluster.client.wait(this.jobIdOf(name))));
+    return jobs.map(statesWithLossesMerged);
+  }
+
+  /** Ends all jobs, and waits until both workers of the cluster take work, so that the next jobs are spread over both. */
+  async clear(): Promise<void> {
+    const { client } = this.cluster;
+    for (const { jobId } of this.jobs.values()) {
+      await client.cancel(jobId);
+      await client.wait(jobId);
+    }
+    this.jobs.clear();
+    await this.cluster.allWell();
+    await until('both workers at work', async () => {
+      const jobIds = await client.submitMany(Array.from({ length: 4 }, () => ({ exec: { command: 'true' } })));
+      const jobs = await Promise.all(jobIds.map((jobId) => client.wait(jobId)));
+      return new Set(jobs.map(({ attempts }) => attempts.at(-1)?.workerId)).size === 2 || undefined;
+    });
+  }
+
+  private job(name: string): Promise<Job> {
+    return this.cluster.client.get(this.jobIdOf(name));
+  }
+
+  private jobIdOf(name: string): string {
+    return this.jobs.get(name)?.jobId ?? '';
+  }
+}

@@ -1,0 +1,19 @@
+import type { Job, SynodClient } from '@synod/client';
+import { until } from './until.js';
+
+/** Waits until all of these jobs run at the same time. */
+export async function untilRunning(client: SynodClient, jobIds: readonly string[]): Promise<void> {
+  await until(`${jobIds.join(', ')} to run`, async () => {
+    const jobs = await Promise.all(jobIds.map((jobId) => client.get(jobId)));
+    return jobs.every(({ state }) => state === 'running') || undefined;
+  });
+}
+
+/**
+ * The states of a job's attempts, with consecutive losses counted as one. A busy machine can let a short lease lapse at any time,
+ * so the number of lost attempts is not for a test to assert.
+ */
+export function statesWithLossesMerged({ attempts }: Job): string[] {
+  const states = attempts.map(({ state }) => state);
+  return states.filter((state, index) => state !== 'lost' || states[index - 1] !== 'lost');
+}

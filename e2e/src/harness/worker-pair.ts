@@ -1,0 +1,73 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { SynodWorker } from '@synod/client';
+import { SteadyLoad } from './steady-load.js';
+import { until } from './until.js';
+
+const WORK_MS = 500;
+const CAPACITY = 40;
+/**
+ * 20 jobs a second, an eighth of what both workers could do together. The load is light and the work is long, so that the work sets
+ * the pace on a busy machine too: when all capacity is in use, the planner has nothing to choose.
+ */
+const INTERVAL_MS = 50;
+
+/** Two equal workers in this process under a steady load. The second worker can be slowed down. */
+export class WorkerPair {
+  readonly load: SteadyLoad;
+  private readonly workers: readonly SynodWorker[];
+  /** The worker of each attempt that began since the last change of speed. */
+  private begun: string[] = [];
+  private slowdown = 1;
+
+  constructor(addresses: readonly string[]) {
+    this.workers = ['first', 'second'].map((workerId) => {
+      const handlers = { work: () => this.work(workerId) };
+      return new SynodWorker({ addresses, workerId, capacity: CAPACITY, handlers });
+    });
+    const spec = { handler: { handler: 'work' } };
+    this.load = new SteadyLoad({ addresses, clients: 4, intervalMs: INTERVAL_MS, spec });
+  }
+
+  async start(): Promise<void> {
+    for (const worker of this.workers) await worker.start();
+    this.load.start();
+  }
+
+  /** From now on the second worker takes `factor` times as long as the first. */
+  setSlowdown(factor: number): void {
+    this.slowdown = factor;
+    this.begun = [];
+  }
+
+  /** Waits until the second worker's share of the latest `attempts` attempts is above `low` and below `high`. */
+  async untilShareBetween(low: number, high: number, attempts: number): Promise<void> {
+    await until(`a share between ${String(low)} and ${String(high)}`, () => {
+      if (this.begun.length < attempts) return undefined;
+      const share = shareOfSecond(this.begun.slice(-attempts));
+      if (share > low && share < high) return true;
+      throw new Error(`the share is ${String(share)}`);
+    });
+  }
+
+  /** The second worker's share of the next `attempts` attempts. */
+  async nextShare(attempts: number): Promise<number> {
+    const from = this.begun.length;
+    await until(`${String(attempts)} more attempts`, () => this.begun.length >= from + attempts || undefined);
+    return shareOfSecond(this.begun.slice(from, from + attempts));
+  }
+
+  async stop(): Promise<void> {
+    await this.load.stop();
+    await Promise.all(this.workers.map((worker) => worker.stop({ graceMs: 1_000 })));
+  }
+
+  private async work(workerId: string): Promise<undefined> {
+    this.begun.push(workerId);
+    await pause(workerId === 'second' ? WORK_MS * this.slowdown : WORK_MS);
+    return undefined;
+  }
+}
+
+function shareOfSecond(workerIds: readonly string[]): number {
+  return workerIds.filter((workerId) => workerId === 'second').length / workerIds.length;
+}
