@@ -9,11 +9,13 @@ import { measureFdatasync } from './fdatasync.js';
 import { measureLarge } from './large.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureNotifications } from './notifications.js';
+import { measureOutages } from './outages.js';
 import { measureOutput } from './output.js';
 import { measureSustained } from './life/sustained.js';
 import { measureLog } from './log/log.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
+import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
 import { measureSnapshot } from './snapshot.js';
 import { measureStores } from './stores.js';
@@ -93,6 +95,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',
     byDefault: false,
     measure: measureFailover,
+  },
+  recovery: {
+    summary: 'a worker killed, frozen, cut off, sick or slow: time until its jobs run elsewhere, or it is back',
+    byDefault: false,
+    measure: measureRecovery,
+  },
+  outages: {
+    summary: 'Consul away, then Redis, memcached and ZooKeeper: jobs a second before and meanwhile',
+    byDefault: false,
+    measure: measureOutages,
   },
   console: {
     summary: 'the console in Chromium: first page, a flood of events, CPU, a log of 1 GiB',

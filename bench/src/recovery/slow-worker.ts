@@ -1,0 +1,37 @@
+import { LocalCluster, WorkerPair } from '@synod/e2e';
+import { timed } from '../report.js';
+import type { Row } from '../report.js';
+import { promisedTime } from './promised-time.js';
+
+/** Three seconds of the load. No change of a share can be seen sooner. */
+const RECENT_ATTEMPTS = 60;
+const STEADY_ATTEMPTS = 120;
+/** docs/PLACEMENT.md promises these two times. */
+const FALLS_WITHIN_MS = 10_000;
+const RETURNS_WITHIN_MS = 30_000;
+
+/** One of two equal workers is slowed fourfold and recovers: how soon its share of the jobs follows. */
+export async function measureSlowWorker(): Promise<Row[]> {
+  const scenario = 'worker slowed fourfold';
+  const cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+  const pair = new WorkerPair(cluster.addresses);
+  try {
+    await pair.start();
+    await pair.untilShareBetween(0.4, 0.6, RECENT_ATTEMPTS);
+    pair.setSlowdown(4);
+    const fall = await timed(() => pair.untilShareBetween(0, 0.3, RECENT_ATTEMPTS));
+    const slowShare = await pair.nextShare(STEADY_ATTEMPTS);
+    pair.setSlowdown(1);
+    const rise = await timed(() => pair.untilShareBetween(0.4, 0.6, RECENT_ATTEMPTS));
+    const recoveredShare = await pair.nextShare(STEADY_ATTEMPTS);
+    return [
+      promisedTime(scenario, 'share below 30 % after', fall.to - fall.from, FALLS_WITHIN_MS),
+      { scenario, metric: 'share while slow', value: 100 * slowShare, unit: '%', atMost: 30 },
+      promisedTime(scenario, 'equal share again after', rise.to - rise.from, RETURNS_WITHIN_MS),
+      { scenario, metric: 'share after its recovery', value: 100 * recoveredShare, unit: '%' },
+    ];
+  } finally {
+    await pair.stop();
+    await cluster.stop();
+  }
+}
