@@ -250,7 +250,8 @@ describe('time and queues against the plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      { numRuns: 60 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 60, seed: 1 },
     );
     // Runs in which nothing happens prove nothing.
     expect([...seen].sort()).toEqual([

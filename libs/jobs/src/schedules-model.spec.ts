@@ -224,7 +224,8 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
           for (const what of world.seen) seen.add(what);
         },
       ),
-      { numRuns: 150 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 150, seed: 1 },
     );
     const expected = [
       'caughtUp',

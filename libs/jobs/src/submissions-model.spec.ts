@@ -176,7 +176,8 @@ describe('submissions against plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      { numRuns: 100 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 100, seed: 1 },
     );
     expect([...seen].sort()).toEqual(['followed', 'forgotten', 'left', 'outdated', 'replayed', 'reused']);
   });

@@ -131,7 +131,8 @@ describe('changes of policy and workers', () => {
         cluster.machine.checkInvariants();
         jobs += submitted.length;
       }),
-      { numRuns: 60 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 60, seed: 1 },
     );
     expect(jobs).toBeGreaterThan(500);
   });

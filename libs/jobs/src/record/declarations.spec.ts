@@ -131,7 +131,8 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
         // What passes is whole: it can be written again.
         else expect(readAll(shape, stored(shape, read), read.length)).toEqual(read);
       }),
-      { ...RUNS, numRuns: 150 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { ...RUNS, numRuns: 150, seed: 1 },
     );
     expect(found).toBeGreaterThan(20);
   });

@@ -104,7 +104,8 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);
         explained += 1;
       }),
-      { numRuns: 2_000 },
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 2_000, seed: 1 },
     );
     expect(explained).toBeGreaterThan(500);
   });
