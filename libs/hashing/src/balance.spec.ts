@@ -23,9 +23,6 @@ function measure(count: number, seeds: number): { readonly deviation: number; re
   return { deviation: Math.sqrt(squares / (count * seeds)), worst };
 }
 
-// A hundred rings of a thousand nodes take some seconds.
-jest.setTimeout(60_000);
-
 describe('balance of the ring (128 virtual nodes)', () => {
   it.each([10, 30, 100, 300, 1_000])('of %i nodes over 100 seeds deviates as random points do', (count) => {
     const { deviation, worst } = measure(count, 100);

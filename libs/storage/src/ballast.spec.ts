@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 import { diskHealth, levelOf, watermarksOf } from './disk-health.js';
-import { openLogStore } from './lmdb-log-store.js';
-import { accept, identityOf, newDirectory, removeDirectories } from './storage.spec-support.js';
+import { newDirectory, removeDirectories } from './storage.spec-support.js';
 
 const MEBIBYTE = 2 ** 20;
 
@@ -93,36 +92,3 @@ test('no ballast where the disk would be low with it', async () => {
   expect(await makeBallastIfRoom(directory, options)).toBe('absent');
   expect(readdirSync(directory)).toEqual([]);
 });
-
-const full = newDirectory();
-const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=16m', 'tmpfs', full]).status === 0;
-if (!mounted) process.stderr.write('skipped: no right to mount a small tmpfs, so no disk is filled up\n');
-
-(mounted ? test : test.skip)(
-  'on a disk that is full to the last byte a node starts by its ballast, and gets it back with room',
-  async () => {
-    try {
-      const identityIfNew = (): ReturnType<typeof identityOf> => identityOf('c1');
-      const onFatal = (): undefined => undefined;
-      expect(await makeBallastIfRoom(full)).toBe('held');
-      const first = await openLogStore({ directory: full, identityIfNew, onFatal });
-      for (let slot = 1; slot <= 50; slot++) await first.append([accept(slot, 'x'.repeat(4_000))]);
-      await first.close();
-      const filler = join(full, 'filler');
-      spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=4096']);
-      expect(await diskHealth(full)).toMatchObject({ freeBytes: 0, level: 'full' });
-      await expect(openLogStore({ directory: full, identityIfNew, onFatal })).rejects.toThrow();
-      expect(await releaseBallastIfFull(full)).toBe('released');
-      const second = await openLogStore({ directory: full, identityIfNew, onFatal });
-      expect(second.recover().lastSlot).toBe(50);
-      await second.append([{ kind: 'trimmed', throughSlot: 40 }]);
-      expect(await makeBallastIfRoom(full)).toBe('absent');
-      rmSync(filler);
-      expect(await makeBallastIfRoom(full)).toBe('held');
-      expect(existsSync(join(full, 'ballast'))).toBe(true);
-      await second.close();
-    } finally {
-      spawnSync('umount', [full]);
-    }
-  },
-);

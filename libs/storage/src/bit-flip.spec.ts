@@ -70,4 +70,4 @@ test('an image that crashes who reads it does so once: at the next start it is p
     await again.close();
   }
   expect(crashes).toBeGreaterThan(0);
-}, 480_000);
+});

@@ -53,7 +53,7 @@ test('kill -9 in the midst of appends: all that was acknowledged is there, and n
     }),
     { numRuns: Number(process.env['SYNOD_CRASH_RUNS'] ?? 6) },
   );
-}, 120_000);
+});
 
 test('the model itself: a batch promises its own number, and some trim', () => {
   expect(batchOf(1, 5)[0]).toEqual({ kind: 'promised', ballot: ballotOf(5) });

@@ -95,9 +95,10 @@ test('of two processes that start at once on one directory, one gets it', async 
   const directory = newDirectory();
   const children = [1, 2, 3].map(() => startChild(program, ['hold', directory, 'flock']));
   if (!hasProgram('flock')) return children.forEach((child) => child.process.kill('SIGKILL'));
-  const first = await Promise.race(
-    children.map((child, index) => child.untilLine((line) => line === 'held').then(() => index)),
-  );
+  // Each child either reports that it holds the lock or exits. A loser may exit before the winner has reported.
+  const reports = await Promise.all(children.map((child) => child.untilLine((line) => line === 'held')));
+  const first = reports.indexOf('held');
+  expect(reports.filter((report) => report === 'held')).toHaveLength(1);
   const others = children.filter((_, index) => index !== first);
   expect(await Promise.all(others.map((child) => child.ended))).toEqual([1, 1]);
   children[first]?.process.kill('SIGKILL');

@@ -48,7 +48,7 @@ test('kill -9 amid batches: the image is that of one batch, no earlier than the 
     }),
     { numRuns: RUNS },
   );
-}, 120_000);
+});
 
 test('kill -9 amid a replacement: the whole of one image, the one before at the least', async () => {
   for (let run = 0; run < Math.max(4, RUNS); run++) {
@@ -67,4 +67,4 @@ test('kill -9 amid a replacement: the whole of one image, the one before at the 
     }
     await image.close();
   }
-}, 120_000);
+});

@@ -79,7 +79,7 @@ test('a trim goes on after kill -9, and what is left to delete does not come bac
   await log.append([accept(lastSlot + 1, 'end')]);
   await log.close();
   expect((await countOnDisk()).entries).toBeLessThanOrEqual(lastSlot + 1 - trimmedThroughSlot + 128);
-}, 60_000);
+});
 
 test('a jump of a trim far ahead costs no digests of blocks that nobody needs', async () => {
   await fill(1, 300);

@@ -54,4 +54,4 @@ test('kill -9 in the midst of puts and prunes: what was acknowledged is there, a
     expect((await store.stats()).records).toBe(3);
     await store.close();
   }
-}, 60_000);
+});

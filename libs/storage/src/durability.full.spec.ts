@@ -65,77 +65,43 @@ traced(
     expect(metaWritten).toBeGreaterThan(flushed);
     expect(acknowledged).toBeGreaterThan(metaWritten);
   },
-  30_000,
 );
 
-traced(
-  'a flush that fails: append rejects, nothing later is acknowledged, and the record is not there',
-  async () => {
-    const directory = newDirectory();
-    const child = await startAppendOnce('report', directory);
-    const strace = await attach(child, [
-      '-e',
-      'trace=fdatasync',
-      '-e',
-      'inject=fdatasync:error=EIO',
-      '-o',
-      '/dev/null',
-    ]);
-    child.process.stdin.write('go\n');
-    await child.untilLine((line) => line === 'end');
-    await Promise.all([strace.ended, child.ended]);
-    expect(child.lines).toEqual(['opened', 'fatal', 'rejected commitFailed', 'rejected commitFailed', 'end']);
-    const log = await openLogStore({ directory, identityIfNew: () => identityOf('other'), onFatal: () => undefined });
-    expect(log.recover()).toMatchObject({ accepted: [], unknownSlots: [], lastSlot: 0 });
-    await log.close();
-  },
-  30_000,
-);
+traced('a flush that fails: append rejects, nothing later is acknowledged, and the record is not there', async () => {
+  const directory = newDirectory();
+  const child = await startAppendOnce('report', directory);
+  const strace = await attach(child, ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:error=EIO', '-o', '/dev/null']);
+  child.process.stdin.write('go\n');
+  await child.untilLine((line) => line === 'end');
+  await Promise.all([strace.ended, child.ended]);
+  expect(child.lines).toEqual(['opened', 'fatal', 'rejected commitFailed', 'rejected commitFailed', 'end']);
+  const log = await openLogStore({ directory, identityIfNew: () => identityOf('other'), onFatal: () => undefined });
+  expect(log.recover()).toMatchObject({ accepted: [], unknownSlots: [], lastSlot: 0 });
+  await log.close();
+});
 
-traced(
-  'a flush that fails: by default the process kills itself before it says anything',
-  async () => {
-    const child = await startAppendOnce('default');
-    const strace = await attach(child, [
-      '-e',
-      'trace=fdatasync',
-      '-e',
-      'inject=fdatasync:error=EIO',
-      '-o',
-      '/dev/null',
-    ]);
-    child.process.stdin.write('go\n');
-    expect(await child.ended).toBe('SIGKILL');
-    await strace.ended;
-    expect(child.lines).toEqual(['opened']);
-  },
-  30_000,
-);
+traced('a flush that fails: by default the process kills itself before it says anything', async () => {
+  const child = await startAppendOnce('default');
+  const strace = await attach(child, ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:error=EIO', '-o', '/dev/null']);
+  child.process.stdin.write('go\n');
+  expect(await child.ended).toBe('SIGKILL');
+  await strace.ended;
+  expect(child.lines).toEqual(['opened']);
+});
 
-traced(
-  'a flush of the image that fails: the process kills itself as well, and the image is as it was',
-  async () => {
-    const directory = newDirectory();
-    const child = startChild(program, ['writeImageOnce', directory]);
-    await child.untilLine((line) => line === 'opened');
-    const strace = await attach(child, [
-      '-e',
-      'trace=fdatasync',
-      '-e',
-      'inject=fdatasync:error=EIO',
-      '-o',
-      '/dev/null',
-    ]);
-    child.process.stdin.write('go\n');
-    expect(await child.ended).toBe('SIGKILL');
-    await strace.ended;
-    expect(child.lines).toEqual(['opened']);
-    const image = await openImage(directory);
-    expect([image.state, image.absence]).toEqual([undefined, 'new']);
-    await image.close();
-  },
-  30_000,
-);
+traced('a flush of the image that fails: the process kills itself as well, and the image is as it was', async () => {
+  const directory = newDirectory();
+  const child = startChild(program, ['writeImageOnce', directory]);
+  await child.untilLine((line) => line === 'opened');
+  const strace = await attach(child, ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:error=EIO', '-o', '/dev/null']);
+  child.process.stdin.write('go\n');
+  expect(await child.ended).toBe('SIGKILL');
+  await strace.ended;
+  expect(child.lines).toEqual(['opened']);
+  const image = await openImage(directory);
+  expect([image.state, image.absence]).toEqual([undefined, 'new']);
+  await image.close();
+});
 
 const full = newDirectory();
 const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', full]).status === 0;
