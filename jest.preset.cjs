@@ -20,6 +20,11 @@ const bySwc = (moduleOptions) => [
 ];
 
 module.exports = {
+  // This limit only ends a test that hangs. It is above HANG_LIMIT_MS of libs/testkit, whose errors name what was awaited.
+  testTimeout: 600_000,
+  maxWorkers: '100%',
+  globalSetup: join(__dirname, 'tools/test/global-setup.cjs'),
+  globalTeardown: join(__dirname, 'tools/test/global-teardown.cjs'),
   testEnvironment: join(__dirname, 'tools/test/environment.cjs'),
   testMatch: ['<rootDir>/src/**/*.spec.ts'],
   moduleFileExtensions: ['ts', 'mts', 'js', 'mjs', 'cjs', 'json', 'node'],

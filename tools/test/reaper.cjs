@@ -1,0 +1,78 @@
+// Kills every process that a test run has started, however the run ends.
+//
+// Process groups are not enough: guards, jobs and `synod dev` start sessions of their own. So the run puts a marker into
+// its environment, which all its descendants inherit. A separate process, the reaper, holds a pipe from the run. The pipe
+// closes when the run ends, even by SIGKILL, and the reaper then looks for the marker in /proc.
+const { spawn } = require('node:child_process');
+const { randomBytes } = require('node:crypto');
+const { once } = require('node:events');
+const { existsSync, readdirSync, readFileSync } = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+
+const POLL_INTERVAL_MS = 50;
+
+/**
+ * Marks all processes that this one starts from now on. Returns a function that kills those still running and resolves
+ * when they are gone. They are also killed if this process ends without calling it.
+ */
+function startReaper() {
+  // The id is part of the name, so that a run inside another run keeps both markers.
+  const marker = `TEST_RUN_${randomBytes(8).toString('hex')}`;
+  const reaper = spawn(process.execPath, [__filename, marker], {
+    // The reaper must not receive the terminal's Ctrl-C.
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  const exited = once(reaper, 'exit');
+  process.env[marker] = '1';
+  return async () => {
+    reaper.stdin.end();
+    await exited;
+  };
+}
+
+/** Returns undefined for a process that has ended or that belongs to another user. */
+function readProcess(pid) {
+  try {
+    const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
+    const parentPid = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))[1];
+    return { pid, parentPid, environment };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The marked processes and their descendants. A job has a clean environment, so only its ancestry identifies it. */
+function findMarked(marker) {
+  const processes = readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => readProcess(pid) ?? []);
+  const found = new Set(
+    processes.filter(({ environment }) => environment.includes(`${marker}=`)).map(({ pid }) => pid),
+  );
+  // Iterating over a Set also visits the entries that are added on the way.
+  for (const pid of found) {
+    for (const child of processes.filter(({ parentPid }) => parentPid === pid)) found.add(child.pid);
+  }
+  return [...found];
+}
+
+async function killMarked(marker) {
+  // A process may fork between the search and the signal, so the search repeats until it finds nothing.
+  for (let pids = findMarked(marker); pids.length > 0; pids = findMarked(marker)) {
+    for (const pid of pids) {
+      try {
+        process.kill(Number(pid), 'SIGKILL');
+      } catch {
+        // The process has ended since the search.
+      }
+    }
+    await sleep(POLL_INTERVAL_MS);
+  }
+}
+
+if (require.main === module && existsSync('/proc/self/environ')) {
+  process.stdin.resume().once('close', () => killMarked(process.argv[2]));
+}
+
+module.exports = { startReaper };
