@@ -2,6 +2,7 @@ module.exports = {
   ...require('../jest.preset.cjs'),
   displayName: 'e2e',
   rootDir: __dirname,
-  // Only ends what hangs: each wait in a test has a limit and a name of its own.
-  testTimeout: 600_000,
+  testEnvironment: '<rootDir>/jest.environment.cjs',
+  // Each spec file runs whole clusters, so it gets a processor. More than three at a time only compete for the disk.
+  maxWorkers: Math.min(3, require('node:os').availableParallelism()),
 };

@@ -22,7 +22,7 @@ describe('a program that starts a cluster for itself', () => {
       expect(running).toHaveLength(3);
       bench.kill(signal);
       expect((await ended)[0]).toBe(signal === 'SIGTERM' ? 143 : 130);
-      await until('the end of all of them', () => (commandsWith(temporary).length === 0 ? true : undefined), 5_000);
+      await until('the end of all of them', () => (commandsWith(temporary).length === 0 ? true : undefined));
       expect(readdirSync(temporary).filter((name) => name.startsWith('synod-e2e-'))).toEqual([]);
     } finally {
       bench.kill('SIGKILL');

@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
 import { AppProcess, ownEnv } from './harness/processes.js';
@@ -7,6 +6,7 @@ import { freePorts, ROOT, runToEnd } from './index.js';
 import type { Finished } from './index.js';
 import { FOLLOWED } from './harness/pages.js';
 import { SnippetRun } from './harness/snippets.js';
+import { createWorkDirectory } from './harness/work-directory.js';
 
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 
@@ -16,6 +16,9 @@ function archive(name: 'cli' | 'client'): string {
   if (!existsSync(file)) throw new Error(`${file} is not there: npx nx package ${name}`);
   return file;
 }
+
+// Checked while the file loads: after a failed `beforeAll`, jest would still run the hooks of nested blocks.
+const ARCHIVES = [archive('client'), archive('cli')];
 
 const CONSUMER = `
 import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
@@ -55,15 +58,14 @@ describe('the npm packages, installed in an empty folder without a registry', ()
   let dev: AppProcess | undefined;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'synod-packages-'));
+    directory = createWorkDirectory('synod-packages-');
     env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
-    const installed = await command('npm', ['install', '--no-audit', '--no-fund', archive('client'), archive('cli')]);
+    const installed = await command('npm', ['install', '--no-audit', '--no-fund', ...ARCHIVES]);
     expect(installed).toMatchObject({ status: 0 });
   });
 
   afterAll(async () => {
     await dev?.end('SIGTERM');
-    rmSync(directory, { recursive: true, force: true });
   });
 
   const command = (name: string, args: readonly string[]): Promise<Finished> =>

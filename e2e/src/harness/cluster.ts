@@ -1,14 +1,15 @@
-import { mkdtempSync, mkdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
 import type { ClientSecurity, ClusterStatus } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { whenThisEnds } from './leftovers.js';
 import { LoopbackNetwork } from './network.js';
 import type { ClusterNetwork } from './network.js';
 import { AppProcess, appMain, runToEnd } from './processes.js';
 import type { Finished } from './processes.js';
 import { until } from './until.js';
+import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 export interface ClusterOptions {
   readonly coordinators: number;
@@ -69,7 +70,7 @@ export class LocalCluster {
 
   /** Everything up to the first start of a process. */
   static async create(options: ClusterOptions): Promise<LocalCluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'synod-e2e-'));
+    const directory = createWorkDirectory('synod-e2e-');
     mkdirSync(join(directory, 'logs'));
     const network = options.network ?? (await LoopbackNetwork.open(options.coordinators + (options.joining ?? 0)));
     return new LocalCluster(directory, network, options);
@@ -159,15 +160,11 @@ export class LocalCluster {
 
   /** Waits until exactly these have a vote. */
   async voters(...ids: readonly string[]): Promise<void> {
-    await until(
-      `the members ${ids.join()}`,
-      async () => {
-        const { members } = await this.status();
-        const voting = members.filter(({ learner }) => !learner).map(({ id }) => id);
-        return voting.join() === [...ids].sort().join() && members.length === ids.length ? true : undefined;
-      },
-      90_000,
-    );
+    await until(`the members ${ids.join()}`, async () => {
+      const { members } = await this.status();
+      const voting = members.filter(({ learner }) => !learner).map(({ id }) => id);
+      return voting.join() === [...ids].sort().join() && members.length === ids.length ? true : undefined;
+    });
   }
 
   /** `data`: its directory, when it is not the one of an earlier agent with this id. */
@@ -234,7 +231,7 @@ export class LocalCluster {
   }
 
   /** Waits until every member runs, serves and stands near the end of the log. */
-  async allWell(limitMs = 90_000): Promise<void> {
+  async allWell(limitMs = HANG_LIMIT_MS): Promise<void> {
     await until(
       'all members well',
       async () => {
@@ -297,7 +294,7 @@ export class LocalCluster {
   }
 
   private removeDirectory(): void {
-    if (!this.kept) rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
+    if (!this.kept) releaseWorkDirectory(this.directory);
   }
 
   private get secured(): { readonly security: ClientSecurity; readonly token: string } {

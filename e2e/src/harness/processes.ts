@@ -2,10 +2,9 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { endWithThis } from './leftovers.js';
 import { until } from './until.js';
-
-const OWN_END_LIMIT_MS = 90_000;
 
 /** The repository's root, where `dist/` is. */
 export const ROOT = rootAbove(__dirname);
@@ -92,13 +91,19 @@ export class AppProcess {
 
   private lineThat(matches: (line: string) => boolean): Promise<string> {
     return new Promise((settle, reject) => {
+      const hangTimer = setTimeout(() => {
+        reject(new Error(`${this.app} ${this.id} was not ready after ${String(HANG_LIMIT_MS)} ms: ${this.stderr}`));
+      }, HANG_LIMIT_MS);
       let text = '';
       this.child.stdout?.on('data', (data: Buffer) => {
         text += data.toString();
         const line = text.split('\n').find(matches);
-        if (line !== undefined) settle(line);
+        if (line === undefined) return;
+        clearTimeout(hangTimer);
+        settle(line);
       });
       void this.exited.then(({ code, signal }) => {
+        clearTimeout(hangTimer);
         reject(
           new Error(`${this.app} ${this.id} ended before it was ready (${String(code ?? signal)}): ${this.stderr}`),
         );
@@ -112,7 +117,7 @@ export class AppProcess {
       if (this.isRunning) throw new Error(this.stderr);
       return true;
     };
-    await until(`the end of ${this.app} ${this.id}`, hasEnded, OWN_END_LIMIT_MS);
+    await until(`the end of ${this.app} ${this.id}`, hasEnded);
     return this.exited;
   }
 

@@ -1,0 +1,40 @@
+// Keeps the directories of a spec file's processes, with their logs and data, if one of its tests fails.
+const { rmSync } = require('node:fs');
+const { relative } = require('node:path');
+const NodeEnvironment = require('../tools/test/environment.cjs');
+
+const FAILURE_EVENTS = new Set(['test_fn_failure', 'hook_failure', 'error']);
+
+module.exports = class extends NodeEnvironment {
+  /** Each directory's path, with the test that created it. A directory from `beforeAll` has no test. */
+  #directories = new Map();
+  #failedTests = new Set();
+  #currentTest;
+  #specFile;
+
+  constructor(config, context) {
+    super(config, context);
+    this.#specFile = relative(config.projectConfig.rootDir, context.testPath);
+    // src/harness/work-directory.ts calls this function.
+    this.global.adoptWorkDirectory = (path) => this.#directories.set(path, this.#currentTest);
+  }
+
+  handleTestEvent({ name, test }) {
+    if (name === 'test_start') this.#currentTest = test;
+    if (name === 'test_done') this.#currentTest = undefined;
+    if (FAILURE_EVENTS.has(name)) this.#failedTests.add(this.#currentTest);
+  }
+
+  async teardown() {
+    for (const [path, test] of this.#directories) {
+      const keep = test === undefined ? this.#failedTests.size > 0 : this.#failedTests.has(test);
+      if (keep) {
+        const owner = test === undefined ? this.#specFile : `${this.#specFile} > ${test.name}`;
+        process.stderr.write(`Logs and data of ${owner} are kept in ${path}\n`);
+      } else {
+        rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+      }
+    }
+    await super.teardown();
+  }
+};
