@@ -1,5 +1,4 @@
-// Unit and property tests of all projects, as one project of jest. Separate ones would each translate the libraries that they import.
-// e2e is not here: its tests need built apps (see tools/test.mjs).
+// Lets editors and `npx jest PATTERN` run any unit test from the root. End-to-end tests need built apps: `npx nx e2e e2e`.
 module.exports = {
   ...require('./jest.preset.cjs'),
   roots: ['libs', 'apps', 'bench', 'chaos', 'tools'],

@@ -1,152 +1,93 @@
-// npm test: everything that is checked, in one run. The last line is `N passed, N failed, N skipped`.
+// `npm test` and `npm run test:full`. nx runs and caches the tasks. This script adds what nx can't do: it installs the
+// packages in a fresh clone, orders the stages, and ends with one summary of all projects.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import { parseArgs } from 'node:util';
-import { findChromium } from './chromium.mjs';
-import { findConsul } from './consul.mjs';
-import { findServer, SERVER_NAMES } from './servers.mjs';
-import { fail, install, requireNode, run } from './lib/ensure.mjs';
-import { endGroups } from './lib/groups.mjs';
+import { join } from 'node:path';
+import { fail, install, NX, NX_ENV, requireNode } from './lib/ensure.mjs';
 import { whenNpmIsKilled } from './lib/parent.mjs';
+import { projects, readJson, ROOT } from './lib/workspace.mjs';
+import { startReaper } from './test/reaper.cjs';
 import { Results } from './test/results.mjs';
-import { Step } from './test/step.mjs';
-import { STEPS } from './test/steps.mjs';
-import { Turns } from './test/turns.mjs';
 
-const IN_CI = process.env.CI !== undefined && !['', '0', 'false'].includes(process.env.CI);
+/** Stages run one after the other, so work that only computes never competes with tests that use real processes. */
+const TIERS = {
+  quick: [
+    { name: 'format, types and lint', targets: ['check', 'typecheck', 'lint'] },
+    { name: 'unit and property tests', targets: ['test'] },
+    { name: 'a few seeds of each simulated world', targets: ['simulate'] },
+    { name: 'smoke tests on a real cluster', targets: ['smoke'] },
+  ],
+  full: [
+    { name: 'slow tests and tests with real servers', targets: ['test-full'] },
+    { name: 'long simulations, mutants and API documentation', targets: ['simulate-full', 'mutants', 'docs'] },
+    { name: 'end-to-end tests', targets: ['e2e'] },
+  ],
+};
 
-/** One after the other, before all else. */
-const FIRST = [
-  'build',
-  // Never beside `typecheck`: both write the declarations of libraries, and one would read the other's half-written files.
-  'packages',
-];
-/** Then these, one after the other. They have tight time limits, and get a processor as soon as they want one. */
-const TIMED = ['unit', 'integration'];
-/** Beside them, steps that only compute take what is left. Each row is a stage, whose lists run beside each other. */
-const COMPUTING_STAGES = [
-  // Early, while the tests of `integration` that run alone leave a processor free.
-  [['workspace', 'proto', 'format', 'unit-computing']],
-  // The longest simulation has one thread, and so has eslint: alone, each would leave a processor idle.
-  [['simulation'], ['typecheck', 'docs', 'lint']],
-  [['mutants']],
-];
-const COMPUTING_NICENESS = 10;
+const HELP = `npm test           [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
+npm run test:full  [-- --skip-nx-cache]   all other tests
 
-/** Steps that run with the one that is asked for. */
-const BRINGS_ALONG = { unit: ['unit-computing'], docs: ['typecheck'], simulation: ['build'], integration: ['build'] };
+Tasks whose inputs have not changed are replayed from nx's cache, unless --skip-nx-cache is given.
+To run less, call nx:
 
-/** On a fresh machine these mostly wait for downloads, so they run beside the first steps. */
-const SERVER_FETCHERS = [['tools/consul.mjs'], ['tools/servers.mjs', 'redis-server']];
-const BROWSER_FETCHER = ['tools/chromium.mjs'];
-const PYTHON_FETCHER = ['tools/python.mjs'];
-
-const HELP = `npm test -- [--only STEP,…] [PATTERN…]
-
-Runs every step, or those named: ${Object.keys(STEPS).join(', ')}.
-unit brings unit-computing along. PATTERNS choose test files of these two and of integration, as jest's arguments do.
+  npx nx test jobs -- queues                  test files of one project
+  npx nx test-full jobs                       its *.full.spec.ts files
+  npx nx affected -t test lint typecheck      what your change can affect
+  npx nx e2e e2e -- leader-loss               one end-to-end spec
 `;
 
-const results = new Results();
-const turns = new Turns((text) => process.stdout.write(text));
-let ending = false;
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end(signal));
-whenNpmIsKilled(() => end('SIGKILL'));
-const { values, positionals } = parse();
-if (values.help) {
+const [tier, ...nxOptions] = process.argv.slice(2);
+if (nxOptions.includes('--help') || nxOptions.includes('-h')) {
   process.stdout.write(HELP);
-} else {
-  requireNode();
-  install();
-  await runSteps(values.only?.split(',') ?? Object.keys(STEPS));
+  process.exit(0);
+}
+const unknownOption = nxOptions.find((option) => option !== '--skip-nx-cache');
+if (!Object.hasOwn(TIERS, tier) || unknownOption !== undefined) {
+  fail(`unknown argument ${unknownOption ?? tier}\n\n${HELP}`, 2);
+}
+
+requireNode();
+install();
+
+const killLeftoverProcesses = startReaper();
+let interrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => interrupt(signal));
+whenNpmIsKilled(() => interrupt('SIGKILL'));
+
+const results = new Results();
+const stages = TIERS[tier];
+for (const [index, { name, targets }] of stages.entries()) {
+  process.stdout.write(`\n== Stage ${index + 1} of ${stages.length}: ${name} ==\n`);
+  await results.addStage(name, () => runTargets(targets));
+  if (interrupted) break;
+}
+if (!interrupted) {
+  await killLeftoverProcesses();
   process.stdout.write(`\n${results}`);
   process.exitCode = results.ok ? 0 : 1;
 }
 
-/** Ends all that the steps have started; a second signal ends this process at once. */
-async function end(signal) {
-  ending = true;
-  turns.speakOut();
-  await endGroups();
+/** Runs the targets of all projects, and adds their jest reports to the results. Returns whether nx succeeded. */
+async function runTargets(targets) {
+  const reports = projects().flatMap(({ root }) => targets.map((target) => join(ROOT, root, `${target}.results.json`)));
+  for (const report of reports) rmSync(report, { force: true });
+
+  const args = ['run-many', '--targets', targets.join(','), '--output-style=stream', ...nxOptions];
+  const nx = spawn(process.execPath, [NX, ...args], {
+    cwd: ROOT,
+    env: { ...process.env, ...NX_ENV },
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
+  const [status] = await once(nx, 'exit');
+
+  for (const report of reports.filter(existsSync)) results.addJestReport(readJson(report));
+  return status === 0;
+}
+
+async function interrupt(signal) {
+  interrupted = true;
+  await killLeftoverProcesses();
   process.exit(128 + constants.signals[signal]);
-}
-
-function parse() {
-  try {
-    return parseArgs({
-      allowPositionals: true,
-      options: { only: { type: 'string' }, help: { type: 'boolean', short: 'h' } },
-    });
-  } catch (error) {
-    return fail(`${error.message}\n\n${HELP}`, 2);
-  }
-}
-
-async function runSteps(chosen) {
-  const unknown = chosen.filter((name) => !(name in STEPS));
-  if (unknown.length > 0) fail(`unknown step ${unknown.join(', ')}; there are ${Object.keys(STEPS).join(', ')}`, 2);
-  const runsIntegration = chosen.includes('integration');
-  const needsServers = runsIntegration || chosen.includes('unit');
-  const wanted = chosen.flatMap((name) => [name, ...(BRINGS_ALONG[name] ?? [])]);
-  const inOrder = async (steps, niceness = 0) => {
-    for (const name of steps.filter((it) => wanted.includes(it))) await runStep(name, niceness);
-  };
-  const fetchers = [...(needsServers ? SERVER_FETCHERS : []), ...(runsIntegration ? [BROWSER_FETCHER] : [])];
-  if (runsIntegration && positionals.length === 0) fetchers.push(PYTHON_FETCHER);
-  await Promise.all([inOrder(FIRST), ...fetchers.map(fetchAhead)]);
-  if (needsServers) {
-    provideConsul();
-    provideServers();
-  }
-  if (runsIntegration) provideChromium();
-  const compute = async () => {
-    for (const stage of COMPUTING_STAGES) await Promise.all(stage.map((steps) => inOrder(steps, COMPUTING_NICENESS)));
-  };
-  await Promise.all([inOrder(TIMED), compute()]);
-}
-
-async function runStep(name, niceness) {
-  const start = performance.now();
-  const { print, end } = turns.begin();
-  print(`\n== ${name} ==\n`);
-  await STEPS[name](new Step({ results, print, niceness }), positionals);
-  print(`-- ${name}: ${((performance.now() - start) / 1000).toFixed(1)} s\n`);
-  end();
-  // What its programs said is no result: this process ends as soon as they have.
-  if (ending) await new Promise(() => undefined);
-}
-
-/** Only fills the cache: what is missing is said when it is looked for. */
-function fetchAhead(args) {
-  return run(process.execPath, args, { quiet: true, group: true });
-}
-
-/** Tests that need Consul look for CONSUL_BIN and skip themselves without it; in CI its absence is a failure. */
-function provideConsul() {
-  const { path, reason } = findConsul();
-  if (path !== undefined) process.env.CONSUL_BIN = path;
-  else {
-    delete process.env.CONSUL_BIN;
-    results.missing.set('consul', reason);
-    if (IN_CI) results.fail(`consul: ${reason}`);
-    else results.skip('tests with a real Consul', reason);
-  }
-}
-
-/** The tests of the console skip themselves without a browser; in CI its absence is a failure. */
-function provideChromium() {
-  const { reason } = findChromium();
-  if (reason === undefined) return;
-  results.missing.set('chromium', reason);
-  if (IN_CI) results.fail(`chromium: ${reason}`);
-}
-
-/** Tests with other real servers find them in the cache, to which this brings them. */
-function provideServers() {
-  for (const name of SERVER_NAMES) {
-    const { reason } = findServer(name);
-    if (reason === undefined) continue;
-    results.missing.set(name, reason);
-    if (IN_CI) results.fail(`${name}: ${reason}`);
-    else results.skip(`tests with a real ${name}`, reason);
-  }
 }

@@ -1,9 +1,7 @@
 // What every npm script begins with: a Node that works, the packages of the lock file, the apps built. Node built-ins only.
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
-import { getPriority, setPriority } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { addGroup } from './groups.mjs';
 import { ROOT, readJson } from './workspace.mjs';
 
 const MIN_NODE_20 = [20, 19];
@@ -48,7 +46,9 @@ export function install() {
   if (status !== 0) fail('npm ci failed: see its messages above.');
 }
 
-/** What nx reads when it begins: no process beside it, and plain text. */
+export const NX = join(ROOT, 'node_modules/nx/dist/bin/nx.js');
+
+/** Makes nx run without a daemon and print plain text. */
 export const NX_ENV = {
   NX_DAEMON: 'false',
   NX_TUI: 'false',
@@ -57,49 +57,30 @@ export const NX_ENV = {
   FORCE_COLOR: '0',
 };
 
-/** Runs nx with `args`; `{ status, output }`. Output is passed on unless `quiet`, and then only when nx fails. */
+/** Runs nx and returns `{ status, output }`. With `quiet`, its output is shown only if it fails. */
 export async function nx(args, { quiet = false, env = {}, ...options } = {}) {
-  const program = join(ROOT, 'node_modules/nx/dist/bin/nx.js');
-  const result = await run(process.execPath, [program, ...args], { ...options, quiet, env: { ...NX_ENV, ...env } });
-  if (quiet && result.status !== 0) (options.print ?? toStderr)(result.output);
+  const result = await run(process.execPath, [NX, ...args], { ...options, quiet, env: { ...NX_ENV, ...env } });
+  if (quiet && result.status !== 0) process.stderr.write(result.output);
   return result;
 }
 
-const toStderr = (text) => void process.stderr.write(text);
-
 /**
- * Runs a program without a standard input and collects what it prints: `{ status, output }`, status 1 when a signal ended it.
- * It is passed on as well, to `print` if there is one, unless `quiet`, or `stdout` is false for that stream alone.
- * With a `niceness` above 0 it leaves the processors to others that want them. With `group` it leads a process group, for `endGroups`.
+ * Runs a program without standard input and returns `{ status, output }`. The status is 1 if a signal ended it.
+ * Its output is also shown, unless `quiet` is set; `stdout: false` hides only its standard output.
  */
-export function run(program, args, options = {}) {
-  const { quiet = false, stdout = !quiet, env = {}, cwd = ROOT, niceness = 0, group = false, print } = options;
+export function run(program, args, { quiet = false, stdout = !quiet, env = {}, cwd = ROOT } = {}) {
   return new Promise((resolve) => {
-    const stdio = ['ignore', 'pipe', 'pipe'];
-    const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, stdio, detached: group });
-    if (group) addGroup(child);
-    if (niceness > 0 && child.pid !== undefined) yieldProcessors(child.pid, niceness, group);
+    const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
     const chunks = [];
-    const collect = (show, passOn) => (chunk) => {
+    const collect = (show, stream) => (chunk) => {
       chunks.push(chunk);
-      if (show) passOn(chunk);
+      if (show) stream.write(chunk);
     };
-    child.stdout.on('data', collect(stdout, print ?? ((chunk) => process.stdout.write(chunk))));
-    child.stderr.on('data', collect(!quiet, print ?? toStderr));
+    child.stdout.on('data', collect(stdout, process.stdout));
+    child.stderr.on('data', collect(!quiet, process.stderr));
     child.on('error', (error) => resolve({ status: 127, output: `${program}: ${error.message}\n` }));
     child.on('close', (code) => resolve({ status: code ?? 1, output: Buffer.concat(chunks).toString() }));
   });
-}
-
-/** Where Linux shares processors out by session (`sched_autogroup`), niceness counts only within one: a session of its own needs its own. */
-function yieldProcessors(pid, niceness, leadsSession) {
-  setPriority(pid, Math.min(getPriority() + niceness, 19));
-  if (!leadsSession) return;
-  try {
-    writeFileSync(`/proc/${pid}/autogroup`, String(Math.min(2 * niceness, 19)));
-  } catch {
-    // There are no such groups here.
-  }
 }
 
 /** Everything at once: the Node version, packages, and the named projects built (nx does nothing for what is up to date). */

@@ -18,7 +18,7 @@ export const CORE_TESTS_FIRST = Object.freeze([CORE_TESTS, SIMULATOR]);
 /**
  * - `id`: its name, which begins with its pitfall. `title`: what is wrong. `quietBecause`: why nothing notices it without faults.
  * - `edits`: the change. `dies`: where, in the order of trying; the first is where it ought to. `quiet`: what must not notice it.
- * - `smoke`: dies within a few seeds; one of those that `npm test` runs.
+ * - `smoke`: dies within a few seeds; one of those that `npm run test:full` runs.
  */
 export function mutant({
   id,

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { NATIVE_PACKAGES } from '../lib/bundle-assets.mjs';
-import { OPTIMISE_LESS } from '../lib/v8-flags.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 
 /** A seed takes a fraction of a second; one that takes so long runs for ever. */
@@ -56,7 +55,6 @@ function replaceFiles(files, loaded) {
 export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs = SEED_TIMEOUT_MS }) {
   return new Promise((resolve, reject) => {
     const args = [
-      ...OPTIMISE_LESS,
       '--max-old-space-size=1024',
       bundle,
       String(first),

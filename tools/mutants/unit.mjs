@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { OPTIMISE_LESS } from '../lib/v8-flags.mjs';
 import { ROOT, readJson } from '../lib/workspace.mjs';
 
 /** One test; a project's whole run has ten times as long. */
@@ -33,7 +32,7 @@ export async function runTests(files, { project, specs }, { folder, cache }) {
 
 function jest(args, env) {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [...OPTIMISE_LESS, join(ROOT, 'node_modules/jest/bin/jest.js'), ...args], {
+    const child = spawn(process.execPath, [join(ROOT, 'node_modules/jest/bin/jest.js'), ...args], {
       cwd: ROOT,
       env: { ...process.env, ...env },
       stdio: ['ignore', 'ignore', 'pipe'],

@@ -1,15 +1,14 @@
-// Jest's environment for Node, without three things that make it slow. The third is in compile-once.cjs.
+// Jest's Node environment, with workarounds for two problems that slow tests down several times.
 const { AsyncLocalStorage } = require('node:async_hooks');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
-require('./compile-once.cjs');
 
-// Jest makes an AsyncLocalStorage for each test file and never disables it, and Node 20 hands every one of them on to each new promise. After a
-// hundred files in one worker, code that awaits much took five to thirty times as long.
-const used = new Set();
+// Jest creates an AsyncLocalStorage for each test file and never disables it, and Node 20 propagates all of them to every
+// new promise. After a hundred files in one worker, asynchronous code took five to thirty times as long.
+const usedStorages = new Set();
 const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function noteAndRun(...args) {
-  used.add(this);
+AsyncLocalStorage.prototype.run = function recordAndRun(...args) {
+  usedStorages.add(this);
   return run.apply(this, args);
 };
 
@@ -17,8 +16,8 @@ const { createContext } = vm;
 
 module.exports = class extends TestEnvironment {
   constructor(...args) {
-    // In the context that Jest would make, each look at a global such as `Math` goes through a proxy: code that computes took four to twenty times
-    // as long. This one has an ordinary global object.
+    // In Jest's own context every access to a global such as `Math` goes through an interceptor, which makes computing
+    // four to twenty times slower. This context has an ordinary global object.
     vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
     try {
       super(...args);
@@ -28,8 +27,8 @@ module.exports = class extends TestEnvironment {
   }
 
   async teardown() {
-    for (const storage of used) storage.disable();
-    used.clear();
+    for (const storage of usedStorages) storage.disable();
+    usedStorages.clear();
     await super.teardown();
   }
 };

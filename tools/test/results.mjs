@@ -2,53 +2,40 @@ import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../lib/workspace.mjs';
 
-const LINES_OF_CAUSE = 12;
+/** How many lines of a test's error the summary repeats. Of a long run, people and CI systems often keep only the end. */
+const ERROR_LINES = 12;
 
-/** What passed, failed and was skipped, in all steps together. */
+/** The summary of a run: jest's results for all projects, and the stages that failed. */
 export class Results {
-  /** Programs that tests want and that are not here, by a word in the names of those tests: why not. */
-  missing = new Map();
   #passed = 0;
   #failures = [];
   #skips = [];
 
-  pass(count = 1) {
-    this.#passed += count;
-  }
-
-  fail(...names) {
-    this.#failures.push(...names);
-  }
-
-  skip(name, reason) {
-    this.#skips.push(`${name}: ${reason}`);
-  }
-
-  /** Takes in what jest wrote as JSON, and the status with which it ended. */
-  addJest({ testResults }, status) {
-    const before = this.#failures.length;
-    for (const { name, status: outcome, assertionResults } of testResults) {
+  /** Adds the report that `jest --json` wrote. */
+  addJestReport({ testResults }) {
+    for (const { name, status, assertionResults } of testResults) {
       const file = relative(ROOT, name);
-      if (outcome === 'failed' && !assertionResults.some((it) => it.status === 'failed'))
-        this.fail(`${file} (did not run)`);
+      if (status === 'failed' && !assertionResults.some((test) => test.status === 'failed')) {
+        this.#failures.push(`${file} (failed outside its tests)`);
+      }
       for (const test of assertionResults) this.#addTest(`${file} > ${test.fullName}`, test);
     }
-    if (status !== 0 && this.#failures.length === before) this.fail(`jest ended with status ${status}`);
   }
 
-  #addTest(name, { status: outcome, failureMessages }) {
-    if (outcome === 'passed') this.pass();
-    else if (outcome === 'failed') this.fail([name, ...causeIn(failureMessages?.[0] ?? '')].join('\n         '));
-    else this.skip(name, this.#reasonToSkip(name, outcome));
+  /** Runs a stage. If it fails and reports no failed test, the stage itself counts as one failure. */
+  async addStage(name, runStage) {
+    const failuresBefore = this.#failures.length;
+    const succeeded = await runStage();
+    if (!succeeded && this.#failures.length === failuresBefore) this.#failures.push(`${name} (see its output above)`);
   }
 
-  #reasonToSkip(name, outcome) {
-    if (outcome === 'todo') return 'to be written';
-    const missing = [...this.missing].find(([word]) => name.toLowerCase().includes(word));
-    return missing?.[1] ?? 'skipped by the test itself';
+  #addTest(name, { status, failureMessages }) {
+    if (status === 'passed') this.#passed += 1;
+    else if (status === 'failed') this.#failures.push([name, ...errorLines(failureMessages)].join('\n         '));
+    else this.#skips.push(name);
   }
 
-  /** In words; the last line has the totals. */
+  /** Lists the skipped and failed tests. The last line has the totals. */
   toString() {
     const skips = this.#skips.map((skip) => `skipped  ${skip}\n`);
     const failures = this.#failures.map((failure) => `FAILED   ${failure}\n`);
@@ -61,8 +48,8 @@ export class Results {
   }
 }
 
-/** The beginning of a test's error, for the summary: of a long run, people and CI systems often keep only the end. */
-function causeIn(message) {
+/** The start of a test's first error, without colours and stack frames. */
+function errorLines([message = ''] = []) {
   const lines = stripVTControlCharacters(message).split('\n');
-  return lines.filter((line) => !/^\s*(at .*)?$/.test(line)).slice(0, LINES_OF_CAUSE);
+  return lines.filter((line) => !/^\s*(at .*)?$/.test(line)).slice(0, ERROR_LINES);
 }

@@ -1,0 +1,18 @@
+// node tools/check-proto.mjs: lints proto/, and refuses changes that would break clients of the last release or of main.
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { ROOT } from './lib/workspace.mjs';
+
+const BUF = join(ROOT, 'node_modules/@bufbuild/buf/bin/buf');
+
+function buf(...args) {
+  const { status } = spawnSync(process.execPath, [BUF, ...args], { cwd: ROOT, stdio: 'inherit' });
+  if (status !== 0) process.exitCode = 1;
+}
+
+buf('lint');
+buf('breaking', 'proto', '--against', 'proto/baseline.binpb');
+
+const hasMainBranch = spawnSync('git', ['cat-file', '-e', 'main:buf.yaml'], { cwd: ROOT }).status === 0;
+if (hasMainBranch) buf('breaking', '--against', '.git#branch=main');
+else process.stdout.write('buf breaking: there is no branch main to compare with\n');

@@ -1,0 +1,49 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+
+const RESULTS_MODULE = `file://${join(__dirname, '../test/results.mjs')}`;
+
+/** The lines of the summary for one stage, then the value of `ok`. Jest can't load the ES module, so a child does. */
+function summarize(testResults: readonly unknown[], stageSucceeded: boolean): string[] {
+  const code = `
+    const { Results } = await import(${JSON.stringify(RESULTS_MODULE)});
+    const results = new Results();
+    await results.addStage('unit tests', () => {
+      results.addJestReport(${JSON.stringify({ testResults })});
+      return ${String(stageSucceeded)};
+    });
+    process.stdout.write(results + String(results.ok));`;
+  return execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' }).split('\n');
+}
+
+function specFile(status: string, ...assertionResults: readonly object[]): object {
+  return { name: join(__dirname, 'a.spec.ts'), status, assertionResults };
+}
+
+describe('the summary of a test run', () => {
+  const passedTest = { fullName: 'x', status: 'passed' };
+
+  it('counts each test, names the skipped ones, and repeats the error of a failed one', () => {
+    const failedTest = { fullName: 'y', status: 'failed', failureMessages: ['Error: wrong\n    at a.spec.ts:1:1'] };
+    const skippedTest = { fullName: 'z', status: 'pending' };
+    expect(summarize([specFile('failed', passedTest, failedTest, skippedTest)], false)).toEqual([
+      'skipped  tools/src/a.spec.ts > z',
+      'FAILED   tools/src/a.spec.ts > y',
+      '         Error: wrong',
+      '1 passed, 1 failed, 1 skipped',
+      'false',
+    ]);
+  });
+
+  it('has a failure for a file that did not load', () => {
+    expect(summarize([specFile('failed')], false)[0]).toBe('FAILED   tools/src/a.spec.ts (failed outside its tests)');
+  });
+
+  it('has a failure for a stage that failed although its tests passed', () => {
+    expect(summarize([specFile('passed', passedTest)], false)[0]).toBe('FAILED   unit tests (see its output above)');
+  });
+
+  it('is only the totals when everything passed', () => {
+    expect(summarize([specFile('passed', passedTest)], true)).toEqual(['1 passed, 0 failed, 0 skipped', 'true']);
+  });
+});
