@@ -1,13 +1,15 @@
+import type { Clock, Timers } from '@synod/base';
 import { rpcError } from '@synod/rpc';
+import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
 import type { UnavailableNotice } from './calls.js';
 import { SynodClient } from './client.js';
 import { SynodClientError } from './errors.js';
 import { FakeCoordinator, Signal, wireJob, type FakeBehaviour, type Writer } from './fake-coordinator.spec-support.js';
 import type { JobSpec, LogChunk } from './types.js';
 
+jest.useFakeTimers(STEPPED_TIME);
+
 const SPEC: JobSpec = { exec: { command: 'true' } };
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
 
 const fakes: FakeCoordinator[] = [];
 const clients: SynodClient[] = [];
@@ -21,7 +23,7 @@ async function coordinators(count: number, behaviour: FakeBehaviour): Promise<Fa
 }
 
 function clientOf(addresses: readonly string[], onUnavailable?: (notice: UnavailableNotice) => void): SynodClient {
-  const client = new SynodClient({ addresses, deadlineMs: 5_000, ...(onUnavailable ? { onUnavailable } : {}) });
+  const client = new SynodClient({ addresses, deadlineMs: HANG_LIMIT_MS, ...(onUnavailable ? { onUnavailable } : {}) });
   clients.push(client);
   return client;
 }
@@ -36,6 +38,21 @@ async function deadAddress(): Promise<string> {
   const fake = await new FakeCoordinator('dead', {}).start();
   await fake.kill();
   return fake.address;
+}
+
+/** A clock that moves only when the client pauses. Every pause ends at once and counts as `pauseMs`. */
+function clockWithPausesOf(pauseMs: number): Clock & Timers {
+  const clock = new VirtualClock();
+  return {
+    monotonicMs: () => clock.monotonicMs(),
+    wallMs: () => clock.wallMs(),
+    every: (intervalMs, callback) => clock.every(intervalMs, callback),
+    after: (_delayMs, callback) => {
+      clock.advance(pauseMs);
+      queueMicrotask(callback);
+      return () => undefined;
+    },
+  };
 }
 
 function codeOf(error: unknown): string {
@@ -78,9 +95,14 @@ describe('submit', () => {
         throw rpcError('UNAVAILABLE', reason, 'no quorum');
       },
     });
-    const error: unknown = await clientOf([await deadAddress(), fake!.address])
-      .submit(SPEC, { deadlineMs: 1_000 })
-      .catch((caught: unknown) => caught);
+    // The deadline ends during a pause. A try that it cut short would leave open whether the job was taken.
+    const time = clockWithPausesOf(HANG_LIMIT_MS / 4);
+    const client = new SynodClient(
+      { addresses: [await deadAddress(), fake!.address], deadlineMs: HANG_LIMIT_MS },
+      { time },
+    );
+    clients.push(client);
+    const error: unknown = await client.submit(SPEC).catch((caught: unknown) => caught);
     expect(codeOf(error)).toBe('unavailable');
     expect((error as SynodClientError).facts).toMatchObject({ reason, idempotencyKey: mayRun ? keys[0] : undefined });
     expect((error as SynodClientError).message.includes(`${keys[0]}`)).toBe(mayRun);

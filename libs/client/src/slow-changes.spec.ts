@@ -1,7 +1,9 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { createRpcServer, unary } from '@synod/rpc';
+import { STEPPED_TIME } from '@synod/testkit';
 import { services } from '@synod/wire';
 import { SynodClient } from './client.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 /** Longer than the first try of a read may take. */
 const SLOW_MS = 1_200;
@@ -15,7 +17,12 @@ it('a change that a coordinator is slow to answer is sent once, so that it does 
     services.ScheduleService,
     services.NotificationService,
   ]) {
-    const slowly = (method: string) => unary(() => (asked.push(method), pause(SLOW_MS, {})));
+    const slowly = (method: string) =>
+      unary(async () => {
+        asked.push(method);
+        await new Promise((resolve) => setTimeout(resolve, SLOW_MS));
+        return {};
+      });
     const methods = Object.values(service.service as Record<string, { originalName: string }>).map(
       (it) => it.originalName,
     );

@@ -1,11 +1,11 @@
 import { encodeStatus, rpcError } from '@synod/rpc';
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
 import { SynodClient } from './client.js';
 import type { SynodClientError } from './errors.js';
 import { FakeCoordinator, Signal, type FakeBehaviour } from './fake-coordinator.spec-support.js';
 import type { JobSpec } from './types.js';
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
+jest.useFakeTimers(STEPPED_TIME);
 
 const fakes: FakeCoordinator[] = [];
 const clients: SynodClient[] = [];
@@ -16,7 +16,7 @@ async function clientWith(count: number, behaviour: FakeBehaviour): Promise<Syno
     Array.from({ length: count }, (_, i) => new FakeCoordinator(`c${i + 1}`, behaviour).start()),
   );
   fakes.push(...started);
-  const client = new SynodClient({ addresses: started.map((fake) => fake.address), deadlineMs: 5_000 });
+  const client = new SynodClient({ addresses: started.map((fake) => fake.address), deadlineMs: HANG_LIMIT_MS });
   clients.push(client);
   return client;
 }

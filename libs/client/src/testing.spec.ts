@@ -1,6 +1,9 @@
+import { STEPPED_TIME } from '@synod/testkit';
 import { defineHandler } from './worker/define-handler.js';
 import { TestClient } from './testing.js';
 import type { Job } from './types.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 class AddressRefused extends Error {
   override name = 'AddressRefused';

@@ -1,9 +1,9 @@
+import { STEPPED_TIME } from '@synod/testkit';
 import type { WireWatchEventsResponseInput } from '@synod/wire';
 import { SynodClient } from './client.js';
 import { FakeCoordinator, wireJob, type FakeBehaviour, type Writer } from './fake-coordinator.spec-support.js';
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
+jest.useFakeTimers(STEPPED_TIME);
 
 /** A coordinator whose jobs end when they are told to, and that knows who asks for them. */
 class Jobs {

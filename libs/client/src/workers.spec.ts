@@ -1,19 +1,19 @@
 import { rpcError } from '@synod/rpc';
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
 import type { WireJobSpec, WireSetWorkerSchedulingRequest } from '@synod/wire';
 import { SynodClient } from './client.js';
 import { FakeCoordinator, type FakeBehaviour } from './fake-coordinator.spec-support.js';
 import { readHttpResult } from './http-result.js';
 import type { JobSpec } from './types.js';
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
+jest.useFakeTimers(STEPPED_TIME);
 
 const fakes: FakeCoordinator[] = [];
 const clients: SynodClient[] = [];
 
 async function clientWith(behaviour: FakeBehaviour, coordinators = 1): Promise<SynodClient> {
   for (let i = 0; i < coordinators; i += 1) fakes.push(await new FakeCoordinator(`c${i + 1}`, behaviour).start());
-  const client = new SynodClient({ addresses: fakes.map(({ address }) => address), deadlineMs: 5_000 });
+  const client = new SynodClient({ addresses: fakes.map(({ address }) => address), deadlineMs: HANG_LIMIT_MS });
   clients.push(client);
   return client;
 }

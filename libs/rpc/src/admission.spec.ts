@@ -1,10 +1,13 @@
 import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { STEPPED_TIME } from '@synod/testkit';
 import { callUnary, checkOwnIdentity, checkSpeaksAs, onlyFor, refreshTlsFiles, unary } from './index.js';
 import type { RpcSecurity } from './index.js';
 import { Bench, failure, hasOpenssl, PLAIN, TestAuthority, withCode } from './rpc.spec-support.js';
 import type { MutualTls } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 afterEach(() => bench.close());

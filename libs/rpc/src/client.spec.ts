@@ -2,10 +2,13 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
 import { Client } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
 import { services } from '@synod/wire';
 import { CLIENT_KEEPALIVE_TIME_MS } from './limits.js';
 import { callUnary, ClientPool, connect, serverStream, unary } from './index.js';
 import { Bench, failure, PLAIN, withCode } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 const listeners: NetServer[] = [];
@@ -82,7 +85,9 @@ describe('connect', () => {
 
 describe('callUnary', () => {
   it('fails at once as UNREACHABLE where nobody listens', async () => {
-    const error = await failure(callUnary(bench.client(await unusedAddress()), 'getJob', {}, { deadlineMs: 5_000 }));
+    const error = await failure(
+      callUnary(bench.client(await unusedAddress()), 'getJob', {}, { deadlineMs: HANG_LIMIT_MS }),
+    );
     expect(error.facts).toMatchObject({ code: 'UNAVAILABLE', reason: 'UNREACHABLE' });
   });
 
@@ -139,7 +144,7 @@ async function stopAll(servers: Bench, spared: JobClient): Promise<void> {
 /** The channel tries again within its back-off of 1 s. */
 async function callUnaryWhenBack(client: JobClient): Promise<void> {
   await new Promise<void>((resolve, reject) =>
-    client.waitForReady(Date.now() + 4_000, (error) => (error ? reject(error) : resolve())),
+    client.waitForReady(Date.now() + HANG_LIMIT_MS, (error) => (error ? reject(error) : resolve())),
   );
   await callUnary(client, 'getJob', {});
 }

@@ -1,3 +1,4 @@
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
 import {
   AddressRotation,
   backoffMs,
@@ -11,6 +12,8 @@ import {
 import type { FailoverTime } from './index.js';
 import { Bench, failure, PLAIN } from './rpc.spec-support.js';
 import { services } from '@synod/wire';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 /** Time that passes only while somebody waits. */
 function virtualTime(): FailoverTime & { readonly waits: number[]; pass(ms: number): void } {
@@ -119,7 +122,7 @@ describe('withFailover', () => {
       const response = await withFailover(
         rotation,
         (attempt) => callUnary(pool.get(attempt.address), 'getJob', {}, { deadlineMs: attempt.deadlineMs }),
-        { deadlineMs: 5_000, retryable },
+        { deadlineMs: HANG_LIMIT_MS, retryable },
       );
       expect(response.job?.jobId).toBe('j');
       expect(rotation.current()).toBe(address);

@@ -1,7 +1,10 @@
 import { credentials, makeGenericClientConstructor, status } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ServiceDefinition } from '@grpc/grpc-js';
 import { service as healthService } from 'grpc-health-check';
+import { STEPPED_TIME } from '@synod/testkit';
 import { Bench } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 afterEach(() => bench.close());

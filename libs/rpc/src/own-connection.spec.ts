@@ -1,8 +1,11 @@
 import { connect as connectTcp, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
+import { STEPPED_TIME } from '@synod/testkit';
 import { bidi, callOnOwnConnection, messagesOf, serverStream } from './index.js';
 import { services } from '@synod/wire';
 import { Bench, PLAIN } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 let door: Door | undefined;

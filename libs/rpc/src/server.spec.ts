@@ -1,8 +1,11 @@
 import { createServer } from 'node:net';
 import { credentials, makeGenericClientConstructor, status } from '@grpc/grpc-js';
+import { STEPPED_TIME } from '@synod/testkit';
 import { services } from '@synod/wire';
 import { bidi, callUnary, invalidArgument, messagesOf, rpcError, serverStream, toRpcError, unary } from './index.js';
 import { Bench, failure, recordingLogger } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 afterEach(() => bench.close());

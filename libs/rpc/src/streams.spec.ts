@@ -1,7 +1,10 @@
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
+import { STEPPED_TIME } from '@synod/testkit';
 import type { WireGetJobLogsRequest, WireGetJobLogsResponseInput } from '@synod/wire';
 import { bidi, closed, messagesOf, serverStream, tryWrite, writeWithBackpressure } from './index.js';
 import { Bench, failure } from './rpc.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
 afterEach(() => bench.close());

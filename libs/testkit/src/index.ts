@@ -8,5 +8,6 @@ export { PERFECT_LINK, SimulatedNetwork } from './simulated-network.js';
 export type { LinkFaults, MessageCodec, NetworkCounts } from './simulated-network.js';
 export { SseParser } from './sse-parser.js';
 export type { ReceivedEvent } from './sse-parser.js';
+export { STEPPED_TIME } from './stepped-time.js';
 export { NodeClock, VirtualClock } from './virtual-clock.js';
 export type { ClockSkew } from './virtual-clock.js';

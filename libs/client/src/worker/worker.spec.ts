@@ -1,4 +1,5 @@
 import { rpcError } from '@synod/rpc';
+import { STEPPED_TIME } from '@synod/testkit';
 import type {
   WireAssignmentInput,
   WireAttemptReport,
@@ -11,6 +12,8 @@ import type { HandlerContext } from './attempt.js';
 import type { Handler } from './runner.js';
 import { SynodWorker } from './worker.js';
 
+jest.useFakeTimers(STEPPED_TIME);
+
 type SessionOf = Duplex<WireSessionRequest, WireSessionResponseInput>;
 
 /** One session as the coordinator sees it. */
@@ -19,9 +22,6 @@ interface Seen {
   readonly stream: SessionOf;
   readonly from: FakeCoordinator;
 }
-
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
 
 const fakes: FakeCoordinator[] = [];
 const workers: SynodWorker[] = [];

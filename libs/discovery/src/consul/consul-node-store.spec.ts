@@ -1,13 +1,25 @@
 import { once } from 'node:events';
+import { ClientRequest } from 'node:http';
 import { connect } from 'node:net';
 import type { NodeRecord } from '@synod/jobs';
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
 import { testNode } from '../discovery.spec-support.js';
 import type { DiscoveryError, NodeStore, StoreHealth } from '../node-store.js';
 import { createConsulNodeStore } from './consul-node-store.js';
 import type { ConsulNodeStoreOptions } from './consul-node-store.js';
 import { nodeToService } from './consul-records.js';
-import { FakeConsul, realTimeModules } from './fake-consul.spec-support.js';
+import { FakeConsul, globalTimeModules } from './fake-consul.spec-support.js';
 import type { Asked } from './fake-consul.spec-support.js';
+
+jest.useFakeTimers(STEPPED_TIME);
+
+// The Consul package enforces a request's timeout twice: by a global timer, and by a socket timeout that counts real time.
+beforeAll(() => {
+  jest.spyOn(ClientRequest.prototype, 'setTimeout').mockReturnThis();
+});
+afterAll(() => {
+  jest.restoreAllMocks();
+});
 
 const LONG = 'w'.repeat(200);
 
@@ -23,8 +35,8 @@ describe('node store on a Consul that misbehaves', () => {
   });
   const open = (options: Partial<ConsulNodeStoreOptions> = {}): NodeStore =>
     (store = createConsulNodeStore(
-      { url: consul.url, requestTimeoutMs: 300, waitMs: 500, ...options },
-      realTimeModules(),
+      { url: consul.url, requestTimeoutMs: HANG_LIMIT_MS, waitMs: 500, ...options },
+      globalTimeModules(),
     ));
   const watchOf = ({ path }: Asked): boolean => path === '/v1/health/service/synod-worker';
   const isRegister = ({ path }: Asked): boolean => path === '/v1/agent/service/register';
@@ -146,7 +158,7 @@ describe('node store on a Consul that misbehaves', () => {
 
   it('a Consul that takes connections and never answers is unavailable after the time-out, and close does not wait for it', async () => {
     consul.script = () => undefined;
-    open().watch(undefined, () => undefined);
+    open({ requestTimeoutMs: 300 }).watch(undefined, () => undefined);
     await expect(store.register(testNode())).rejects.toMatchObject({
       facts: { code: 'storeUnavailable', reason: expect.stringContaining('did not answer within 300 ms') as string },
     });
@@ -178,7 +190,7 @@ describe('node store on a Consul that misbehaves', () => {
   });
 
   it('many requests at once go over few connections, and those that wait for one end with the store', async () => {
-    open({ requestTimeoutMs: 10_000 });
+    open();
     consul.script = () => ({});
     await Promise.all(Array.from({ length: 300 }, (_, index) => store.renew(testNode({ nodeId: `w${index}` }))));
     expect(consul.asked.filter(isRegister)).toHaveLength(300);
@@ -205,7 +217,7 @@ describe('node store on a Consul that misbehaves', () => {
   });
 
   it('a Consul that answers nobody is unavailable for those too who wait for a connection', async () => {
-    open();
+    open({ requestTimeoutMs: 300 });
     consul.script = () => undefined;
     const all = Array.from({ length: 20 }, (_, index) => store.renew(testNode({ nodeId: `w${index}` })));
     const ends = await Promise.allSettled(all);

@@ -84,8 +84,8 @@ export class FakeConsul {
   }
 }
 
-/** Modules with the real time, for a server that is really asked. */
-export function realTimeModules(): DiscoveryModules {
+/** Modules on the global clock and timers, which the HTTP client and the fake server use too. */
+export function globalTimeModules(): DiscoveryModules {
   return {
     ...testModules(),
     clock: { monotonicMs: () => performance.now(), wallMs: () => Date.now() },
