@@ -1,11 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MIN_TTL_MS } from '@synod/discovery';
-import type { DiscoveryError, NodeKind, NodeStore, StoreHealth } from '@synod/discovery';
+import type { DiscoveryError, NodeKind, NodeStore } from '@synod/discovery';
 import type { NodeRecord } from '@synod/jobs';
-import { DEADLINE_MS, until } from './until.js';
+import { until, untilHealth } from './until.js';
 
 /** A store under test, and what may happen to it. */
 export interface NodeStoreEnvironment {
+  /**
+   * The ttl of the nodes that the suite registers; default: the shortest allowed. A store that counts real time needs a ttl that
+   * outlasts a stall of the machine.
+   */
+  readonly ttlMs?: number;
   /** A store such as another process would have: with registrations and watches of its own. The suite closes it. */
   open(): NodeStore;
   /** From now on the store answers nobody. */
@@ -18,7 +23,7 @@ export interface NodeStoreEnvironment {
   dispose(): Promise<void>;
 }
 
-const node = (changes: Partial<NodeRecord> = {}): NodeRecord => ({
+const nodeRecord = (changes: Partial<NodeRecord>): NodeRecord => ({
   nodeId: 'w1',
   kind: 'worker',
   address: '',
@@ -45,14 +50,7 @@ const here = (store: NodeStore, nodeId: string) =>
 const gone = (store: NodeStore, nodeId: string) =>
   membership(store, `${nodeId} is gone`, (nodes) => !ids(nodes).includes(nodeId));
 const healthy = (store: NodeStore, wanted: boolean) =>
-  until<StoreHealth>(
-    `healthy: ${wanted}`,
-    (listener) => {
-      listener(store.health());
-      return store.onHealth(listener);
-    },
-    (health) => health.healthy === wanted,
-  );
+  untilHealth(store, `healthy: ${wanted}`, (health) => health.healthy === wanted);
 const codeOf = (promise: Promise<unknown>): Promise<unknown> =>
   promise.then(
     () => 'done',
@@ -68,30 +66,30 @@ export function nodeStoreConformance(name: string, makeEnvironment: () => Promis
     beforeEach(async () => {
       environment = await makeEnvironment();
       stores = [];
-    }, DEADLINE_MS);
+    });
     afterEach(async () => {
       await Promise.all(stores.map((store) => store.close()));
       await environment.dispose();
-    }, DEADLINE_MS);
+    });
     const open = (): NodeStore => {
       const store = environment.open();
       stores.push(store);
       return store;
     };
-    const claim = (text: string, body: () => Promise<void>): void => test(text, body, 3 * DEADLINE_MS);
+    const node: MakeNode = (changes) => nodeRecord({ ttlMs: environment.ttlMs ?? MIN_TTL_MS, ...changes });
 
-    membershipClaims(claim, open);
-    changeClaims(claim, open);
-    incarnationClaims(claim, open);
-    outageClaims(claim, open, () => environment);
-    lifecycleClaims(claim, open);
+    membershipClaims(node, open);
+    changeClaims(node, open);
+    incarnationClaims(node, open);
+    outageClaims(node, open, () => environment);
+    lifecycleClaims(node, open);
   });
 }
 
-type Claim = (text: string, body: () => Promise<void>) => void;
+type MakeNode = (changes?: Partial<NodeRecord>) => NodeRecord;
 
-function membershipClaims(claim: Claim, open: () => NodeStore): void {
-  claim('a registered node is seen by other processes with all that it said', async () => {
+function membershipClaims(node: MakeNode, open: () => NodeStore): void {
+  test('a registered node is seen by other processes with all that it said', async () => {
     const all = [
       node({ nodeId: 'c1', kind: 'coordinator', address: '[::1]:7401', incarnation: 2 ** 53 - 1, capacity: 0 }),
       node({ nodeId: 'r-1.example', kind: 'registry', address: 'host.example:7400', version: '' }),
@@ -113,35 +111,32 @@ function membershipClaims(claim: Claim, open: () => NodeStore): void {
     expect(shown(seen)).toEqual(shown(all));
   });
 
-  claim(
-    'the first thing that a watcher hears is the whole membership, then each change; of its kind only',
-    async () => {
-      const [registrant, other] = [open(), open()];
-      await registrant.register(node({ nodeId: 'w1' }));
-      await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
-      await membership(other, 'both', (nodes) => nodes.length === 2);
-      const told: string[][] = [];
-      const followed = membership(
-        other,
-        'w2 came and w1 went',
-        (nodes) => {
-          told.push(ids(nodes));
-          return nodes.length === 1 && told.length > 1;
-        },
-        'worker',
-      );
-      await here(other, 'w1');
-      await registrant.register(node({ nodeId: 'w2' }));
-      await here(other, 'w2');
-      await registrant.deregister('w1');
-      await followed;
-      expect(told).toEqual([['w1'], ['w1', 'w2'], ['w2']]);
-      expect(ids(other.nodes('worker'))).toEqual(['w2']);
-      expect(ids(other.nodes())).toEqual(['c1', 'w2']);
-    },
-  );
+  test('the first thing that a watcher hears is the whole membership, then each change; of its kind only', async () => {
+    const [registrant, other] = [open(), open()];
+    await registrant.register(node({ nodeId: 'w1' }));
+    await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
+    await membership(other, 'both', (nodes) => nodes.length === 2);
+    const told: string[][] = [];
+    const followed = membership(
+      other,
+      'w2 came and w1 went',
+      (nodes) => {
+        told.push(ids(nodes));
+        return nodes.length === 1 && told.length > 1;
+      },
+      'worker',
+    );
+    await here(other, 'w1');
+    await registrant.register(node({ nodeId: 'w2' }));
+    await here(other, 'w2');
+    await registrant.deregister('w1');
+    await followed;
+    expect(told).toEqual([['w1'], ['w1', 'w2'], ['w2']]);
+    expect(ids(other.nodes('worker'))).toEqual(['w2']);
+    expect(ids(other.nodes())).toEqual(['c1', 'w2']);
+  });
 
-  claim('two watchers hear the same; one that ended hears nothing more', async () => {
+  test('two watchers hear the same; one that ended hears nothing more', async () => {
     const store = open();
     const ended: string[][] = [];
     const end = store.watch(undefined, (nodes) => ended.push(ids(nodes)));
@@ -153,8 +148,8 @@ function membershipClaims(claim: Claim, open: () => NodeStore): void {
   });
 }
 
-function changeClaims(claim: Claim, open: () => NodeStore): void {
-  claim('a node whose registrant is dead goes when its ttl is over, one whose registrant lives stays', async () => {
+function changeClaims(node: MakeNode, open: () => NodeStore): void {
+  test('a node whose registrant is dead goes when its ttl is over, one whose registrant lives stays', async () => {
     const [watcher, alive, dead] = [open(), open(), open()];
     await alive.register(node({ nodeId: 'alive' }));
     await dead.register(node({ nodeId: 'dead' }));
@@ -167,7 +162,7 @@ function changeClaims(claim: Claim, open: () => NodeStore): void {
     expect(ids(await gone(watcher, 'once'))).toEqual(['alive']);
   });
 
-  claim('labels may change: registered again, the node is seen with the new ones', async () => {
+  test('labels may change: registered again, the node is seen with the new ones', async () => {
     const [registrant, watcher] = [open(), open()];
     await registrant.register(node({ labels: { zone: 'a', old: 'x' } }));
     await here(watcher, 'w1');
@@ -176,7 +171,7 @@ function changeClaims(claim: Claim, open: () => NodeStore): void {
     expect(seen).toMatchObject({ labels: { zone: 'b' }, capacity: 9, incarnation: 1 });
   });
 
-  claim('deregistering takes a node away at once and for good; unknown ones are fine', async () => {
+  test('deregistering takes a node away at once and for good; unknown ones are fine', async () => {
     const [registrant, watcher] = [open(), open()];
     await registrant.register(node({ ttlMs: 3_600_000 }));
     await here(watcher, 'w1');
@@ -187,8 +182,8 @@ function changeClaims(claim: Claim, open: () => NodeStore): void {
   });
 }
 
-function incarnationClaims(claim: Claim, open: () => NodeStore): void {
-  claim('an older incarnation is refused, also when it only renews', async () => {
+function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
+  test('an older incarnation is refused, also when it only renews', async () => {
     const [newer, older] = [open(), open()];
     await newer.register(node({ incarnation: 7 }));
     const refusal = await older.register(node({ incarnation: 6 })).catch((error: unknown) => error);
@@ -196,7 +191,7 @@ function incarnationClaims(claim: Claim, open: () => NodeStore): void {
     expect(await codeOf(older.renew(node({ incarnation: 5 })))).toBe('incarnationOutdated');
   });
 
-  claim('a newer incarnation takes over, and the owner of the older one is told', async () => {
+  test('a newer incarnation takes over, and the owner of the older one is told', async () => {
     const [newer, older, watcher] = [open(), open(), open()];
     const told = new Promise<DiscoveryError>((resolve) => {
       void older.register(node({ incarnation: 1 }), resolve).then(() => newer.register(node({ incarnation: 2 })));
@@ -206,7 +201,7 @@ function incarnationClaims(claim: Claim, open: () => NodeStore): void {
     expect(seen).toHaveLength(1);
   });
 
-  claim('the end of an older incarnation does not take the newer one away', async () => {
+  test('the end of an older incarnation does not take the newer one away', async () => {
     const [newer, watcher] = [open(), open()];
     await newer.register(node({ incarnation: 2 }));
     await here(watcher, 'w1');
@@ -216,29 +211,26 @@ function incarnationClaims(claim: Claim, open: () => NodeStore): void {
   });
 }
 
-function outageClaims(claim: Claim, open: () => NodeStore, environment: () => NodeStoreEnvironment): void {
-  claim(
-    'in an outage the last known membership stays, with a reason and a time; afterwards all goes on by itself',
-    async () => {
-      const [registrant, watcher] = [open(), open()];
-      await registrant.register(node());
-      await watcher.register(node({ nodeId: 'w2' }));
-      await membership(watcher, 'both', (nodes) => nodes.length === 2);
-      const beforeMs = Date.now();
-      await environment().outage();
-      const health = await healthy(watcher, false);
-      expect(health).toMatchObject({ reason: expect.stringMatching(/./) });
-      expect(health.healthy === false && health.sinceMs >= beforeMs && health.sinceMs <= Date.now()).toBe(true);
-      expect(ids(watcher.nodes())).toEqual(['w1', 'w2']);
-      expect(await codeOf(registrant.register(node({ nodeId: 'late' })))).toBe('storeUnavailable');
-      await environment().recover();
-      await healthy(watcher, true);
-      // Registered in the outage, and made without being asked again.
-      await membership(watcher, 'all three', (nodes) => nodes.length === 3);
-    },
-  );
+function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => NodeStoreEnvironment): void {
+  test('in an outage the last known membership stays, with a reason and a time; afterwards all goes on by itself', async () => {
+    const [registrant, watcher] = [open(), open()];
+    await registrant.register(node());
+    await watcher.register(node({ nodeId: 'w2' }));
+    await membership(watcher, 'both', (nodes) => nodes.length === 2);
+    const beforeMs = Date.now();
+    await environment().outage();
+    const health = await healthy(watcher, false);
+    expect(health).toMatchObject({ reason: expect.stringMatching(/./) });
+    expect(health.healthy === false && health.sinceMs >= beforeMs && health.sinceMs <= Date.now()).toBe(true);
+    expect(ids(watcher.nodes())).toEqual(['w1', 'w2']);
+    expect(await codeOf(registrant.register(node({ nodeId: 'late' })))).toBe('storeUnavailable');
+    await environment().recover();
+    await healthy(watcher, true);
+    // Registered in the outage, and made without being asked again.
+    await membership(watcher, 'all three', (nodes) => nodes.length === 3);
+  });
 
-  claim('what the store forgot is registered again by itself', async () => {
+  test('what the store forgot is registered again by itself', async () => {
     const [registrant, watcher] = [open(), open()];
     await registrant.register(node());
     await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
@@ -251,8 +243,8 @@ function outageClaims(claim: Claim, open: () => NodeStore, environment: () => No
   });
 }
 
-function lifecycleClaims(claim: Claim, open: () => NodeStore): void {
-  claim('close twice is fine, ends watches and renewals, and refuses what comes later', async () => {
+function lifecycleClaims(node: MakeNode, open: () => NodeStore): void {
+  test('close twice is fine, ends watches and renewals, and refuses what comes later', async () => {
     const [store, watcher] = [open(), open()];
     await store.register(node());
     await here(watcher, 'w1');
@@ -264,7 +256,7 @@ function lifecycleClaims(claim: Claim, open: () => NodeStore): void {
     await gone(watcher, 'w1');
   });
 
-  claim('a node that no store can hold is refused', async () => {
+  test('a node that no store can hold is refused', async () => {
     const store = open();
     expect(await codeOf(store.register(node({ ttlMs: 999 })))).toBe('nodeInvalid');
     expect(await codeOf(store.register(node({ ttlMs: 3_600_001 })))).toBe('nodeInvalid');

@@ -4,9 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { freePorts } from './free-ports.js';
 import { findProgram, ServerProcess } from './server-process.js';
 import type { FoundProgram } from './server-process.js';
+
+/** A starting server may accept a connection and never answer on it, so a probe gives up and is repeated. */
+const PROBE_TIMEOUT_MS = 1_000;
 
 export type ServerName = 'redis-server' | 'memcached' | 'zookeeper';
 
@@ -55,18 +59,18 @@ export class RealServer extends ServerProcess {
   }
 
   protected async serves(): Promise<boolean> {
-    return (await this.ask(this.kind.question)).includes(this.kind.answer);
+    return (await this.ask(this.kind.question, PROBE_TIMEOUT_MS)).includes(this.kind.answer);
   }
 
   /** Sends a line; gives the first piece of the answer, or nothing when there is none. */
-  ask(line: string): Promise<string> {
+  ask(line: string, timeoutMs = HANG_LIMIT_MS): Promise<string> {
     return new Promise((resolve) => {
       const socket = connect(this.port, '127.0.0.1', () => socket.write(`${line}\r\n`));
       const end = (answer: string): void => {
         socket.destroy();
         resolve(answer);
       };
-      socket.setTimeout(1_000, () => end(''));
+      socket.setTimeout(timeoutMs, () => end(''));
       socket.once('data', (data) => end(data.toString()));
       socket.once('close', () => end(''));
       socket.once('error', () => end(''));
@@ -132,14 +136,15 @@ export function memcachedKind(): ServerKind {
   };
 }
 
-/** One Sentinel, which decides alone and soon. It calls the master of this port `main`. */
-export function sentinelKind(masterPort: number): ServerKind {
+/** One Sentinel, which decides alone, after `downAfterMs` without an answer. It calls the master of this port `main`. */
+export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind {
   return {
     ...redisKind(),
     args: (port, directory) => {
       const lines = [
         ...[`port ${String(port)}`, 'bind 127.0.0.1', `sentinel monitor main 127.0.0.1 ${String(masterPort)} 1`],
-        ...['sentinel down-after-milliseconds main 500', 'sentinel failover-timeout main 2000'],
+        `sentinel down-after-milliseconds main ${String(downAfterMs)}`,
+        `sentinel failover-timeout main ${String(4 * downAfterMs)}`,
       ];
       // It writes there what it learns.
       writeFileSync(join(directory, 'sentinel.conf'), lines.join('\n'));

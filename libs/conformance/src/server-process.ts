@@ -3,8 +3,8 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 
-const START_DEADLINE_MS = 20_000;
 const ASK_AGAIN_MS = 20;
 
 /** The path of a program, or why there is none. */
@@ -44,7 +44,7 @@ export abstract class ServerProcess {
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (data: Buffer) => (said += data.toString()));
     this.child = child;
-    const endsAt = Date.now() + START_DEADLINE_MS;
+    const endsAt = Date.now() + HANG_LIMIT_MS;
     while (!(await this.serves())) {
       if (child.exitCode !== null || Date.now() > endsAt) throw new Error(`${child.spawnfile} does not start: ${said}`);
       await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));

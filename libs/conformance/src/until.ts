@@ -1,5 +1,5 @@
-/** What has not come by then has failed. */
-export const DEADLINE_MS = 20_000;
+import type { NodeStore, StoreHealth } from '@synod/discovery';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 
 /** Resolves with the first value for which `wanted` holds, of those that `follow` tells. */
 export function until<T>(
@@ -11,8 +11,8 @@ export function until<T>(
     let last: T | undefined;
     const late = setTimeout(() => {
       end?.();
-      reject(new Error(`${what}: not within ${DEADLINE_MS} ms; last was ${JSON.stringify(last)}`));
-    }, DEADLINE_MS);
+      reject(new Error(`${what}: not within ${HANG_LIMIT_MS} ms; last was ${JSON.stringify(last)}`));
+    }, HANG_LIMIT_MS);
     let done = false;
     const end: (() => void) | undefined = follow((value) => {
       last = value;
@@ -24,4 +24,17 @@ export function until<T>(
       resolve(value);
     });
   });
+}
+
+/** Resolves with the store's health as soon as `wanted` holds for it, which may be at once. */
+export function untilHealth(
+  store: NodeStore,
+  what: string,
+  wanted: (health: StoreHealth) => boolean,
+): Promise<StoreHealth> {
+  const follow = (listener: (health: StoreHealth) => void) => {
+    listener(store.health());
+    return store.onHealth(listener);
+  };
+  return until(what, follow, wanted);
 }

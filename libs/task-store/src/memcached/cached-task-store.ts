@@ -10,6 +10,8 @@ export interface RecordCacheOptions {
   readonly url: string;
   /** The keys are `synod:<name>:job:<jobId>`. */
   readonly name: string;
+  /** How long a read waits for memcached before it asks the store instead. Default 100 ms. */
+  readonly patienceMs?: number;
 }
 
 export const MEMCACHED_URL_FORM = 'memcached://host[:port][,host[:port]…]';
@@ -40,10 +42,10 @@ export function parseMemcachedUrl(url: string): readonly HostAndPort[] {
  * Keeps records that were read from a store in memcached, for whoever reads them next. Who lacks an answer there asks the store; a server that is
  * away costs the keys that it had, and no others.
  */
-export function cacheRecords(store: FedTaskStore, { url, name }: RecordCacheOptions): CachedTaskStore {
+export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: RecordCacheOptions): CachedTaskStore {
   const servers = parseMemcachedUrl(url);
   const ring = new KetamaRing(servers);
-  const connections = servers.map((server) => new MemcachedConnection(server));
+  const connections = servers.map((server) => new MemcachedConnection(server, patienceMs));
   const keyOf = (jobId: string): string => `synod:${name}:job:${jobId}`;
   const serverOf = (key: string): MemcachedConnection => connections[ring.serverOf(key)] as MemcachedConnection;
   const forget = (records: readonly { readonly jobId: string }[]): void => {

@@ -26,12 +26,15 @@ export class MemcachedConnection {
   /** Why it is left alone; empty when it isn't. */
   problem = '';
 
-  constructor(private readonly server: HostAndPort) {}
+  constructor(
+    private readonly server: HostAndPort,
+    private readonly patienceMs = PATIENCE_MS,
+  ) {}
 
   get(key: string): Promise<Buffer | undefined> {
     return new Promise((resolve) => {
       if (!this.write(`get ${key}${LINE_END}`)) return resolve(undefined);
-      const tooLong = setTimeout(() => this.drop('it does not answer in time'), PATIENCE_MS);
+      const tooLong = setTimeout(() => this.drop('it does not answer in time'), this.patienceMs);
       this.waiters.push((value) => {
         clearTimeout(tooLong);
         resolve(value);

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { createAuthority, issueCertificate } from '@synod/certificates';
 import { openRedisTaskStore } from '@synod/task-store';
 import type { FedTaskStore } from '@synod/task-store';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { freePorts } from './free-ports.js';
 import { findServer, RealServer, redisKind, sentinelKind } from './real-server.js';
 import { taskStoreConformance } from './task-store-conformance.js';
-import { DEADLINE_MS } from './until.js';
 
 const DAY_MS = 86_400_000;
 const found = findServer('redis-server');
@@ -86,7 +86,8 @@ itself('task store (redis) that is fed', () => {
   });
 
   test('takes what follows its position and nothing else, and knows it after a crash', async () => {
-    const server = await start();
+    // By default Redis postpones writing its log while a slow disk is still flushing.
+    const server = await start('--appendfsync', 'always');
     const store = openAt(`127.0.0.1:${String(server.port)}`);
     expect(await store.position()).toBe('');
     expect(await store.feed(batch(0, 3), '', '7.0')).toBe('7.0');
@@ -124,7 +125,8 @@ itself('task store (redis) that is fed', () => {
   test('Sentinels lead to the master, also after it died', async () => {
     const master = await start();
     const replica = await start('--replicaof', `127.0.0.1 ${String(master.port)}`);
-    const sentinel = await RealServer.start(sentinelKind(master.port));
+    // A stall of the machine must not look like the death of the master.
+    const sentinel = await RealServer.start(sentinelKind(master.port, 5_000));
     servers.push(sentinel);
     const store = openAt(`127.0.0.1:${String(sentinel.port)}?sentinel=main`);
     await store.feed(batch(0, 5), '', '5.0');
@@ -191,13 +193,13 @@ itself('task store (redis) that is fed', () => {
 });
 
 async function until(isSo: () => Promise<boolean>): Promise<void> {
-  const endsAt = Date.now() + DEADLINE_MS;
+  const endsAt = Date.now() + HANG_LIMIT_MS;
   while (!(await isSo())) if (Date.now() > endsAt) throw new Error('not in time');
 }
 
 /** The first answer of a store that comes back. */
 async function eventually<Value>(ask: () => Promise<Value>): Promise<Value> {
-  for (const endsAt = Date.now() + DEADLINE_MS; ;) {
+  for (const endsAt = Date.now() + HANG_LIMIT_MS; ;) {
     try {
       return await ask();
     } catch (error) {

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { cacheRecords, openRedisTaskStore } from '@synod/task-store';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { findServer, memcachedKind, RealServer, redisKind } from './real-server.js';
 import { taskStoreConformance } from './task-store-conformance.js';
 
@@ -26,7 +27,7 @@ if (missing.length > 0) {
     const store = openRedisTaskStore({ url: `redis://127.0.0.1:${String(redis.port)}`, name, keptForMs: KEPT_FOR_MS });
     const url = `memcached://${caches.map(({ port }) => `127.0.0.1:${String(port)}`).join(',')}`;
     const reads = jest.spyOn(store, 'getRecord');
-    return { store: cacheRecords(store, { url, name }), reads };
+    return { store: cacheRecords(store, { url, name, patienceMs: HANG_LIMIT_MS }), reads };
   };
 
   taskStoreConformance('memcached before redis', async () => {
@@ -67,7 +68,8 @@ if (missing.length > 0) {
     await store.getRecord('a');
     expect(store.cacheProblem()).not.toBe('');
     await Promise.all(caches.map((cache) => cache.start()));
-    for (let looks = 0; looks < 400 && store.cacheProblem() !== ''; looks += 1) await pause(50);
+    const endsAtMs = Date.now() + HANG_LIMIT_MS;
+    while (store.cacheProblem() !== '' && Date.now() < endsAtMs) await pause(50);
     expect(store.cacheProblem()).toBe('');
     await store.close();
   });

@@ -1,0 +1,67 @@
+import { createConsulNodeStore } from '@synod/discovery';
+import type { DiscoveryModules, NodeStore } from '@synod/discovery';
+import type { NodeRecord } from '@synod/jobs';
+import { silentLogger, systemClock, systemRandom, systemTimers } from '@synod/observability';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { ConsulAgent, findConsul } from './consul-agent.js';
+import { until, untilHealth } from './until.js';
+
+const modules: DiscoveryModules = {
+  clock: systemClock,
+  timers: systemTimers,
+  random: systemRandom,
+  logger: silentLogger,
+};
+/** As long as ids may be: Consul's texts about them are long too. */
+const longId = (index: number): string => `worker-${index}-`.padEnd(128, 'x');
+const worker = (index: number): NodeRecord => ({
+  nodeId: longId(index),
+  kind: 'worker',
+  address: '',
+  incarnation: 1_797_983_569_960,
+  labels: {},
+  capacity: 4,
+  version: '0.1.0',
+  ttlMs: 30_000,
+});
+
+const consul = findConsul();
+const itself = 'path' in consul ? describe : describe.skip;
+
+itself('node store (consul): 150 nodes, on a Consul that grants an address 10 connections and listens on ::1', () => {
+  let agent: ConsulAgent;
+  let store: NodeStore;
+
+  beforeAll(async () => {
+    const settings = 'client_addr = "127.0.0.1 ::1" limits { http_max_conns_per_client = 10 }';
+    agent = await ConsulAgent.start('path' in consul ? consul.path : '', settings);
+    store = createConsulNodeStore(
+      { url: agent.url.replace('127.0.0.1', '[::1]'), requestTimeoutMs: HANG_LIMIT_MS },
+      modules,
+    );
+  });
+  afterAll(async () => {
+    await store.close();
+    await agent.kill();
+  });
+
+  it('all are registered at once, and again after Consul lost everything', async () => {
+    const follow = (listener: (nodes: readonly NodeRecord[]) => void) => store.watch('worker', listener);
+    const all = Array.from({ length: 150 }, (_, index) => worker(index));
+    await Promise.all(all.map((node) => store.register(node)));
+    await until('150 nodes', follow, (nodes) => nodes.length === 150);
+    await agent.kill();
+    await agent.start();
+    const forgotten = createConsulNodeStore({ url: agent.url, requestTimeoutMs: HANG_LIMIT_MS }, modules);
+    try {
+      await until(
+        '150 nodes again',
+        (listener: (nodes: readonly NodeRecord[]) => void) => forgotten.watch('worker', listener),
+        (nodes) => nodes.length === 150,
+      );
+    } finally {
+      await forgotten.close();
+    }
+    expect(await untilHealth(store, 'healthy again', (health) => health.healthy)).toEqual({ healthy: true });
+  });
+});
