@@ -128,6 +128,8 @@ export class Submitter {
         );
       if (specs.length === 0) return resolve([]);
       const wire = specsToWire(specs);
+      // Idle time does not count against the deadline of these jobs.
+      if (this.pendingJobs === 0) this.outage.over();
       this.pendingJobs += specs.length;
       this.waiting.push({ specs: wire, bytes: textBytes(specs), resolve, reject });
       this.plan();

@@ -10,6 +10,7 @@ import type {
 import { parseAddress } from './address.js';
 import { withToken } from './bearer.js';
 import { clusterKeyIn } from './cluster-key.js';
+import { HandshakeLimitedCredentials, limitWaitForConnection } from './connect-limit.js';
 import { quietGrpc } from './grpc-logging.js';
 import type { ServiceConstructor } from './handlers.js';
 import {
@@ -61,7 +62,8 @@ const CHANNEL_OPTIONS: ChannelOptions = {
 
 /**
  * A client of the service at an address. It connects with its first call and again by itself; `close()` it at the end. Throws
- * RpcSetupError: `insecureAddress`, `addressInvalid`, `tls…`.
+ * RpcSetupError: `insecureAddress`, `addressInvalid`, `tls…`. A stream that has no connection after `CONNECT_LIMIT_MS` fails with
+ * UNAVAILABLE.
  */
 export function connect<C extends Client>(
   service: ServiceConstructor<C>,
@@ -77,8 +79,14 @@ export function connect<C extends Client>(
     ...(options.keepalive === false ? NO_KEEPALIVE : {}),
   };
   const key = clusterKeyIn(security);
-  const interceptors = [...(key ? [key.interceptor] : []), ...(security.token ? [withToken(security.token)] : [])];
-  return new service(address, channelCredentials(address, security), { ...channelOptions, interceptors });
+  const interceptors = [
+    ...(key ? [key.interceptor] : []),
+    ...(security.token ? [withToken(security.token)] : []),
+    limitWaitForConnection(() => client.getChannel().getTarget()),
+  ];
+  const credentials = new HandshakeLimitedCredentials(channelCredentials(address, security));
+  const client: C = new service(address, credentials, { ...channelOptions, interceptors });
+  return client;
 }
 
 const OWN_CONNECTION: ChannelOptions = { 'grpc.use_local_subchannel_pool': 1 };

@@ -37,6 +37,13 @@ export const RECONNECT_BACKOFF_MAX_MS = 1_000;
  */
 export const CONNECT_TIMEOUT_MS = 2_000;
 
+/**
+ * How long the TLS and HTTP/2 handshakes of a connection may take, and how long a stream waits for its connection, in
+ * milliseconds. With a shorter limit, a server that thousands of workers connect to at once would see its handshakes abandoned
+ * and started again. With a longer one, a client could not try a second coordinator within its default deadline of 30 s.
+ */
+export const CONNECT_LIMIT_MS = 10_000;
+
 /** Deadline of a unary call whose caller names none, in milliseconds. */
 export const DEFAULT_DEADLINE_MS = 10_000;
 
