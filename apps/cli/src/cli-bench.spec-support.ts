@@ -28,8 +28,6 @@ export class CliBench {
 
 /** A bench of its own for each test of the file. */
 export function useCli(): CliBench {
-  // Busy machines take their time; nothing waits for time to pass.
-  jest.setTimeout(30_000);
   const bench = new CliBench();
   beforeEach(() => bench.start());
   afterEach(() => bench.cluster.stop());

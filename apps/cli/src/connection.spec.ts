@@ -235,18 +235,33 @@ describe('a coordinator that dies while something is waited for', () => {
     cli.freshIo();
   };
 
-  it('is told in one line, and the wait goes on until its time is over', async () => {
+  /**
+   * Stops the coordinator under a `job wait` with this time-out. Returns undefined when the time was over before the outage could be
+   * reported, as it may be on a slow machine.
+   */
+  async function waitThroughOutage(timeoutSeconds: number): Promise<number | undefined> {
     await runsOn();
-    const { address } = cli.cluster;
     cli.io.quietMs = 500;
-    const waiting = cli.run('job', 'wait', 'j1', '--timeout', '3s');
-    await cli.cluster.watched;
+    const waiting = cli.run('job', 'wait', 'j1', '--timeout', `${timeoutSeconds}s`);
+    await Promise.race([cli.cluster.watched, waiting]);
     await cli.cluster.stop();
-    await expect(waiting).resolves.toBe(124);
+    const status = await waiting;
+    return status === 124 && !cli.io.stderr.text.includes('still trying') ? undefined : status;
+  }
+
+  it('is told in one line, and the wait goes on until its time is over', async () => {
+    let timeoutSeconds = 3;
+    let status = await waitThroughOutage(timeoutSeconds);
+    while (status === undefined && timeoutSeconds < 48) {
+      timeoutSeconds *= 2;
+      await cli.start();
+      status = await waitThroughOutage(timeoutSeconds);
+    }
+    expect(status).toBe(124);
     expect(cli.io.stdout.text).toBe('');
     expect(cli.io.stderr.text).toBe(
-      `synod: the cluster does not answer at ${address}; still trying, press Ctrl-C to leave\n` +
-        'synod: job j1 has not ended within 3s; it goes on\n',
+      `synod: the cluster does not answer at ${cli.cluster.address}; still trying, press Ctrl-C to leave\n` +
+        `synod: job j1 has not ended within ${timeoutSeconds}s; it goes on\n`,
     );
   });
 

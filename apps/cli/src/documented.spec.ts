@@ -88,5 +88,5 @@ describe('the documentation', () => {
       }),
     );
     expect(wrong.filter((text) => text !== '')).toEqual([]);
-  }, 60_000);
+  });
 });

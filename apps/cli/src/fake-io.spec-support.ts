@@ -1,3 +1,4 @@
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { CliIo, Sink } from './io.js';
 
 class FakeSink implements Sink {
@@ -38,7 +39,8 @@ export class FakeIo implements CliIo {
   readonly stdout = new FakeSink();
   readonly stderr = new FakeSink();
   input: readonly Uint8Array[] = [];
-  quietMs = 60_000;
+  quietMs = HANG_LIMIT_MS;
+  readonly minTryMs = HANG_LIMIT_MS;
   private readonly interruptListeners = new Set<() => void>();
   private readonly pipeListeners = new Set<(status: number) => void>();
 

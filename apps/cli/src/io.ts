@@ -15,6 +15,8 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** How long a command may take before people are told what it waits for. */
   readonly quietMs: number;
+  /** For tests: how long a request may at least stay unanswered before it is sent again. Default: the client decides. */
+  readonly minTryMs?: number;
   /** Calls back at each Ctrl-C and SIGTERM until the result is called. Without a listener these signals end the process. */
   onInterrupt(listener: () => void): () => void;
   /**

@@ -134,14 +134,17 @@ export class CliSession {
 
   /** The connection to the cluster, made when first asked for. */
   get client(): SynodClient {
-    this.opened ??= new SynodClient({
-      addresses: this.globals.address,
-      security: this.security,
-      token: this.globals.token ?? '',
-      submitter: whoAndWhere(),
-      connectDeadlineMs: CONNECT_DEADLINE_MS,
-      onUnavailable: (notice) => this.tellOutage(notice),
-    });
+    this.opened ??= new SynodClient(
+      {
+        addresses: this.globals.address,
+        security: this.security,
+        token: this.globals.token ?? '',
+        submitter: whoAndWhere(),
+        connectDeadlineMs: CONNECT_DEADLINE_MS,
+        onUnavailable: (notice) => this.tellOutage(notice),
+      },
+      { minTryMs: this.io.minTryMs },
+    );
     return this.opened;
   }
 

@@ -48,6 +48,8 @@ export interface TryOptions extends CallOptions {
 export interface CallsSettings {
   readonly deadlineMs: number;
   readonly connectDeadlineMs: number;
+  /** Every try gets at least this long, within the call's deadline. */
+  readonly minTryMs?: number | undefined;
   readonly onUnavailable: ((notice: UnavailableNotice) => void) | undefined;
 }
 
@@ -198,7 +200,7 @@ export class Outage {
   /** How long the next try may take: by its number, or by what calls have lately needed. What this call needs may be more than the longest. */
   tryMs(latelyMs: number, neededMs = 0): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, latelyMs), LONGEST_TRY_MS);
-    return Math.max(1, Math.min(Math.max(usualMs, neededMs), this.leftMs()));
+    return Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
   }
 
   /** An answer came: the next outage begins anew. */

@@ -91,6 +91,8 @@ export interface SynodClientOptions {
 export interface SynodClientModules {
   readonly time?: Clock & Timers;
   readonly channels?: Channels;
+  /** Every try gets at least this long, so that a test that counts requests sees no repetition on a slow machine. */
+  readonly minTryMs?: number | undefined;
 }
 
 export interface SubmitOptions extends CallOptions {
@@ -145,11 +147,16 @@ export class SynodClient {
   constructor(options?: SynodClientOptions);
   /** @internal */
   constructor(options: SynodClientOptions, modules?: SynodClientModules);
-  constructor(options: SynodClientOptions = {}, { time = systemTime, channels }: SynodClientModules = {}) {
+  constructor(options: SynodClientOptions = {}, { time = systemTime, channels, minTryMs }: SynodClientModules = {}) {
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.calls = new Calls(
       channels ?? new Channels(addressesOr(options.addresses), { ...options.security, token: tokenOr(options.token) }),
-      { deadlineMs, connectDeadlineMs: options.connectDeadlineMs ?? deadlineMs, onUnavailable: options.onUnavailable },
+      {
+        deadlineMs,
+        connectDeadlineMs: options.connectDeadlineMs ?? deadlineMs,
+        minTryMs,
+        onUnavailable: options.onUnavailable,
+      },
       time,
     );
     this.submittedBy = options.submitter ?? '';

@@ -6,9 +6,6 @@ import { runCli } from '../bootstrap.js';
 import { FakeIo } from '../fake-io.spec-support.js';
 import { FakeSchedules } from '../fake-schedules.spec-support.js';
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
-
 let cluster: FakeSchedules;
 let io: FakeIo;
 let directory: string;

@@ -5,9 +5,6 @@ import { runCli } from '../bootstrap.js';
 import { FakeCluster } from '../fake-cluster.spec-support.js';
 import { FakeIo } from '../fake-io.spec-support.js';
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(30_000);
-
 let cluster: FakeCluster;
 let io: FakeIo;
 

@@ -2,15 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { runCli } from '../bootstrap.js';
 import { FakeIo } from '../fake-io.spec-support.js';
 import { FakeApps } from './fake-apps.spec-support.js';
 import type { ListedProcess } from './files.js';
 import { planCluster, portsOf, type DevOptions } from './plan.js';
 import type { ClusterProbe, ProbedCluster } from './probe.js';
-
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(120_000);
 
 let directory: string;
 let data: string;
@@ -199,7 +197,7 @@ describe('synod dev', () => {
     await expect(dev('--coordinators', '1', '--agents', '0')).resolves.toBe(1);
     expect(io.stderr.text).toContain(`left c1 (pid ${left.pid}) running; stop them with: kill ${left.pid}`);
     expect(apps.lines('started')).toEqual([]);
-    leftoversMs = undefined;
+    leftoversMs = HANG_LIMIT_MS;
     const ended = dev('--coordinators', '1', '--agents', '0');
     left.kill('SIGKILL');
     await io.stdout.until('ready\n');
