@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { isSameProcess, processIdentity } from '../shared/process-table.js';
-import { DEADLINE_MS, endLater, eventually, fileText, isGroupAlive } from '../shared/process.spec-support.js';
+import { endLater, eventually, fileText, isGroupAlive } from '../shared/process.spec-support.js';
 import {
   endAll,
   FOREVER,
@@ -9,12 +10,11 @@ import {
   processOf,
   startAgent,
   startCoordinator,
+  startLeasedJob,
   startUsable,
   stop,
 } from './agent.spec-support.js';
 import { token } from './fake-coordinator.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 afterAll(endAll);
 
@@ -22,7 +22,7 @@ describe('deaths', () => {
   test('an agent that was killed and started again adopts what runs, and repeats results from its spool', async () => {
     const only = await startCoordinator();
     only.acknowledges = false;
-    const { agent, session, data } = await startUsable([only], ['--restart-grace=30s']);
+    const { agent, session, data } = await startUsable([only], ['--restart-grace=60s']);
     const go = join(data, 'go');
     session.assign('over', 1, 'exit 9');
     session.assign('running', 2, `until [ -e ${go} ]; do sleep 0.05; done; exit 8`);
@@ -126,14 +126,14 @@ describe('deaths', () => {
 
 test('the leases of a frozen agent lapse; when it goes on, it tells what its guard ended and takes new work', async () => {
   const only = await startCoordinator();
-  const { agent, session, data } = await startUsable([only]);
-  session.assign('job', 1, FOREVER, { lostAfterMs: 3_000 });
-  const { pid } = await processOf(data, 'job');
+  only.heartbeatIntervalMs = 200;
+  const { agent, data } = await startUsable([only]);
+  const { jobId, pid } = await startLeasedJob(only, data);
   agent.process.kill('SIGSTOP');
   await eventually('the guard ends it', () => !isGroupAlive(pid, true));
   agent.process.kill('SIGCONT');
-  expect((await only.ended('job')).end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', signal: 'SIGKILL' });
-  (only.sessions.at(-1) ?? session).assign('next', 2, 'exit 0');
+  expect((await only.ended(jobId)).end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', signal: 'SIGKILL' });
+  only.assign('next', 100, 'exit 0');
   expect((await only.ended('next')).end?.outcome).toBe('ATTEMPT_STATE_SUCCEEDED');
   await stop(agent);
 });
@@ -141,8 +141,10 @@ test('the leases of a frozen agent lapse; when it goes on, it tells what its gua
 describe('SIGTERM', () => {
   test('by default what runs is ended with its grace and reported as lost before the goodbye', async () => {
     const only = await startCoordinator();
-    const { agent, session, data } = await startUsable([only]);
-    session.assign('polite', 1, 'trap "echo bye; exit 0" TERM; echo up; while :; do sleep 0.05; done');
+    const { agent, session, data } = await startUsable([only], [`--stop-timeout=${HANG_LIMIT_MS}ms`]);
+    session.assign('polite', 1, 'trap "echo bye; exit 0" TERM; echo up; while :; do sleep 0.05; done', {
+      killGraceMs: HANG_LIMIT_MS,
+    });
     session.assign('stubborn', 2, FOREVER, { killGraceMs: 100 });
     const { pid } = await processOf(data, 'stubborn');
     await eventually('the trap is set', () => fileText(join(data, 'attempts/polite.1/stdout.0')) === 'up\n');
@@ -197,7 +199,7 @@ describe('SIGTERM', () => {
   test('with --on-stop keep it leaves only when no more is assigned, and what came meanwhile is begun', async () => {
     const only = await startCoordinator();
     only.acknowledges = false;
-    const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=30s']);
+    const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=60s']);
     const stopped = stop(agent);
     await eventually('it says that it drains', () => session.draining === 'its agent is replaced');
     session.assign('late', 1, FOREVER);
@@ -243,7 +245,7 @@ describe('SIGTERM', () => {
 
   test('with --on-stop keep an agent that is started in its place goes on with what runs', async () => {
     const only = await startCoordinator();
-    const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=30s']);
+    const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=60s']);
     const go = join(data, 'go');
     session.assign('job', 1, `until [ -e ${go} ]; do sleep 0.05; done; exit 6`);
     await processOf(data, 'job');

@@ -10,6 +10,8 @@ import {
   exitOf,
   startEntry,
   temporaryFolder,
+  TOO_SLOW,
+  withEnoughTime,
 } from '../shared/process.spec-support.js';
 
 let file: string | undefined;
@@ -86,6 +88,21 @@ export function endAll(): void {
 
 /** A command that SIGTERM doesn't end. */
 export const FOREVER = 'trap "" TERM; while :; do sleep 0.2; done';
+
+/**
+ * Starts a {@link FOREVER} job with a lease that lapses within seconds once heartbeats are no longer confirmed. The coordinator
+ * needs a short heartbeat interval. The job's fencing token has a counter between 10 and 20.
+ */
+export function startLeasedJob(coordinator: FakeCoordinator, data: string): Promise<AttemptProcess> {
+  return withEnoughTime(3_000, async (lostAfterMs, round) => {
+    const jobId = `leased${round}`;
+    const { startedFile } = attemptDirectory(dataDirectory(data), attemptKey(jobId, 1));
+    const hasEnded = (): boolean => coordinator.reportsOf(jobId).some((it) => it.end !== null);
+    coordinator.assign(jobId, 10 + round, FOREVER, { lostAfterMs });
+    await eventually(`${jobId} starts or is lost`, () => hasEnded() || readJsonFile(startedFile) !== undefined);
+    return hasEnded() ? TOO_SLOW : processOf(data, jobId);
+  });
+}
 
 export interface UsableAgent {
   readonly agent: RunningAgent;

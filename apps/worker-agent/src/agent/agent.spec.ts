@@ -1,14 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSameProcess } from '../shared/process-table.js';
-import {
-  DEADLINE_MS,
-  eventually,
-  exitOf,
-  fileText,
-  isGroupAlive,
-  temporaryFolder,
-} from '../shared/process.spec-support.js';
+import { eventually, exitOf, fileText, isGroupAlive, temporaryFolder } from '../shared/process.spec-support.js';
 import { readTail } from '../shared/segments.js';
 import {
   endAll,
@@ -17,12 +10,11 @@ import {
   processOf,
   startAgent,
   startCoordinator,
+  startLeasedJob,
   startUsable,
   stop,
 } from './agent.spec-support.js';
 import { token, type FakeCoordinator } from './fake-coordinator.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 afterAll(endAll);
 
@@ -97,6 +89,7 @@ describe('an agent and its coordinator', () => {
     expect(isSameProcess(pid, identity)).toBe(true);
     next.assign('touch', 3, `touch ${go}`);
     expect((await second.ended('running')).end?.outcome).toBe('ATTEMPT_STATE_SUCCEEDED');
+    await second.ended('touch');
     next.break();
     const third = await second.session(1);
     expect(third.hello?.held).toEqual([]);
@@ -144,7 +137,7 @@ describe('an agent and its coordinator', () => {
     only.newestIncarnation = Number.MAX_SAFE_INTEGER;
     session.break();
     expect(await exitOf(agent.process)).toMatchObject({ code: 1 });
-    expect(agent.log()).toContain("another worker with the id 'w1'");
+    await eventually('it says why', () => agent.log().includes("another worker with the id 'w1'"));
     expect(isGroupAlive(pid, true)).toBe(false);
   });
 
@@ -156,7 +149,7 @@ describe('an agent and its coordinator', () => {
     await stop(agent);
     const other = startAgent(data, [only.address], ['--id=w2']);
     expect(await exitOf(other.process)).toMatchObject({ code: 1 });
-    expect(other.log()).toContain("belongs to worker 'w1'");
+    await eventually('it says why', () => other.log().includes("belongs to worker 'w1'"));
   });
 });
 
@@ -180,13 +173,13 @@ describe('discovery', () => {
 describe('worker leases', () => {
   test('confirmations by a leader of a lower ballot extend no lease', async () => {
     const only = await startCoordinator();
-    const { agent, session, data } = await startUsable([only]);
-    session.assign('leased', 1, FOREVER, { lostAfterMs: 3_000 });
-    session.assign('alone', 2, FOREVER, { killGraceMs: 100, mode: 'EXECUTION_MODE_AT_LEAST_ONCE' });
-    await processOf(data, 'leased');
+    only.heartbeatIntervalMs = 200;
+    const { agent, data } = await startUsable([only]);
+    only.assign('alone', 1, FOREVER, { killGraceMs: 100, mode: 'EXECUTION_MODE_AT_LEAST_ONCE' });
     const alone = await processOf(data, 'alone');
+    const leased = await startLeasedJob(only, data);
     only.leader = { round: 4, priority: 9, nodeId: 'c9' };
-    expect((await only.ended('leased')).end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', signal: 'SIGKILL' });
+    expect((await only.ended(leased.jobId)).end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', signal: 'SIGKILL' });
     expect(isSameProcess(alone.pid, alone.identity)).toBe(true);
     await stop(agent);
   });
@@ -194,9 +187,10 @@ describe('worker leases', () => {
   test('nothing that has a lease starts before a heartbeat was confirmed', async () => {
     const only = await startCoordinator();
     only.leader = undefined;
-    const { agent, session, data } = await startUsable([only]);
-    session.assign('leased', 1, 'exit 0');
-    session.assign('alone', 2, 'exit 0', { mode: 'EXECUTION_MODE_AT_LEAST_ONCE' });
+    only.heartbeatIntervalMs = 200;
+    const { agent, data } = await startUsable([only]);
+    only.assign('leased', 1, 'exit 0');
+    only.assign('alone', 2, 'exit 0', { mode: 'EXECUTION_MODE_AT_LEAST_ONCE' });
     await only.ended('alone');
     expect(fileText(join(data, 'attempts/leased.1/started.json'))).toBe('');
     only.leader = { round: 5, priority: 1, nodeId: 'c1' };

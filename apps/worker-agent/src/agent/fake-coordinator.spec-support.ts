@@ -7,6 +7,7 @@ import {
   type ServerReadableStream,
 } from '@grpc/grpc-js';
 import { encodeStatus } from '@synod/rpc';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { loadWire, services } from '@synod/wire';
 import type {
   WireAttemptReport,
@@ -24,6 +25,9 @@ import type {
 import { eventually } from '../shared/process.spec-support.js';
 
 type SessionCall = ServerDuplexStream<WireSessionRequest, WireSessionResponseInput>;
+
+/** Long enough that no lease lapses during a test, unless the test asks for a shorter one. */
+const LOST_AFTER_MS = 3_600_000;
 
 /** One session of an agent, as its coordinator sees it. */
 export class FakeSession {
@@ -51,7 +55,8 @@ export class FakeSession {
 
   assign(jobId: string, counter: number, script: string, rest: Partial<WireJobSpecInput> = {}): void {
     const exec = { command: 'sh', args: ['-c', script] };
-    const assignment = { jobId, attempt: 1, fencingToken: token(counter), spec: { exec, ...rest } };
+    const spec = { exec, lostAfterMs: LOST_AFTER_MS, ...rest };
+    const assignment = { jobId, attempt: 1, fencingToken: token(counter), spec };
     this.send({ assignments: { assignments: [assignment] } });
   }
 
@@ -66,8 +71,9 @@ export class FakeSession {
       this.hello = message.hello;
       if (this.coordinator.newestIncarnation > Number(message.hello.incarnation)) return this.#refuse();
       this.coordinator.newestIncarnation = Number(message.hello.incarnation);
-      const { clusterId, coordinatorId, outdated, knowsReady } = this.coordinator;
-      this.send({ welcome: { clusterId, coordinatorId, heartbeatIntervalMs: 200, outdated, knowsReady } });
+      const { clusterId, coordinatorId, heartbeatIntervalMs, outdated, knowsReady } = this.coordinator;
+      this.send({ welcome: { clusterId, coordinatorId, heartbeatIntervalMs, outdated, knowsReady } });
+      for (const assign of this.coordinator.standingAssignments) assign(this);
     } else if (message.reports) {
       this.reports.push(...message.reports.reports);
       const lost = message.reports.reports.filter(({ end }) => end?.outcome === 'ATTEMPT_STATE_LOST');
@@ -117,6 +123,13 @@ export class FakeCoordinator {
   newestIncarnation = 0;
   /** Ballot that confirms heartbeats; undefined: none are confirmed. */
   leader: { round: number; priority: number; nodeId: string } | undefined = { round: 5, priority: 1, nodeId: 'c1' };
+  /**
+   * An agent sends its first heartbeat at once, and leaves a coordinator that has not answered for three intervals. The default is
+   * long, so that a test process that stalls keeps its sessions. Tests of leases set a short interval.
+   */
+  heartbeatIntervalMs = HANG_LIMIT_MS;
+  /** What {@link assign} repeats on each new session. */
+  readonly standingAssignments: ((session: FakeSession) => void)[] = [];
   readsLogs = true;
   heartbeats = 0;
   readonly sessions: FakeSession[] = [];
@@ -189,6 +202,13 @@ export class FakeCoordinator {
   /** As a coordinator does that is killed: connections break, nobody listens. */
   kill(): void {
     this.#server.forceShutdown();
+  }
+
+  /** Assigns a job on the current session and on every later one, for tests in which the agent may open a new session. */
+  assign(...assignment: Parameters<FakeSession['assign']>): void {
+    this.standingAssignments.push((session) => session.assign(...assignment));
+    const current = this.sessions.at(-1);
+    if (current?.hello !== undefined && !current.over) current.assign(...assignment);
   }
 
   /** Session number `index` (from 0), once its Hello came. */

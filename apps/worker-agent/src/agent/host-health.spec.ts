@@ -1,11 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DEADLINE_MS, endLater, eventually } from '../shared/process.spec-support.js';
+import { setTimeout as delay } from 'node:timers/promises';
+import { endLater, eventually } from '../shared/process.spec-support.js';
 import { agentFile, endAll, guardPid, startCoordinator, startUsable, stop } from './agent.spec-support.js';
 import type { FakeSession } from './fake-coordinator.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 afterAll(endAll);
 
@@ -27,6 +26,8 @@ describe('an agent whose host can run nothing', () => {
       session.assign('first', 1, 'exit 3');
       expect((await only.ended('first')).end?.exitCode).toBe(3);
       limitFiles(pid, 5);
+      // The agent trusts its last look at the host for 50 ms. Waiting longer than that does no harm.
+      await delay(100);
       session.assign('second', 2, 'exit 4');
       await said(session, /^second is lost/);
       expect(session.story[0]).toMatch(/^can't run jobs: .*EMFILE/);

@@ -1,4 +1,4 @@
-import { DEADLINE_MS, eventually, exitOf, fileText, isGroupAlive } from '../shared/process.spec-support.js';
+import { eventually, exitOf, fileText, isGroupAlive } from '../shared/process.spec-support.js';
 import type { FakeCoordinator } from './fake-coordinator.spec-support.js';
 import {
   endAll,
@@ -11,8 +11,6 @@ import {
   stop,
 } from './agent.spec-support.js';
 import type { UsableAgent } from './agent.spec-support.js';
-
-jest.setTimeout(3 * DEADLINE_MS);
 
 afterAll(endAll);
 
@@ -64,6 +62,23 @@ async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
   return [...new Set(jobIds.map((id) => outcome(id) ?? ''))];
 }
 
+/**
+ * Sends SIGTERM to the jobs, and to guard and agent once the jobs have ended. The guard waits 2 s for its own signal, so a run in
+ * which the test itself needed more than half of that time and a job failed shows nothing, and is repeated.
+ */
+async function outcomesWhenJobsGoFirst(mode: string): Promise<string[]> {
+  const all = await unit(mode, BY_SIGTERM, BY_SIGTERM.length);
+  const signalledMs = performance.now();
+  signalJobs(all, 'SIGTERM');
+  await eventually('all have ended', () => !all.groups.some((group) => isGroupAlive(group, true)));
+  process.kill(all.guard, 'SIGTERM');
+  const wasLate = performance.now() - signalledMs > 1_000;
+  all.agent.process.kill('SIGTERM');
+  expect(await exitOf(all.agent.process)).toEqual({ code: 0, signal: null });
+  const reported = await outcomes(all);
+  return wasLate && reported.includes('ATTEMPT_STATE_FAILED') ? outcomesWhenJobsGoFirst(mode) : reported;
+}
+
 /** In each mode at the same time, as most of it is waiting. */
 function inEachMode(check: (mode: string) => Promise<void>): Promise<unknown> {
   return Promise.all(['end', 'drain', 'keep'].map(check));
@@ -82,13 +97,7 @@ describe('when a service manager signals agent, guard and jobs alike, no job fai
 
   test('SIGTERM to the jobs, and to guard and agent when all of them have ended', () =>
     inEachMode(async (mode) => {
-      const all = await unit(mode, BY_SIGTERM, BY_SIGTERM.length);
-      signalJobs(all, 'SIGTERM');
-      await eventually('all have ended', () => !all.groups.some((group) => isGroupAlive(group, true)));
-      process.kill(all.guard, 'SIGTERM');
-      all.agent.process.kill('SIGTERM');
-      expect(await exitOf(all.agent.process)).toEqual({ code: 0, signal: null });
-      expect(await outcomes(all)).toEqual(['ATTEMPT_STATE_LOST']);
+      expect(await outcomesWhenJobsGoFirst(mode)).toEqual(['ATTEMPT_STATE_LOST']);
     }));
 
   test('SIGHUP to all at once, which stops neither agent nor guard', async () => {
@@ -103,7 +112,7 @@ describe('when a service manager signals agent, guard and jobs alike, no job fai
   });
 
   test('SIGTERM to an agent, and to guard and jobs while it drains; SIGKILL to what is left', async () => {
-    const stubborn = `echo up; ${FOREVER}`;
+    const stubborn = `trap "" TERM; echo up; ${FOREVER}`;
     const all = await unit('drain', [...BY_SIGTERM, ...BY_CHOICE, stubborn], 7);
     all.agent.process.kill('SIGTERM');
     await eventually('it drains', () => all.session.draining !== undefined);

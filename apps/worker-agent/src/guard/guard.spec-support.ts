@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import {
   attemptDirectory,
   attemptKey,
@@ -16,7 +17,14 @@ import type {
 } from '../shared/guard-protocol.js';
 import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from '../shared/guard-protocol.js';
 import { hostClock } from '../shared/platform.js';
-import { endLater, eventually, startEntry } from '../shared/process.spec-support.js';
+import {
+  endLater,
+  eventually,
+  startEntry,
+  temporaryFolder,
+  TOO_SLOW,
+  withEnoughTime,
+} from '../shared/process.spec-support.js';
 import { readStream } from '../shared/segments.js';
 import { guardArguments, type GuardArguments } from './options.js';
 
@@ -95,18 +103,31 @@ export async function startGuard(
   given: Partial<GuardArguments> = {},
 ): Promise<RunningGuard> {
   makeDataDirectory(dataDirectory(data));
-  const args = guardArguments({ data, streamBytes: 64 * 1024 * 1024, orphanGraceMs: 2_000, ...given });
+  const args = guardArguments({ data, streamBytes: 64 * 1024 * 1024, orphanGraceMs: HANG_LIMIT_MS, ...given });
   const child = startEntry(file, args, { detached: true });
   let [out, log] = ['', ''];
   child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
   child.stderr?.on('data', (chunk: Buffer) => (log += chunk.toString()));
+  let closed = false;
+  child.once('close', () => (closed = true));
   await eventually('the guard is ready', () => {
-    // One with a short grace may be ready and gone between two looks.
-    if (out.includes('ready')) return true;
-    if (child.exitCode !== null) throw new Error(`the guard ended with ${child.exitCode}: ${log}`);
+    // A guard with a short grace may have started and stopped between two looks.
+    if (out.includes('ready') || child.exitCode === 0) return true;
+    if (closed) throw new Error(`the guard ended with ${child.exitCode}: ${log}`);
     return false;
   });
   return { process: child, data, log: () => log };
+}
+
+/** Starts a guard that gives up soon after its agent has gone, and connects an agent before the guard gives up on the first one. */
+export function startImpatientGuard(file: string): Promise<{ guard: RunningGuard; agent: TestAgent }> {
+  return withEnoughTime(300, async (orphanGraceMs) => {
+    const guard = await startGuard(file, temporaryFolder(), { orphanGraceMs });
+    const agent = await TestAgent.connect(guard.data).catch(() => undefined);
+    if (agent === undefined) return TOO_SLOW;
+    await eventually('the guard answers or stops', () => agent.messages.length > 0 || agent.closed);
+    return agent.closed ? TOO_SLOW : { guard, agent };
+  });
 }
 
 /** An order to run a shell script as attempt 1 of a job, without lease or time-out. */

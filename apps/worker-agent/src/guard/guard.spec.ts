@@ -1,24 +1,31 @@
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { attemptDirectory, dataDirectory, guardSocketPath, readJsonFile } from '../shared/data-directory.js';
 import { hostClock } from '../shared/platform.js';
 import { isSameProcess, processIdentity } from '../shared/process-table.js';
 import {
   bundleEntry,
   cleanUp,
-  DEADLINE_MS,
   eventually,
   exitOf,
   fileText,
   isGroupAlive,
   startEntry,
   temporaryFolder,
+  TOO_SLOW,
+  withEnoughTime,
 } from '../shared/process.spec-support.js';
 import { readTimes } from '../shared/log-times.js';
 import { listSegments, readStream } from '../shared/segments.js';
-import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
+import {
+  outputOf,
+  shellOrder,
+  startGuard,
+  startImpatientGuard,
+  TestAgent,
+  type RunningGuard,
+} from './guard.spec-support.js';
 
 let file: string;
 let guard: RunningGuard;
@@ -62,8 +69,8 @@ describe('an exec attempt under the guard', () => {
     agent.start(order);
     const ending = await agent.ended(order.key);
     expect(ending).toMatchObject({ outcome: 'failed', signal: 'SIGTERM' });
-    // The guard waits for 2 s for a signal of its own: that is no time of the command.
-    expect((ending.finishedAtMs ?? 0) - (ending.startedAtMs ?? 0)).toBeLessThan(2_000);
+    // The guard waits 2 s for a signal of its own. That wait comes after the command's finish time.
+    expect(Date.now() - ending.finishedAtMs).toBeGreaterThan(1_900);
   });
 
   test('both output streams come apart, byte for byte', async () => {
@@ -173,17 +180,26 @@ describe('an exec attempt under the guard', () => {
 
 describe('ending an attempt', () => {
   const TRAP = 'trap "" TERM; sh -c \'trap "" TERM; echo child; sleep 600\' & echo ready; sleep 600; wait';
+  /** Waits until a child has created the file `up` in the working directory. */
+  const UNTIL_UP = 'until [ -e up ]; do sleep 0.01; done';
 
-  test('a time-out ends a command that ignores SIGTERM, its children too', async () => {
-    const order = shellOrder('timed-out', `(sleep 600 & wait) & ${TRAP}`, { timeoutMs: 300, killGraceMs: 200 });
-    agent.start(order);
-    const { pid } = await agent.started(order.key);
-    expect(await agent.ended(order.key)).toMatchObject({ outcome: 'timedOut', signal: 'SIGKILL', exitCode: null });
-    expect(isGroupAlive(pid, true)).toBe(false);
-  });
+  test('a time-out ends a command that ignores SIGTERM, its children too', () =>
+    withEnoughTime(300, async (timeoutMs, round) => {
+      const order = shellOrder(`timed-out-${round}`, `(sleep 600 & wait) & ${TRAP}`, { timeoutMs, killGraceMs: 200 });
+      agent.start(order);
+      const { pid } = await agent.started(order.key);
+      const ending = await agent.ended(order.key);
+      const output = outputOf(guard.data, order, 'stdout');
+      if (!output.includes('ready') || !output.includes('child')) return TOO_SLOW;
+      expect(ending).toMatchObject({ outcome: 'timedOut', signal: 'SIGKILL', exitCode: null });
+      expect(isGroupAlive(pid, true)).toBe(false);
+      return undefined;
+    }));
 
   test('a cancelled command may clean up within its grace, and is cancelled whatever its status', async () => {
-    const order = shellOrder('cancelled', 'trap "echo cleaned; exit 0" TERM; echo up; while :; do sleep 0.05; done');
+    const order = shellOrder('cancelled', 'trap "echo cleaned; exit 0" TERM; echo up; while :; do sleep 0.05; done', {
+      killGraceMs: HANG_LIMIT_MS,
+    });
     agent.start(order);
     await eventually('the trap is set', () => outputOf(guard.data, order, 'stdout') !== '');
     agent.send({ type: 'stop', key: order.key, stop: { outcome: 'cancelled', message: 'by test', immediate: false } });
@@ -192,9 +208,8 @@ describe('ending an attempt', () => {
   });
 
   test('an attempt has ended only when the children that its command left behind are gone', async () => {
-    const order = shellOrder('left-behind', 'sh -c \'trap "" TERM; echo $$; exec sleep 600\' & sleep 0.2; exit 4', {
-      killGraceMs: 100,
-    });
+    const child = `sh -c 'trap "" TERM; : > up; exec sleep 600'`;
+    const order = shellOrder('left-behind', `${child} & ${UNTIL_UP}; exit 4`, { killGraceMs: 100 });
     agent.start(order);
     const { pid } = await agent.started(order.key);
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'failed', exitCode: 4 });
@@ -202,7 +217,7 @@ describe('ending an attempt', () => {
   });
 
   test('a process that left the group and keeps the output open does not keep the attempt', async () => {
-    const order = shellOrder('escaped', 'setsid sh -c "echo \\$\\$; exec sleep 600" & sleep 0.3; echo last');
+    const order = shellOrder('escaped', `setsid sh -c 'echo $$; : > up; exec sleep 600' & ${UNTIL_UP}; echo last`);
     agent.start(order);
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'succeeded' });
     const [escaped = '', last] = outputOf(guard.data, order, 'stdout').split('\n');
@@ -213,9 +228,14 @@ describe('ending an attempt', () => {
   test('a lapsed lease kills the attempt at once and counts it as lost; being heard in time keeps it', async () => {
     const kept = shellOrder('lease-kept', TRAP, { leaseMs: 3_600_000 });
     const alone = shellOrder('lease-none', TRAP);
-    const lapsing = shellOrder('lease-lapsing', TRAP, { leaseMs: 400 });
-    for (const order of [kept, alone, lapsing]) agent.start(order);
-    expect(await agent.ended(lapsing.key)).toMatchObject({ outcome: 'lost', signal: 'SIGKILL' });
+    for (const order of [kept, alone]) agent.start(order);
+    const lapsed = await withEnoughTime(400, async (leaseMs, round) => {
+      const lapsing = shellOrder(`lease-lapsing-${round}`, TRAP, { leaseMs });
+      agent.start(lapsing);
+      const ending = await agent.ended(lapsing.key);
+      return ending.startedAtMs === null ? TOO_SLOW : ending;
+    });
+    expect(lapsed).toMatchObject({ outcome: 'lost', signal: 'SIGKILL' });
     agent.send({ type: 'heard', heardAtMs: hostClock.monotonicMs() });
     const probe = shellOrder('behind-lease', 'true');
     agent.start(probe);
@@ -230,12 +250,12 @@ describe('ending an attempt', () => {
 
 describe('a lease that lapsed', () => {
   test('is not revived by a heartbeat that was sent later, however late the guard looks', async () => {
-    const lapsing = shellOrder('revived', 'sleep 600', { leaseMs: 60_000 });
-    const kept = shellOrder('continuous', 'sleep 600', { leaseMs: 600_000 });
+    const lapsing = shellOrder('revived', 'sleep 600', { leaseMs: 3_600_000 });
+    const kept = shellOrder('continuous', 'sleep 600', { leaseMs: 7_200_000 });
     agent.start(lapsing);
     agent.start(kept);
     await Promise.all([agent.started(lapsing.key), agent.started(kept.key)]);
-    agent.send({ type: 'heard', heardAtMs: hostClock.monotonicMs() + 61_000 });
+    agent.send({ type: 'heard', heardAtMs: hostClock.monotonicMs() + 3_601_000 });
     expect(await agent.ended(lapsing.key)).toMatchObject({ outcome: 'lost', signal: 'SIGKILL' });
     expect(agent.messages.some((it) => it.type === 'ended' && it.key === kept.key)).toBe(false);
     agent.send({ type: 'stop', key: kept.key, stop: { outcome: 'lost', message: '', immediate: true } });
@@ -327,8 +347,7 @@ describe('the guard without its agent', () => {
   });
 
   test('when nobody comes back it kills what runs, keeps the endings and exits', async () => {
-    const own = await startGuard(file, temporaryFolder(), { orphanGraceMs: 300 });
-    const only = await TestAgent.connect(own.data);
+    const { guard: own, agent: only } = await startImpatientGuard(file);
     const order = shellOrder('orphan', 'trap "" TERM; sleep 600', { killGraceMs: 600_000 });
     only.start(order);
     const { pid } = await only.started(order.key);

@@ -1,18 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { AttemptEnding, RequestOrder, StartOrder } from '../shared/guard-protocol.js';
 import { hostClock } from '../shared/platform.js';
-import {
-  bundleEntry,
-  cleanUp,
-  DEADLINE_MS,
-  eventually,
-  exitOf,
-  temporaryFolder,
-} from '../shared/process.spec-support.js';
-import { shellOrder, startGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
+import { bundleEntry, cleanUp, eventually, exitOf, temporaryFolder } from '../shared/process.spec-support.js';
+import { shellOrder, startGuard, startImpatientGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
 
 let file: string;
 let guard: RunningGuard;
@@ -59,7 +51,7 @@ function requestOrder(answer: Answer, changes: Partial<RequestOrder> = {}, rest:
   const rules = { privateRedirects: false, forbidPrivate: false };
   const request: RequestOrder = {
     ...{ method: 'GET', url: origin + path, headers: {}, body: '', expectedStatuses: [{ from: 200, to: 299 }] },
-    ...{ requestTimeoutMs: DEADLINE_MS, maxRedirects: 0, rules },
+    ...{ requestTimeoutMs: HANG_LIMIT_MS, maxRedirects: 0, rules },
     ...changes,
   };
   return { ...shellOrder(`request-${count}`, ''), command: '', args: [], request, ...rest };
@@ -72,6 +64,11 @@ async function run(order: StartOrder): Promise<AttemptEnding> {
 
 function resultOf({ result = '' }: AttemptEnding): Record<string, unknown> {
   return JSON.parse(Buffer.from(result, 'base64').toString()) as Record<string, unknown>;
+}
+
+/** The request of this order, if the server has received it. */
+function received(order: StartOrder): (typeof seen)[number] | undefined {
+  return seen.find((it) => origin + it.request.url === order.request?.url);
 }
 
 const ok: Answer = (response) => response.end('fine');
@@ -141,34 +138,27 @@ describe('an http attempt under the guard', () => {
   test('a cancellation, a lapsed lease and an eviction close the connection at once', async () => {
     const cancelled = requestOrder(() => undefined);
     agent.start(cancelled);
-    await eventually(
-      'the request arrives',
-      () => seen.at(-1)?.request.url === new URL(cancelled.request?.url ?? '').pathname,
-    );
-    const entry = seen.at(-1);
+    const entry = await eventually('the request arrives', () => received(cancelled));
     agent.send({ type: 'stop', key: cancelled.key, stop: { outcome: 'cancelled', message: 'c', immediate: false } });
     expect(await agent.ended(cancelled.key)).toMatchObject({ outcome: 'cancelled', message: 'c' });
-    await eventually('the connection is closed', () => entry?.closed === true);
+    await eventually('the connection is closed', () => entry.closed);
     const lapsing = await run(requestOrder(() => undefined, {}, { leaseMs: 100 }));
     expect(lapsing).toMatchObject({ outcome: 'lost', message: 'its worker lease lapsed' });
   });
 
   test('an order whose lease had lapsed when it came is never sent', async () => {
-    const before = seen.length;
     const order = requestOrder(ok, {}, { leaseMs: 100 });
     agent.start(order, hostClock.monotonicMs() - 1_000_000);
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'lost', startedAtMs: null });
-    expect(seen.length).toBe(before);
+    expect(received(order)).toBeUndefined();
   });
 
   test('outlives its agent no longer than any attempt', async () => {
-    const own = await startGuard(file, temporaryFolder(), { orphanGraceMs: 500 });
-    const connected = await TestAgent.connect(own.data);
+    const { guard: own, agent: connected } = await startImpatientGuard(file);
     const order = requestOrder(() => undefined);
     connected.start(order);
     await connected.started(order.key);
-    const path = new URL(order.request?.url ?? '').pathname;
-    const entry = await eventually('the request arrives', () => seen.find((it) => it.request.url === path));
+    const entry = await eventually('the request arrives', () => received(order));
     connected.socket.destroy();
     await exitOf(own.process);
     await eventually('the connection is closed', () => entry.closed);

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecLimits } from '@synod/jobs';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { dataDirectory, makeDataDirectory } from '../shared/data-directory.js';
 import { hostTimers, jsonLogger } from '../shared/platform.js';
 import { isSameProcess, processIdentity } from '../shared/process-table.js';
 import {
   bundleEntry,
   cleanUp,
-  DEADLINE_MS,
   endLater,
   eventually,
   exitOf,
@@ -20,8 +20,6 @@ import { Cgroups } from './cgroups.js';
 import { commandLine } from './command-line.js';
 import { guardArguments } from './options.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 const isRoot = process.getuid?.() === 0;
 /** A hierarchy in which this test may make groups, as an agent with a delegated one may. */
@@ -115,7 +113,7 @@ describe('limits of a command', () => {
   test('files may be open as many as the host gave the agent, not as many as Node takes for itself', async () => {
     const data = temporaryFolder();
     makeDataDirectory(dataDirectory(data));
-    const args = guardArguments({ data, streamBytes: 2 ** 20, orphanGraceMs: 2_000 });
+    const args = guardArguments({ data, streamBytes: 2 ** 20, orphanGraceMs: HANG_LIMIT_MS });
     // As from a shell through npx: in between is another Node, which has raised its limit as well.
     const npx = 'child_process.spawn(process.execPath, process.argv.slice(1), { stdio: "inherit" })';
     const by = ['sh', '-c', `ulimit -Sn 256; node=$1; shift; "$node" -e '${npx}' "$@"; exit`, 'sh'];
@@ -275,10 +273,11 @@ describe('a host that allows some commands only', () => {
     const order = shellOrder('pids', 'cat /proc/self/cgroup', limits({ pidsMax: 7, policy: 'prefer' }));
     own.start(order);
     expect(await own.ended(order.key)).toMatchObject({ outcome: 'succeeded' });
+    own.send({ type: 'retire' });
+    await eventually('the whole log has arrived', () => limited.log().includes('guard stops'));
     const isMissed = limited.log().includes('without limits');
     expect(isMissed).toBe(!controllers.split(/\s/).includes('pids'));
     expect(fileText('/proc/self/cgroup')).not.toBe('');
-    own.send({ type: 'retire' });
   });
 
   test('a group that is none is said at once', async () => {

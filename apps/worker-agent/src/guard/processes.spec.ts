@@ -1,19 +1,19 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StopOrder } from '../shared/guard-protocol.js';
+import type { StartOrder, StopOrder } from '../shared/guard-protocol.js';
+import { hostClock } from '../shared/platform.js';
 import { isSameProcess, processIdentity } from '../shared/process-table.js';
 import {
   bundleEntry,
   cleanUp,
-  DEADLINE_MS,
   endLater,
   eventually,
   fileText,
   temporaryFolder,
+  TOO_SLOW,
+  withEnoughTime,
 } from '../shared/process.spec-support.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 let file: string;
 let guard: RunningGuard;
@@ -38,6 +38,25 @@ async function sleeper(pidFile: string): Promise<Sleeper> {
   const identity = processIdentity(pid);
   endLater(pid);
   return { lives: () => isSameProcess(pid, identity) };
+}
+
+/**
+ * Starts an attempt that has a time-out or a lease of `limitMs`, and waits until a sleeper has written each of the files.
+ * The result is {@link TOO_SLOW} when the limit may have passed before that.
+ */
+async function startSleepers(
+  own: TestAgent,
+  order: StartOrder,
+  pidFiles: readonly string[],
+  limitMs: number,
+): Promise<Sleeper[] | typeof TOO_SLOW> {
+  const startedMs = hostClock.monotonicMs();
+  const isLate = (): boolean => hostClock.monotonicMs() >= startedMs + limitMs;
+  own.start(order, startedMs);
+  await eventually('all sleep, or the limit passes', () => isLate() || pidFiles.every((it) => fileText(it) !== ''));
+  if (isLate()) return TOO_SLOW;
+  const sleepers = await Promise.all(pidFiles.map(sleeper));
+  return isLate() ? TOO_SLOW : sleepers;
 }
 
 /** Says its pid, deaf to all but SIGKILL. */
@@ -93,12 +112,14 @@ describe('an attempt that is ordered to end', () => {
   });
 
   test('takes along a daemon when its time is over', async () => {
-    const pidFile = join(temporaryFolder(), 'pid');
-    const order = shellOrder('timed-out', `setsid ${sleep(pidFile)} & wait`, { timeoutMs: 1_000, killGraceMs: 0 });
-    agent.start(order);
-    const daemon = await sleeper(pidFile);
-    expect(await agent.ended(order.key)).toMatchObject({ outcome: 'timedOut' });
-    expect(daemon.lives()).toBe(false);
+    const { key, sleepers } = await withEnoughTime(1_000, async (timeoutMs, round) => {
+      const pidFile = join(temporaryFolder(), 'pid');
+      const order = shellOrder(`timed-out-${round}`, `setsid ${sleep(pidFile)} & wait`, { timeoutMs, killGraceMs: 0 });
+      const started = await startSleepers(agent, order, [pidFile], timeoutMs);
+      return started === TOO_SLOW ? TOO_SLOW : { key: order.key, sleepers: started };
+    });
+    expect(await agent.ended(key)).toMatchObject({ outcome: 'timedOut' });
+    expect(sleepers.map((it) => it.lives())).toEqual([false]);
   });
 });
 
@@ -132,9 +153,8 @@ describe('an attempt whose command ended', () => {
       string,
     ];
     const write = `echo $$ > ${pidFile}; until [ -e ${go} ]; do ${step}; done; echo more; echo more; echo > ${done}`;
-    const order = shellOrder(`talks-${step.length}`, `setsid sh -c '${write}' & sleep 0.1; echo last`, {
-      timeoutMs: 3_000,
-    });
+    const script = `setsid sh -c '${write}' & until [ -s ${pidFile} ]; do sleep 0.01; done; echo last`;
+    const order = shellOrder(`talks-${step.length}`, script);
     agent.start(order);
     const daemon = await sleeper(pidFile);
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'succeeded' });
@@ -146,21 +166,22 @@ describe('an attempt whose command ended', () => {
 });
 
 describe('a lease that lapses while nobody can keep it', () => {
-  const leased = async (own: TestAgent, jobId: string): Promise<readonly [string, readonly Sleeper[]]> => {
-    const files = ['in-group', 'timeout', 'daemon'].map((name) => join(temporaryFolder(), name));
-    const [inGroup = '', timeout = '', daemon = ''] = files.map(sleep);
-    const script = `${inGroup} & timeout 600 ${timeout} & setsid ${daemon} & wait`;
-    const order = shellOrder(jobId, script, { leaseMs: 2_000 });
-    own.start(order);
-    return [order.key, await Promise.all(files.map(sleeper))];
-  };
+  const leased = (own: TestAgent, jobId: string): Promise<{ key: string; sleepers: readonly Sleeper[] }> =>
+    withEnoughTime(2_000, async (leaseMs, round) => {
+      const files = ['in-group', 'timeout', 'daemon'].map((name) => join(temporaryFolder(), name));
+      const [inGroup = '', timeout = '', daemon = ''] = files.map(sleep);
+      const script = `${inGroup} & timeout 600 ${timeout} & setsid ${daemon} & wait`;
+      const order = shellOrder(`${jobId}-${round}`, script, { leaseMs });
+      const sleepers = await startSleepers(own, order, files, leaseMs);
+      return sleepers === TOO_SLOW ? TOO_SLOW : { key: order.key, sleepers };
+    });
 
   test('ends the attempt while its guard is frozen, and the guard says so when it goes on', async () => {
     const unleased = join(temporaryFolder(), 'pid');
     const left = shellOrder('unleased', `setsid ${sleep(unleased)} & wait`);
     agent.start(left);
     const other = await sleeper(unleased);
-    const [key, sleepers] = await leased(agent, 'frozen');
+    const { key, sleepers } = await leased(agent, 'frozen');
     guard.process.kill('SIGSTOP');
     await eventually('all are gone', () => sleepers.every((it) => !it.lives()));
     guard.process.kill('SIGCONT');
@@ -172,18 +193,20 @@ describe('a lease that lapses while nobody can keep it', () => {
 
   test('ends the attempt when its guard was killed and no agent follows', async () => {
     const own = await startGuard(file, temporaryFolder());
-    const [, sleepers] = await leased(await TestAgent.connect(own.data), 'orphaned');
+    const { sleepers } = await leased(await TestAgent.connect(own.data), 'orphaned');
     own.process.kill('SIGKILL');
     await eventually('all are gone', () => sleepers.every((it) => !it.lives()));
   });
 
   test('ends the attempt when its guard died the moment the command began', async () => {
-    const own = await startGuard(file, temporaryFolder());
-    const pidFile = join(temporaryFolder(), 'pid');
-    const script = `kill -9 ${String(own.process.pid)}; ${sleep(pidFile)} & wait`;
-    (await TestAgent.connect(own.data)).start(shellOrder('sudden', script, { leaseMs: 3_000 }));
-    const left = await sleeper(pidFile);
-    await eventually('it is gone', () => !left.lives());
+    const sleepers = await withEnoughTime(3_000, async (leaseMs) => {
+      const own = await startGuard(file, temporaryFolder());
+      const pidFile = join(temporaryFolder(), 'pid');
+      const script = `kill -9 ${String(own.process.pid)}; ${sleep(pidFile)} & wait`;
+      const order = shellOrder('sudden', script, { leaseMs });
+      return startSleepers(await TestAgent.connect(own.data), order, [pidFile], leaseMs);
+    });
+    await eventually('it is gone', () => sleepers.every((it) => !it.lives()));
   });
 });
 

@@ -4,12 +4,11 @@ import { createServer, type IncomingHttpHeaders, type RequestListener, type Serv
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { SECRET_MASK } from '@synod/jobs';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { attemptDirectory, dataDirectory } from '../shared/data-directory.js';
 import type { StartOrder } from '../shared/guard-protocol.js';
-import { bundleEntry, cleanUp, DEADLINE_MS, temporaryFolder } from '../shared/process.spec-support.js';
+import { bundleEntry, cleanUp, temporaryFolder } from '../shared/process.spec-support.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from './guard.spec-support.js';
-
-jest.setTimeout(2 * DEADLINE_MS);
 
 let guard: RunningGuard;
 let agent: TestAgent;
@@ -20,9 +19,7 @@ const servers: Server[] = [];
 beforeAll(async () => {
   folder = temporaryFolder();
   Object.assign(process.env, { SYNOD_TOKEN: 'a', SYNOD_JOIN_TOKEN: 'b', SYNOD_BACKUP_KEY: 'c', INHERITED: 'd' });
-  guard = await startGuard(bundleEntry('guard/main.ts', folder, 'guard.cjs'), temporaryFolder(), {
-    orphanGraceMs: 60_000,
-  });
+  guard = await startGuard(bundleEntry('guard/main.ts', folder, 'guard.cjs'), temporaryFolder());
   agent = await TestAgent.connect(guard.data);
   await agent.welcome();
 });
@@ -95,7 +92,7 @@ describe('secrets of an attempt', () => {
     });
     const request = {
       ...{ method: 'GET', url, headers: { 'X-Marked': 'marked' }, body: '', maxRedirects: 1 },
-      ...{ expectedStatuses: [{ from: 200, to: 200 }], requestTimeoutMs: DEADLINE_MS },
+      ...{ expectedStatuses: [{ from: 200, to: 200 }], requestTimeoutMs: HANG_LIMIT_MS },
       rules: { privateRedirects: true, forbidPrivate: false },
     };
     const { result = '' } = await run('', {

@@ -35,8 +35,9 @@ describe('output is held for readers who want all of it', () => {
   });
 
   test('and no longer than 10 s for one who has gone', () => {
+    const beforeMs = Date.now();
     new OutputHold(root, 'gone', timers).readsOn({ stdout: 0, stderr: 0 });
-    expect(heldFrom(root, Date.now() + 9_000)).toEqual({ stdout: 0, stderr: 0 });
+    expect(heldFrom(root, beforeMs + 9_000)).toEqual({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, Date.now() + 11_000)).toBeUndefined();
   });
 

@@ -2,12 +2,10 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { allPids, isSameProcess, livingProcesses, processIdentity, signalGroup } from './process-table.js';
 
 const ROOT = join(__dirname, '../../../..');
-
-/** Longer than anything takes on a busy machine; no test waits for it to pass. */
-export const DEADLINE_MS = 30_000;
 
 const folders: string[] = [];
 
@@ -82,13 +80,32 @@ export function isGroupAlive(group: number, thorough: boolean): boolean {
 
 /** Looks again and again until there is something to see; the caller says what it waits for. */
 export async function eventually<Value>(what: string, look: () => Value | undefined | false): Promise<Value> {
-  const giveUpAt = Date.now() + DEADLINE_MS;
+  const giveUpAt = Date.now() + HANG_LIMIT_MS;
   for (;;) {
     const value = look();
     if (value !== undefined && value !== false) return value;
-    if (Date.now() > giveUpAt) throw new Error(`not within ${DEADLINE_MS} ms: ${what}`);
+    if (Date.now() > giveUpAt) throw new Error(`not within ${HANG_LIMIT_MS} ms: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
+}
+
+/** What a scenario returns when its time limit passed before its set-up was complete. */
+export const TOO_SLOW = Symbol('too slow');
+
+/**
+ * Runs a scenario whose set-up races with a real time limit in another process, such as a command that has to install a trap
+ * before its time-out. A scenario that lost the race has shown nothing, so it returns {@link TOO_SLOW} and runs again with twice
+ * the limit. A failed assertion is never retried.
+ */
+export async function withEnoughTime<Value>(
+  firstLimitMs: number,
+  scenario: (limitMs: number, round: number) => Promise<Value | typeof TOO_SLOW>,
+): Promise<Value> {
+  for (let round = 1, limitMs = firstLimitMs; limitMs <= HANG_LIMIT_MS; round += 1, limitMs *= 2) {
+    const value = await scenario(limitMs, round);
+    if (value !== TOO_SLOW) return value;
+  }
+  throw new Error(`the set-up of the scenario did not fit into any limit up to ${HANG_LIMIT_MS} ms`);
 }
 
 export function fileText(path: string): string {

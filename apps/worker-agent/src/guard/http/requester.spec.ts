@@ -2,6 +2,7 @@ import { createServer as createHttpServer, type IncomingMessage, type Server, ty
 import { createServer as createTcpServer, type AddressInfo, type Server as TcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { systemTimers } from '@synod/observability';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { dataDirectory } from '../../shared/data-directory.js';
 import type { RequestOrder, StartOrder } from '../../shared/guard-protocol.js';
 import { shellOrder } from '../guard.spec-support.js';
@@ -73,7 +74,9 @@ function send(url: string, changes: Partial<RequestOrder> = {}): Promise<Request
   const rules = { privateRedirects: false, forbidPrivate: false };
   const request: RequestOrder = {
     ...{ method: 'GET', url, headers: {}, body: '', expectedStatuses: [{ from: 200, to: 299 }] },
-    ...{ requestTimeoutMs: 10_000, maxRedirects: 5, rules },
+    requestTimeoutMs: HANG_LIMIT_MS,
+    maxRedirects: 5,
+    rules,
     ...changes,
   };
   const order: StartOrder & { readonly request: RequestOrder } = { ...shellOrder('request', ''), request };
