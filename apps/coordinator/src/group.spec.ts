@@ -259,7 +259,7 @@ describe('group (N=3)', () => {
       for (const node of group.all) {
         expect(node.replication.state.view.job(jobId)).toMatchObject({ state: 'assigned', lostAttempts: 0 });
       }
-    }, 20_000);
+    });
 
     it('a worker that falls silent loses its job after lostAfter, and another one gets it', async () => {
       const [node] = group.followers() as [TestNode];
@@ -279,7 +279,7 @@ describe('group (N=3)', () => {
       expect(lostAfterMs).toBeGreaterThanOrEqual(2_900);
       expect(lostAfterMs).toBeLessThan(4_500);
       expect(node.replication.state.view.job(jobId)).toMatchObject({ lostAttempts: 1 });
-    }, 20_000);
+    });
 
     it('after the leader died, a worker connected elsewhere gets work as soon as it is heard again', async () => {
       const leader = group.theLeader();

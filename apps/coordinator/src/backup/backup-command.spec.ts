@@ -1,13 +1,14 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, watch } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemTimers } from '@synod/observability';
+import { VirtualClock } from '@synod/testkit';
 import { BackupCommand } from './backup-command.js';
 
 const PART = Buffer.alloc(100_000, 'backup ');
 
 describe('a command that takes backups', () => {
   let directory = '';
+  const time = new VirtualClock();
   const breakOff = () => new AbortController();
 
   beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'synod-backups-'))));
@@ -15,7 +16,7 @@ describe('a command that takes backups', () => {
 
   const file = (name: string): string => join(directory, name);
   const run = (command: string, parts = parted(PART, PART), signal = breakOff().signal) =>
-    new BackupCommand(`cd ${directory}; ${command}`, systemTimers).store('NAME', parts, signal);
+    new BackupCommand(`cd ${directory}; ${command}`, time).store('NAME', parts, signal);
 
   /** Resolves when the command has written its process id into the file. */
   const pidIn = (name: string): Promise<number> =>
@@ -65,6 +66,8 @@ describe('a command that takes backups', () => {
     running.catch(() => undefined);
     const pid = await pidIn('pid');
     abort(new Error('its time is over'));
+    // The grace between SIGTERM and SIGKILL.
+    time.advance(2_000);
     await expect(running).rejects.toThrow('its time is over');
     await ended(pid);
   });

@@ -14,7 +14,7 @@ let bench: HttpBench;
 beforeAll(async () => {
   bench = await HttpBench.start();
   document = await bench.document();
-}, 30_000);
+});
 afterAll(() => bench.stop());
 
 /** Methods that have no route of their own, and why. */

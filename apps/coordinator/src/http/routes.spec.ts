@@ -8,7 +8,7 @@ let bench: HttpBench;
 
 beforeAll(async () => {
   bench = await HttpBench.start();
-}, 30_000);
+});
 afterAll(() => bench.stop());
 
 /** What of a problem programs match on. */

@@ -1,9 +1,10 @@
 import { describeError } from '@synod/contracts';
-import { callUnary, ClientPool, createRpcServer } from '@synod/rpc';
+import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { ReadGate } from '../leader/read-gate.js';
 import { aWorker, codeOf, quiet, TestState } from '../testing/basics.spec-support.js';
+import { callPatiently } from '../testing/calls.spec-support.js';
 import { placementServiceHandlers } from './placement-service.js';
 
 const SECURITY = { insecure: true } as never;
@@ -28,9 +29,8 @@ describe('the placement service', () => {
     await server.stop(0);
   });
 
-  const options = { deadlineMs: 20_000 };
-  const show = (request: object) => callUnary(pool.get(address), 'showPlacement', request as never, options);
-  const simulate = (request: object) => callUnary(pool.get(address), 'simulatePlacement', request as never, options);
+  const show = (request: object) => callPatiently(pool.get(address), 'showPlacement', request as never);
+  const simulate = (request: object) => callPatiently(pool.get(address), 'simulatePlacement', request as never);
   const open = (...workerIds: readonly string[]) => {
     for (const workerId of workerIds) {
       state.apply({ type: 'openAgentSession', worker: aWorker(workerId, { labels: { zone: 'a' } }), held: [] });

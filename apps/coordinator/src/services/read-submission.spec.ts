@@ -29,9 +29,6 @@ async function readBothWays(specs: readonly object[]) {
   return { results, decoded };
 }
 
-// Busy machines take their time; nothing here waits for time to pass.
-jest.setTimeout(60_000);
-
 describe('a submission', () => {
   it('of thousands of jobs is read as one of few, and others get their turns meanwhile', async () => {
     const thousands = different(10_000);

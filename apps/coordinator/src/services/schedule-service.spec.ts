@@ -1,11 +1,12 @@
 import { describeError } from '@synod/contracts';
 import type { Command, CommandReply } from '@synod/jobs';
-import { callUnary, ClientPool, createRpcServer } from '@synod/rpc';
+import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { WireScheduleSpecInput } from '@synod/wire';
 import type { ReadGate } from '../leader/read-gate.js';
 import { codeOf, quiet, TestState } from '../testing/basics.spec-support.js';
+import { callPatiently } from '../testing/calls.spec-support.js';
 import { scheduleServiceHandlers } from './schedule-service.js';
 
 const SECURITY = { insecure: true } as never;
@@ -52,13 +53,12 @@ describe('the schedule service', () => {
     await server.stop(0);
   });
 
-  const options = { deadlineMs: 20_000 };
   const call = (method: ChangedBy, request: object): Promise<unknown> =>
-    callUnary(pool.get(address), method, request as never, options);
+    callPatiently(pool.get(address), method, request as never);
   const set = (scheduleId: string, spec: WireScheduleSpecInput): Promise<{ change: string; revision: string }> =>
-    callUnary(pool.get(address), 'setSchedule', { scheduleId, spec: { job: EXEC, ...spec } }, options);
+    callPatiently(pool.get(address), 'setSchedule', { scheduleId, spec: { job: EXEC, ...spec } });
   const get = async (scheduleId: string) =>
-    (await callUnary(pool.get(address), 'getSchedule', { scheduleId }, options)).schedule;
+    (await callPatiently(pool.get(address), 'getSchedule', { scheduleId })).schedule;
   const refused = async (asked: Promise<unknown>) => {
     const error = await asked.then(
       () => undefined,
@@ -132,7 +132,7 @@ describe('the schedule service', () => {
 
   it('previews the times of a schedule within its bounds, and of a timing that is none yet', async () => {
     const preview = async (request: object) =>
-      (await callUnary(pool.get(address), 'previewSchedule', request, options)).nominalMs.map(Number);
+      (await callPatiently(pool.get(address), 'previewSchedule', request)).nominalMs.map(Number);
     const nights = { timing: cron('30 2 * * *').timing, count: 2, afterMs: Date.UTC(2026, 2, 28, 12) };
     expect(await preview(nights)).toEqual([Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 2, 30, 0, 30)]);
     expect(await preview({ ...nights, timing: undefined, ...NIGHTLY })).toEqual(await preview(nights));
@@ -160,12 +160,10 @@ describe('the schedule service', () => {
     await set('tick', { ...every(SECOND), startAtMs: NOW_MS - 1_500 * SECOND });
     commands = [];
     const span = { scheduleId: 'tick', fromMs: NOW_MS - 10_000 * SECOND, toMs: NOW_MS };
-    const answer = await callUnary(
-      pool.get(address),
-      'backfillSchedule',
-      { ...span, overlap: 'OVERLAP_POLICY_ALLOW_ALL' },
-      options,
-    );
+    const answer = await callPatiently(pool.get(address), 'backfillSchedule', {
+      ...span,
+      overlap: 'OVERLAP_POLICY_ALLOW_ALL',
+    });
     expect(answer).toMatchObject({ fired: '1501', skipped: '0' });
     expect(commands.map((it) => (it.type === 'backfillSchedule' ? it.nominalMs.length : it.type))).toEqual([
       1_000, 501,
@@ -182,7 +180,7 @@ describe('the schedule service', () => {
     const ids: string[] = [];
     let pages = 0;
     for (let pageToken = ''; pages === 0 || pageToken !== ''; pages += 1) {
-      const page = await callUnary(pool.get(address), 'listSchedules', { pageSize: 30, pageToken }, options);
+      const page = await callPatiently(pool.get(address), 'listSchedules', { pageSize: 30, pageToken });
       ids.push(...page.schedules.map(({ scheduleId }) => scheduleId));
       expect(
         page.schedules.every(({ ledger, nextNominalMs }) => ledger.length === 0 && nextNominalMs !== undefined),

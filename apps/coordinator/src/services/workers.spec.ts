@@ -1,9 +1,10 @@
 import type { Command, CommandReply, JobId } from '@synod/jobs';
 import { describeError } from '@synod/contracts';
-import { callUnary, ClientPool, createRpcServer } from '@synod/rpc';
+import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 import { aWorker, codeOf, quiet, TestState } from '../testing/basics.spec-support.js';
+import { callPatiently } from '../testing/calls.spec-support.js';
 import { checkFenceHandler } from './check-fence.js';
 import { jobServiceHandlers } from './job-service.js';
 import type { JobServiceModules } from './job-service.js';
@@ -66,8 +67,9 @@ describe('scheduling of workers and fences over gRPC', () => {
     await server.stop(0);
   });
 
-  const set = (request: object) => callUnary(workers.get(address), 'setWorkerScheduling', request as never);
-  const worker = async (workerId = 'w1') => (await callUnary(workers.get(address), 'getWorker', { workerId })).worker;
+  const set = (request: object) => callPatiently(workers.get(address), 'setWorkerScheduling', request as never);
+  const worker = async (workerId = 'w1') =>
+    (await callPatiently(workers.get(address), 'getWorker', { workerId })).worker;
   const refusal = (call: Promise<unknown>) =>
     call.then(
       () => 'answered',
@@ -112,7 +114,7 @@ describe('scheduling of workers and fences over gRPC', () => {
 
   describe('CheckFence', () => {
     const check = (jobId: string, fencingToken: string) =>
-      callUnary(jobs.get(address), 'checkFence', { jobId, fencingToken });
+      callPatiently(jobs.get(address), 'checkFence', { jobId, fencingToken });
     const tokenOf = (jobId: string) => {
       const { generation, counter } = state.refOf(jobId).fencingToken;
       return (BigInt(generation) * 2n ** 48n + BigInt(counter)).toString();

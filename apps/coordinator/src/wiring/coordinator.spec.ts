@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
-import { callUnary, ClientPool, messagesOf } from '@synod/rpc';
+import { ClientPool, messagesOf } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { Roster } from '../members/roster.js';
 import { codeOf, quiet } from '../testing/basics.spec-support.js';
+import { callPatiently } from '../testing/calls.spec-support.js';
 import { Coordinator } from './coordinator.js';
 import { openDurable } from './durable.js';
 import type { Durable, DurableOptions } from './durable.js';
@@ -79,18 +80,18 @@ describe('a coordinator with a real data directory', () => {
   it('serves alone, and knows after a restart what it acknowledged before', async () => {
     const first = await coordinatorAt();
     const jobs = jobsAt(await first.start('127.0.0.1:0'));
-    const { jobId } = await callUnary(jobs, 'submitJob', { spec });
+    const { jobId } = await callPatiently(jobs, 'submitJob', { spec });
     await first.stop();
     const second = await coordinatorAt();
     const again = jobsAt(await second.start('127.0.0.1:0'));
-    const { job } = await callUnary(again, 'getJob', { jobId });
+    const { job } = await callPatiently(again, 'getJob', { jobId });
     expect(job).toMatchObject({ jobId, state: 'JOB_STATE_READY' });
   });
 
   it('a restart begins at the image that the stop wrote, and keeps the log behind it for others', async () => {
     const first = await coordinatorAt();
     const jobs = jobsAt(await first.start('127.0.0.1:0'));
-    const ids = await Promise.all([1, 2, 3].map(async () => (await callUnary(jobs, 'submitJob', { spec })).jobId));
+    const ids = await Promise.all([1, 2, 3].map(async () => (await callPatiently(jobs, 'submitJob', { spec })).jobId));
     await first.stop();
     const lines: { message: string; fields: Readonly<Record<string, unknown>> }[] = [];
     const info = (fields: Readonly<Record<string, unknown>>, message: string) => lines.push({ message, fields });
@@ -100,9 +101,9 @@ describe('a coordinator with a real data directory', () => {
     const replayed = lines.find(({ message }) => message === 'log replayed');
     expect(loaded?.fields.slot).toBeGreaterThan(0);
     expect(replayed?.fields).toMatchObject({ imageSlot: loaded?.fields.slot, chosenThroughSlot: loaded?.fields.slot });
-    const { jobs: kept } = await callUnary(jobsAt(address), 'listJobs', { pageSize: 10 });
+    const { jobs: kept } = await callPatiently(jobsAt(address), 'listJobs', { pageSize: 10 });
     expect(kept.map(({ jobId }) => jobId).sort()).toEqual([...ids].sort());
-    const { member } = await callUnary(clusterAt(address), 'getMemberStatus', {});
+    const { member } = await callPatiently(clusterAt(address), 'getMemberStatus', {});
     expect(member).toMatchObject({ trimmedThroughSlot: '0', diskState: 'DISK_STATE_OK', needsSnapshot: false });
     expect(Number(member?.imageSlot)).toBeGreaterThan(0);
     expect(Number(member?.diskFreeBytes)).toBeGreaterThan(0);
@@ -111,10 +112,10 @@ describe('a coordinator with a real data directory', () => {
   it('one alone hands the lead to nobody, and knows no member by another name', async () => {
     const coordinator = await coordinatorAt();
     const address = await coordinator.start('127.0.0.1:0');
-    await callUnary(jobsAt(address), 'submitJob', { spec });
+    await callPatiently(jobsAt(address), 'submitJob', { spec });
     const reasons = await Promise.all(
       ['', 'c9', 'c1'].map((targetId) =>
-        callUnary(clusterAt(address), 'transferLeadership', { targetId }).then(({ outcome }) => outcome, codeOf),
+        callPatiently(clusterAt(address), 'transferLeadership', { targetId }).then(({ outcome }) => outcome, codeOf),
       ),
     );
     expect(reasons).toEqual(['TRANSFER_REFUSED', 'TRANSFER_REFUSED', 'TRANSFER_OUTCOME_ALREADY_LEADER']);
@@ -122,11 +123,11 @@ describe('a coordinator with a real data directory', () => {
 
   it('one that was removed sends its callers to others at once, though it still runs', async () => {
     const jobs = jobsAt(await (await coordinatorAt()).start('127.0.0.1:0'));
-    const { jobId } = await callUnary(jobs, 'submitJob', { spec });
+    const { jobId } = await callPatiently(jobs, 'submitJob', { spec });
     const other = { nodeId: 'c2', address: '127.0.0.1:2', storageId: 's2', votes: true };
     rosters.at(-1)?.learn({ version: 1, members: [other] });
-    expect(await callUnary(jobs, 'submitJob', { spec }).catch(codeOf)).toBe('SHUTTING_DOWN');
-    expect(await callUnary(jobs, 'getJob', { jobId }).catch(codeOf)).toBe('SHUTTING_DOWN');
+    expect(await callPatiently(jobs, 'submitJob', { spec }).catch(codeOf)).toBe('SHUTTING_DOWN');
+    expect(await callPatiently(jobs, 'getJob', { jobId }).catch(codeOf)).toBe('SHUTTING_DOWN');
   });
 
   it('state, history and backups are given to members of the cluster only', async () => {
@@ -134,7 +135,7 @@ describe('a coordinator with a real data directory', () => {
     const address = await coordinator.start('127.0.0.1:0');
     const pool = new ClientPool(services.PaxosService, SECURITY);
     pools.push(pool);
-    const { clusterId } = await callUnary(clusterAt(address), 'getMemberStatus', {});
+    const { clusterId } = await callPatiently(clusterAt(address), 'getMemberStatus', {});
     const ask = async (calls: AsyncIterable<unknown>) => {
       try {
         for await (const message of calls) return message;
@@ -157,7 +158,7 @@ describe('a coordinator with a real data directory', () => {
   it('stops under load, with streams open: every answer is given or refused, and the directory is free', async () => {
     const coordinator = await coordinatorAt();
     const jobs = jobsAt(await coordinator.start('127.0.0.1:0'));
-    await callUnary(jobs, 'submitJob', { spec });
+    await callPatiently(jobs, 'submitJob', { spec });
     const watch = jobs.watchEvents({});
     const standing = new Promise((resolve) => watch.once('data', resolve));
     const over = new Promise((resolve) => watch.once('status', resolve));
@@ -165,7 +166,7 @@ describe('a coordinator with a real data directory', () => {
     watch.on('data', () => undefined);
     await standing;
     const answers = Array.from({ length: 200 }, () =>
-      callUnary(jobs, 'submitJob', { spec }).then(
+      callPatiently(jobs, 'submitJob', { spec }).then(
         () => 'done',
         () => 'refused',
       ),
@@ -178,7 +179,7 @@ describe('a coordinator with a real data directory', () => {
     await over;
     const next = await coordinatorAt();
     const address = await next.start('127.0.0.1:0');
-    const { jobs: kept } = await callUnary(jobsAt(address), 'listJobs', { pageSize: 1_000 });
+    const { jobs: kept } = await callPatiently(jobsAt(address), 'listJobs', { pageSize: 1_000 });
     // What was acknowledged is there; what was refused in the middle of its way may be.
     expect(kept.length).toBeGreaterThanOrEqual(done + 1);
     expect(kept.length).toBeLessThanOrEqual(201);

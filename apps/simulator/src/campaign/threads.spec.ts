@@ -48,5 +48,5 @@ describe('threads', () => {
       'it waits for what never comes',
       undefined,
     ]);
-  }, 600_000);
+  });
 });

@@ -2,9 +2,6 @@ import { overridePlan } from '../world.js';
 import { BROKEN_PARTS } from './broken-parts.spec-support.js';
 import { schedulerWorld } from './world.js';
 
-// A run takes some seconds of a processor, and a busy machine gives little of one.
-jest.setTimeout(300_000);
-
 const world = schedulerWorld();
 
 describe('the simulated scheduler', () => {

@@ -11,4 +11,4 @@ it('a workflow of 200 steps, arrays and resources keep their rules under several
   expect(leaderChanges).toBeGreaterThanOrEqual(3);
   expect(events['stepMade']).toBeGreaterThan(100);
   expect(Object.keys(world.mustReach).filter((name) => events[name] === undefined)).toEqual([]);
-}, 300_000);
+});
