@@ -193,8 +193,11 @@ function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
 
   test('a newer incarnation takes over, and the owner of the older one is told', async () => {
     const [newer, older, watcher] = [open(), open(), open()];
-    const told = new Promise<DiscoveryError>((resolve) => {
-      void older.register(node({ incarnation: 1 }), resolve).then(() => newer.register(node({ incarnation: 2 })));
+    const told = new Promise<DiscoveryError>((resolve, reject) => {
+      older
+        .register(node({ incarnation: 1 }), resolve)
+        .then(() => newer.register(node({ incarnation: 2 })))
+        .catch(reject);
     });
     expect((await told).facts).toMatchObject({ code: 'incarnationOutdated', newest: 2 });
     const seen = await membership(watcher, 'incarnation 2 alone', ([first]) => first?.incarnation === 2);
