@@ -1,5 +1,5 @@
 // node tools/lint-cases.mjs: lints the cases of tools/lint-fixtures/ with the repository's own configuration and prints, as JSON, what was
-// reported for each: `{ failing: [{ name, rule, found, reported }], passing: [{ name, reported }] }`. Run by tools/src/lint.spec.ts, in a process
+// reported for each: `{ failing: [{ name, rule, found, reported }], passing: [{ name, reported }] }`. Run by tools/src/lint.full.spec.ts, in a process
 // of its own because jest can't load an ES module configuration.
 import { mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,8 +1,8 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SynodClient } from '@synod/client';
 import { appMain, AppProcess, freePorts, ROOT, runToEnd, until } from './index.js';
+import { createWorkDirectory } from './harness/work-directory.js';
 
 interface ClusterFile {
   readonly adminToken?: string;
@@ -19,7 +19,7 @@ describe('synod dev', () => {
   let basePort: number;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'synod-dev-'));
+    directory = createWorkDirectory('synod-dev-');
     // B is the registry; B+1 to B+3 are coordinators.
     basePort = await until('four ports in a row', async () => {
       const [port = 0] = await freePorts(1);
@@ -27,9 +27,7 @@ describe('synod dev', () => {
     });
   });
 
-  afterAll(() => {
-    rmSync(directory, { recursive: true, force: true });
-  });
+  afterAll(() => {});
 
   it('starts a cluster that serves, names its processes, survives its leader, and keeps its jobs over a restart', async () => {
     const data = join(directory, 'data');

@@ -1,27 +1,18 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from './harness/cluster.js';
 import { fileOf, SnippetRun, snippetsOf } from './harness/snippets.js';
 import { ROOT, until } from './index.js';
+import { createWorkDirectory } from './harness/work-directory.js';
 
-/** A Python with grpcio-tools; another one than `python3` of the PATH with SYNOD_TEST_PYTHON. */
-const PYTHON = process.env['SYNOD_TEST_PYTHON'] ?? 'python3';
 const PAGE = 'docs/clients.md';
 
-const hasGrpc = (() => {
-  try {
-    execFileSync(PYTHON, ['-c', 'import grpc, grpc_tools.protoc'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
-})();
-if (!hasGrpc)
-  process.stderr.write(
-    `the Python client of ${PAGE} was not run: ${PYTHON} has no grpcio-tools (set SYNOD_TEST_PYTHON to what node tools/python.mjs prints, or pip install grpcio grpcio-tools)\n`,
-  );
+const lookup = spawnSync(process.execPath, [join(ROOT, 'tools/python.mjs')], { encoding: 'utf8' });
+const hasGrpc = lookup.status === 0;
+/** The path of a Python with grpcio-tools. */
+const PYTHON = lookup.stdout.trim();
+if (!hasGrpc) process.stderr.write(`skipped: the Python client of ${PAGE}: ${lookup.stderr}`);
 
 const MOST_LINES = 150;
 
@@ -38,7 +29,7 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-    directory = mkdtempSync(join(tmpdir(), 'synod-python-'));
+    directory = createWorkDirectory('synod-python-');
     env = {
       ...process.env,
       SYNOD_ADDRESS: cluster.addresses.join(','),
@@ -51,7 +42,6 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
   afterAll(async () => {
     await run.close();
     await cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
   });
 
   it('made from the page alone, they do what it shows', async () => {

@@ -20,6 +20,7 @@ function findChromium() {
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/chromium.mjs')], {
     encoding: 'utf8',
   });
+  if (status !== 0 && process.env['CI'] === 'true') throw new Error(`CI needs Chromium: ${stderr}`);
   return { path: stdout.trim(), missing: status === 0 ? undefined : stderr.trim() };
 }
 

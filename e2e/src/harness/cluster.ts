@@ -8,7 +8,7 @@ import { LoopbackNetwork } from './network.js';
 import type { ClusterNetwork } from './network.js';
 import { AppProcess, appMain, runToEnd } from './processes.js';
 import type { Finished } from './processes.js';
-import { until } from './until.js';
+import { until, untilWithin } from './until.js';
 import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 export interface ClusterOptions {
@@ -232,7 +232,7 @@ export class LocalCluster {
 
   /** Waits until every member runs, serves and stands near the end of the log. */
   async allWell(limitMs = HANG_LIMIT_MS): Promise<void> {
-    await until(
+    await untilWithin(
       'all members well',
       async () => {
         const { leaderId, members, verdict } = await this.status();

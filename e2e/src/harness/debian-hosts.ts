@@ -1,13 +1,18 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { whenThisEnds } from './leftovers.js';
 import { NamespaceNetwork, namespacesMissing } from './namespaces.js';
 import { ROOT, runToEnd } from './processes.js';
+import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 const BOOT = join(ROOT, 'e2e/src/harness/debian-host/boot');
-const ENV = ['env', '-i', 'HOME=/run/home', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin'];
+/** The hosts' services run as daemons, so tools/test/reaper.cjs can find them only by these variables. */
+const REAPER_MARKERS = Object.keys(process.env)
+  .filter((name) => name.startsWith('TEST_RUN_'))
+  .map((name) => `${name}=1`);
+const ENV = ['env', '-i', 'HOME=/run/home', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin', ...REAPER_MARKERS];
 const LOG_TAIL_CHARS = 3_000;
 
 /** Why such hosts can't be had here; undefined when they can. */
@@ -29,7 +34,7 @@ function bootCommand(name: string, consul: string): string[] {
  */
 export class DebianHosts {
   /** `/run/shared` on each host. */
-  readonly shared = mkdtempSync(join(tmpdir(), 'synod-e2e-debian-'));
+  readonly shared = createWorkDirectory('synod-e2e-debian-');
   private readonly pids = new Map<string, string>();
   private readonly forget = whenThisEnds(() => this.remove());
 
@@ -102,7 +107,7 @@ export class DebianHosts {
 
   private remove(): void {
     for (const name of this.names) this.network.killAllOn(this.placeOf(name));
-    rmSync(this.shared, { recursive: true, force: true, maxRetries: 3 });
+    releaseWorkDirectory(this.shared);
   }
 
   private placeOf(name: string): string {

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createWriteStream, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SynodClient } from '@synod/client';
 import { whenThisEnds } from './leftovers.js';
 import { NamespaceNetwork } from './namespaces.js';
 import { CLIENTS, coordinatorIdsOf } from './network.js';
 import { appMain } from './processes.js';
+import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 /** A command on a host that goes on. */
 export interface Running {
@@ -27,7 +27,7 @@ const COORDINATOR = /coordinator(-1)?\/main\.cjs/;
  */
 export class Hosts {
   /** Where all commands are run. */
-  readonly directory = mkdtempSync(join(tmpdir(), 'synod-e2e-hosts-'));
+  readonly directory = createWorkDirectory('synod-e2e-hosts-');
   private readonly clients: SynodClient[] = [];
   private readonly addresses = new Map<string, string>();
   private readonly forget = whenThisEnds(() => this.remove());
@@ -106,7 +106,7 @@ export class Hosts {
 
   private remove(): void {
     for (const name of this.names) this.network.killAllOn(this.placeOf(name));
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 3 });
+    releaseWorkDirectory(this.directory);
   }
 
   private spawn(command: string, host?: string): Running & { readonly child: ChildProcess } {
@@ -118,8 +118,13 @@ export class Hosts {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let said = '';
-    child.stdout.on('data', (data: Buffer) => (said += data.toString()));
-    child.stderr.on('data', (data: Buffer) => (said += data.toString()));
+    const log = createWriteStream(join(this.directory, `${host ?? 'client'}.log`), { flags: 'a' });
+    log.write(`$ ${command}\n`);
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on('data', (data: Buffer) => (said += data.toString()));
+      stream.pipe(log, { end: false });
+    }
+    child.once('close', () => log.end());
     const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
     return { child, ended, said: () => said };
   }
