@@ -39,7 +39,12 @@ try {
 
 function manifest() {
   return {
-    ...{ name: '@synod/client', version, description, license, type: 'module', sideEffects: false },
+    name: '@synod/client',
+    version,
+    description,
+    license,
+    type: 'module',
+    sideEffects: false,
     engines: { node: engines.node ?? readJson(join(ROOT, 'package.json')).engines.node },
     main: './index.cjs',
     types: './index.d.ts',
@@ -99,9 +104,15 @@ function bundleTypes() {
   writeJson(emitConfig, {
     extends: join(ROOT, 'tsconfig.base.json'),
     compilerOptions: {
-      ...{ types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')], skipLibCheck: true },
-      ...{ stripInternal: true, composite: false, incremental: false, declarationMap: false },
-      ...{ outDir: emitted, rootDir: join(ROOT, 'libs') },
+      types: ['node'],
+      typeRoots: [join(ROOT, 'node_modules/@types')],
+      skipLibCheck: true,
+      stripInternal: true,
+      composite: false,
+      incremental: false,
+      declarationMap: false,
+      outDir: emitted,
+      rootDir: join(ROOT, 'libs'),
     },
     files: ['client/src/testing.ts', 'client/src/index.ts', 'base/src/index.ts', 'rpc/src/index.ts'].map((file) =>
       join(ROOT, 'libs', file),
@@ -114,8 +125,13 @@ function bundleTypes() {
   writeJson(rollConfig, {
     compilerOptions: {
       // Nothing is checked here, and the generator walks every declaration that it finds: those of Node and gRPC would take it a minute.
-      ...{ types: [], lib: ['es2023'], skipLibCheck: true },
-      ...{ target: 'es2023', module: 'nodenext', moduleResolution: 'nodenext', strict: true },
+      types: [],
+      lib: ['es2023'],
+      skipLibCheck: true,
+      target: 'es2023',
+      module: 'nodenext',
+      moduleResolution: 'nodenext',
+      strict: true,
       // Nothing of the wire or of gRPC is part of the API: they are empty here, and whatever names them is found below.
       paths: {
         '@synod/base': [declared('base')],
@@ -130,7 +146,12 @@ function bundleTypes() {
   const flags = ['--no-check', '--silent', '--no-banner', '--export-referenced-types=false'];
   node(
     'dts-bundle-generator/dist/bin/dts-bundle-generator.js',
-    ...['--project', rollConfig, ...flags, '--out-file', out, declared('client')],
+    '--project',
+    rollConfig,
+    ...flags,
+    '--out-file',
+    out,
+    declared('client'),
   );
   const text = readFileSync(out, 'utf8');
   const leaks = text.match(/^import .*|\bWire[A-Z]\w*|@grpc|\bCalls\b(?= *[,;:)])/gm);

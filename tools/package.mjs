@@ -68,15 +68,16 @@ function layCommandLine() {
   chmodSync(join(target, 'main.cjs'), 0o755);
   copyFileSync(join(ROOT, 'apps/cli/README.md'), join(target, 'README.md'));
   const manifest = {
-    ...{
-      name: 'synod',
-      version,
-      license,
-      description: description || readJson(join(ROOT, 'package.json')).description,
-    },
-    ...{ type: 'commonjs', bin: { synod: 'main.cjs' }, engines: readJson(join(ROOT, 'package.json')).engines },
+    name: 'synod',
+    version,
+    license,
+    description: description || readJson(join(ROOT, 'package.json')).description,
+    type: 'commonjs',
+    bin: { synod: 'main.cjs' },
+    engines: readJson(join(ROOT, 'package.json')).engines,
     // The native library inside is of this machine: elsewhere npm refuses, rather than the coordinator at its start.
-    ...{ os: [process.platform], cpu: [process.arch] },
+    os: [process.platform],
+    cpu: [process.arch],
   };
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 }

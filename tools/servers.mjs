@@ -31,8 +31,13 @@ const SERVERS = {
   memcached: { packages: ['memcached'], command: (tree) => `"${tree}/usr/bin/memcached"`, test: ['-V'] },
   zookeeper: {
     packages: [
-      ...['libzookeeper-java', 'libnetty-java', 'libslf4j-java', 'libsnappy-java', 'libcommons-cli-java'],
-      ...['libdropwizard-metrics-java', 'liblog4j1.2-java'],
+      'libzookeeper-java',
+      'libnetty-java',
+      'libslf4j-java',
+      'libsnappy-java',
+      'libcommons-cli-java',
+      'libdropwizard-metrics-java',
+      'liblog4j1.2-java',
     ],
     command: (tree) => {
       const jars = [

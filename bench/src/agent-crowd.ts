@@ -24,8 +24,11 @@ async function main(): Promise<void> {
   const agents = workerIds.map(
     (workerId, number) =>
       new ThinAgent({
-        ...{ addresses: addresses.split(','), number, workerId },
-        ...{ capacity: Number(capacity), lostAfterMs: Number(lostAfterMs) },
+        addresses: addresses.split(','),
+        number,
+        workerId,
+        capacity: Number(capacity),
+        lostAfterMs: Number(lostAfterMs),
       }),
   );
   beatInTurns(agents);

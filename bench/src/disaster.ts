@@ -25,7 +25,9 @@ const NEEDED_BYTES = 4 * 2 ** 30;
 /** What a bad day costs where many jobs wait: a backup, a member that is replaced, a cluster restored from the backup. */
 export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({
-    ...{ coordinators: 3, joining: 2, agents: 0 },
+    coordinators: 3,
+    joining: 2,
+    agents: 0,
     // The new member would have a host of its own: here it gets the processor time that the others leave (SCHED_IDLE).
     coordinatorWrapper: (id) => (id === NEW_MEMBER ? ['chrt', '--idle', '0'] : []),
   });

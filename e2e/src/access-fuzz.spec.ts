@@ -12,7 +12,8 @@ const AT_ONCE = 32;
 /** Some bytes flipped, cut, inserted or repeated, as `dice` say. */
 function mutated(bytes: Buffer, dice: Buffer): Buffer {
   const at = dice.readUInt16LE(1) % (bytes.length + 1);
-  const [head, tail] = [bytes.subarray(0, at), bytes.subarray(at)];
+  const head = bytes.subarray(0, at);
+  const tail = bytes.subarray(at);
   const ways = [
     [head, Buffer.of((tail[0] ?? 0) ^ (1 << (dice.readUInt8(3) % 8))), tail.subarray(1)],
     [head.subarray(0, -1)],
@@ -33,10 +34,8 @@ describe('mutated messages at every method and route', () => {
       const { cluster, ann, entrances, stop } = await closedCluster();
       try {
         const { access } = cluster.client;
-        const [revoked, reader] = [
-          await access.createToken({ role: 'admin' }),
-          await access.createToken({ role: 'reader', queues: ['red'] }),
-        ];
+        const revoked = await access.createToken({ role: 'admin' });
+        const reader = await access.createToken({ role: 'reader', queues: ['red'] });
         await access.revokeToken(revoked.id);
         const state = async () => ({
           jobs: (await cluster.status()).jobsByState,
@@ -46,7 +45,9 @@ describe('mutated messages at every method and route', () => {
           queues: (await cluster.client.queues.list()).map((queue) => ({ ...queue, oldestReadyMs: 0 })),
         });
         const before = await state();
-        const [wrong, memory, statuses] = [[] as string[], [] as unknown[], {} as Record<string, number>];
+        const wrong = [] as string[];
+        const memory = [] as unknown[];
+        const statuses = {} as Record<string, number>;
         const send = async (number: number): Promise<void> => {
           const dice = createHash('sha256').update(String(number)).digest();
           const entrance = entrances[number % entrances.length] as Entrance;

@@ -45,7 +45,9 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
   /** Calls them all. Each refusal has the status that goes with its reason, and comes to stand in the coordinator's file. */
   async function tryAll(caller: RawCaller, secret = '') {
     const before = closed.refusals().length;
-    const [passed, refused, said] = [new Set<string>(), [] as { method: string; reason: string }[], [] as string[]];
+    const passed = new Set<string>();
+    const refused = [] as { method: string; reason: string }[];
+    const said = [] as string[];
     for (const entrance of closed.entrances) {
       const { status, reason, text } = await knock(caller, entrance, secret);
       said.push(text);
@@ -69,7 +71,8 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it('is closed without a token, and to one that is unknown, revoked or expired', async () => {
     const { ann, cluster } = closed;
-    const [revoked, expired] = [await token({ role: 'admin' }), await token({ role: 'admin', ttlMs: 1_000 })];
+    const revoked = await token({ role: 'admin' });
+    const expired = await token({ role: 'admin', ttlMs: 1_000 });
     await cluster.client.access.revokeToken(revoked.id);
     expect(await tryAll(ann)).toMatchObject({ ...only([], 'TOKEN_MISSING', 'WRONG_ROLE'), leaks: false });
     expect(await tryAll(ann, `${cluster.token}x`)).toMatchObject({ ...only([], 'TOKEN_INVALID'), leaks: false });

@@ -52,7 +52,8 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
       workers: { workerId: string; change: string; shareAfter: number }[];
     };
     expect(leaving.workers.find(({ workerId }) => workerId === shown.owner)).toMatchObject({
-      ...{ change: 'leaves', shareAfter: 0 },
+      change: 'leaves',
+      shareAfter: 0,
     });
     const unknown = await cluster.cli(['placement', 'simulate', '--remove', 'nobody']);
     expect(unknown.status).not.toBe(0);

@@ -107,7 +107,9 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
   it('jobs: the filter stands in the address, and a bulk action touches only what its preview counted', async () => {
     const submit = async (queue: string) =>
       (await cluster.client.submit({ queue, handler: { handler: 'invoice' } })).jobId;
-    const [first, second, other] = [await submit('bulk'), await submit('bulk'), await submit('other')];
+    const first = await submit('bulk');
+    const second = await submit('bulk');
+    const other = await submit('other');
     await follow(page, 'Jobs');
     await press(page, 'Filters');
     await fill(page, { Queue: 'bulk' });

@@ -14,8 +14,12 @@ const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
 /** Has much that no form shows, and values that YAML would read as something else. */
 const ELABORATE: JobSpec = {
   exec: {
-    ...{ command: 'report', args: ['two words', '007', ''], cwd: '/tmp', stdin: Buffer.of(0xff, 0, 1) },
-    ...{ env: { EMPTY: '', NO: 'false', KEY: 'kept-from-readers', waitMs: '0' }, secretEnv: ['KEY'] },
+    command: 'report',
+    args: ['two words', '007', ''],
+    cwd: '/tmp',
+    stdin: Buffer.of(0xff, 0, 1),
+    env: { EMPTY: '', NO: 'false', KEY: 'kept-from-readers', waitMs: '0' },
+    secretEnv: ['KEY'],
     limits: {
       umask: 0o27,
       memoryMaxBytes: 2 ** 28,
@@ -23,7 +27,10 @@ const ELABORATE: JobSpec = {
       ulimits: [{ name: 'core', soft: 0, hard: -1 }],
     },
   },
-  ...{ labels: { note: 'a: #b' }, priority: -3, killGraceMs: 0, startToCloseTimeoutMs: 90_000 },
+  labels: { note: 'a: #b' },
+  priority: -3,
+  killGraceMs: 0,
+  startToCloseTimeoutMs: 90_000,
   retry: { maxAttempts: 4, jitterPercent: 0, notRetriedExitCodes: [2] },
   onFailure: {
     http: {

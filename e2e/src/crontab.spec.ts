@@ -121,8 +121,12 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     const jobId = await run('box-1.crontab.id');
     const report = (await file('report')).split('\n');
     expect(report).toEqual([
-      ...[USER, HOME, `${HOME}|${USER}|/bin/bash|two  spaces|/bin/bash|bash|100%`],
-      ...['first', 'half: 50%', ''],
+      USER,
+      HOME,
+      `${HOME}|${USER}|/bin/bash|two  spaces|/bin/bash|bash|100%`,
+      'first',
+      'half: 50%',
+      '',
     ]);
     const job = await cluster.client.get(jobId);
     expect([job.state, job.attempts.map(({ workerId }) => workerId)]).toEqual(['succeeded', ['w2']]);
@@ -152,7 +156,9 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     );
     const { spec } = await cluster.client.schedules.get('debian.run-parts-cron.weekly');
     expect(spec).toMatchObject({
-      ...{ timing: { cron: '47 6 * * 7', timeZone: 'UTC' }, overlap: 'allowAll', catchUp: 'none' },
+      timing: { cron: '47 6 * * 7', timeZone: 'UTC' },
+      overlap: 'allowAll',
+      catchUp: 'none',
       job: { exec: { user: 'root', env: { PATH: '/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin' } } },
     });
   });

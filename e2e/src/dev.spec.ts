@@ -35,7 +35,12 @@ describe('synod dev', () => {
     await first.line('ready');
     const { processes } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
     expect(processes.map(({ role }) => role).sort()).toEqual([
-      ...['coordinator', 'coordinator', 'coordinator', 'registry', 'worker-agent', 'worker-agent'],
+      'coordinator',
+      'coordinator',
+      'coordinator',
+      'registry',
+      'worker-agent',
+      'worker-agent',
     ]);
     const addresses = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`);
     const client = new SynodClient({ addresses });

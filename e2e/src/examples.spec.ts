@@ -37,7 +37,8 @@ describe('job files (3 coordinators, 2 agents)', () => {
     const jobIds = await submit('priorities.yaml');
     const explained = await cluster.cli(['job', 'explain', jobIds[0] ?? '', '--output', 'json']);
     expect(JSON.parse(explained.stdout)).toMatchObject({
-      ...{ state: 'ready', jobsBefore: 1 },
+      state: 'ready',
+      jobsBefore: 1,
       hindrances: [{ code: 'ahead' }, { code: 'queuePaused', remedy: 'synod queue resume priorities' }],
     });
     await cluster.cli(['queue', 'resume', 'priorities']);

@@ -34,8 +34,18 @@ const hasStrace = (() => {
       agents: 0,
       coordinatorWrapper: (id, directory) => [
         // -D: the tracer stays behind, so that the coordinator is our child and gets our signals.
-        ...['strace', '-D', '-ff', '-y', '-ttt', '-T', '-s', '16384', '-o', join(directory, `trace-${id}`)],
-        ...['-e', 'trace=fdatasync,pwrite64,pwritev,write,writev'],
+        'strace',
+        '-D',
+        '-ff',
+        '-y',
+        '-ttt',
+        '-T',
+        '-s',
+        '16384',
+        '-o',
+        join(directory, `trace-${id}`),
+        '-e',
+        'trace=fdatasync,pwrite64,pwritev,write,writev',
       ],
     });
   });

@@ -20,7 +20,9 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
 
   const post = async (base: string, path: string, body: object, headers: Record<string, string> = {}) =>
     fetch(`${base}${path}`, {
-      ...{ method: 'POST', body: JSON.stringify(body), headers: { 'content-type': 'application/json', ...headers } },
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json', ...headers },
     });
 
   /** As a client would: the next coordinator, until one takes it; the key makes it one job. */

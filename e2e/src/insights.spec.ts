@@ -53,7 +53,8 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     ).toContain('0 jobs cancelled');
     expect(await post('/v1/jobs:cancel', {})).toMatchObject({ status: 400 });
     expect(await get('/v1/jobs:count?groupBy=state&text=render-BULK&since=1h')).toEqual({
-      ...{ total: '2503', partial: false },
+      total: '2503',
+      partial: false,
       groups: [
         { key: 'cancelled', count: '2499' },
         { key: 'ready', count: '4' },
@@ -84,8 +85,11 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     const { jobId } = await run('seq -w 1 300000; echo oh dear >&2');
     const texts = async (query: object) => (await cluster.client.lines(jobId, query)).lines.map(({ text }) => text);
     expect(await cluster.client.lines(jobId, { tail: 2, stream: 'stdout' })).toMatchObject({
-      ...{ lines: [{ text: '299999' }, { text: '300000' }], ended: true, more: true },
-      ...{ stdout: { sizeBytes: 2_100_000, from: 2_099_986 }, stderr: { sizeBytes: 8 } },
+      lines: [{ text: '299999' }, { text: '300000' }],
+      ended: true,
+      more: true,
+      stdout: { sizeBytes: 2_100_000, from: 2_099_986 },
+      stderr: { sizeBytes: 8 },
     });
     expect(await texts({ stream: 'stdout', stdoutPosition: 700_003, limit: 2 })).toEqual(['100002', '100003']);
     expect(await texts({ search: 'DEAR' })).toEqual(['oh dear']);
@@ -156,7 +160,8 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
   });
 
   it('a job is a trace below that of its submitter', async () => {
-    const [traceId, parentSpanId] = ['ab'.repeat(16), 'cd'.repeat(8)];
+    const traceId = 'ab'.repeat(16);
+    const parentSpanId = 'cd'.repeat(8);
     const { submittedAtMs } = await run('exit 2', { labels: { traceparent: `00-${traceId}-${parentSpanId}-01` } });
     const sent = JSON.parse((await collector.first('/v1/traces', traceId)).body) as {
       resourceSpans: [{ scopeSpans: [{ spans: Record<string, unknown>[] }] }];

@@ -11,7 +11,8 @@ describe('cluster (3 coordinators) that keeps logs', () => {
 
   beforeEach(async () => {
     cluster = await LocalCluster.start({
-      ...{ coordinators: 3, agents: 1 },
+      coordinators: 3,
+      agents: 1,
       coordinatorArgs: ['--keep-logs-mib', '64', '--log-level', 'debug'],
     });
   });

@@ -9,8 +9,15 @@ const JOBS_BETWEEN_CHANGES = 40;
 /** A client skips its turn while this many submissions are unanswered, so a busy machine gets no more than it can answer. */
 const MAX_UNANSWERED = 8;
 const POLICIES: Record<PlacementPolicy, true> = {
-  ...{ random: true, roundRobin: true, weightedRoundRobin: true, leastLoaded: true, powerOfChoices: true },
-  ...{ consistentHash: true, boundedHash: true, binPack: true, spread: true },
+  random: true,
+  roundRobin: true,
+  weightedRoundRobin: true,
+  leastLoaded: true,
+  powerOfChoices: true,
+  consistentHash: true,
+  boundedHash: true,
+  binPack: true,
+  spread: true,
 };
 
 /** What jobs wrote when they began: a line for each attempt. */

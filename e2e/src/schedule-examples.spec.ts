@@ -8,7 +8,13 @@ import { withEndlessGrace } from './harness/examples.js';
 const EXAMPLES = join(__dirname, '..', '..', 'examples', 'schedules');
 /** The examples that this file submits; a new one has to be looked at here. */
 const FILES = [
-  ...['catch-up.yaml', 'cron.yaml', 'dst.yaml', 'intervals.yaml', 'on-failure.yaml', 'overlap.yaml', 'paused.yaml'],
+  'catch-up.yaml',
+  'cron.yaml',
+  'dst.yaml',
+  'intervals.yaml',
+  'on-failure.yaml',
+  'overlap.yaml',
+  'paused.yaml',
 ];
 const SECOND = 1_000;
 /** What is decided later than this is late. */
@@ -69,7 +75,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
 
   it('dst.yaml: a night without half past two, and one with two of them, by each rule', async () => {
     await submit('dst.yaml');
-    const [march, october] = [Date.UTC(2025, 2, 30), Date.UTC(2025, 9, 26)];
+    const march = Date.UTC(2025, 2, 30);
+    const october = Date.UTC(2025, 9, 26);
     const hour = 3_600_000;
     const expected = {
       'dst-cron': [march + hour, october + hour / 2],

@@ -58,7 +58,8 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       expect(await runToEnd(process.execPath, [appMain('cli'), 'tls', ...words])).toMatchObject({ status: 0 });
     };
     const makeAll = async (name: string): Promise<string> => {
-      const [ca, out] = [join(folder, `${name}-ca`), join(folder, name)];
+      const ca = join(folder, `${name}-ca`);
+      const out = join(folder, name);
       await tls('init', '--out', ca);
       const issue = ['issue', '--ca', ca, '--out', out];
       for (const id of IDS) await tls(...issue, '--role', 'coordinator', '--name', id, '--host', '127.0.0.1');
@@ -66,11 +67,15 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       await tls(...issue, '--role', 'client', '--name', 'ann');
       return out;
     };
-    const [first, second] = [await makeAll('first'), await makeAll('second')];
+    const first = await makeAll('first');
+    const second = await makeAll('second');
     const inUse = join(folder, 'first');
     const security = files('ann', inUse);
     const running = (cluster = await LocalCluster.start({
-      ...{ coordinators: 3, agents: 1, security, needsTokens: true },
+      coordinators: 3,
+      agents: 1,
+      security,
+      needsTokens: true,
       argsOf: (id) => {
         const { tlsCertFile, tlsKeyFile, tlsCaFile } = files(id, inUse);
         return ['--tls-cert', tlsCertFile, '--tls-key', tlsKeyFile, '--tls-ca', tlsCaFile];

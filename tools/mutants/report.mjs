@@ -6,10 +6,8 @@ export const LEAST_SIMULATOR_KILLS = 15;
 
 /** Adds everything up. `trials` are `{ mutant, verdict, killer?, seeds?, seconds }` or `{ mutant, verdict: 'error', message, seconds }`. */
 export function summarise(trials, { whole, seeds }) {
-  const [controls, mutants] = [
-    trials.filter(({ mutant }) => mutant.control),
-    trials.filter(({ mutant }) => !mutant.control),
-  ];
+  const controls = trials.filter(({ mutant }) => mutant.control);
+  const mutants = trials.filter(({ mutant }) => !mutant.control);
   const killed = mutants.filter(({ verdict }) => verdict === 'killed');
   const bySimulator = killed.filter(({ killer }) => killer.place.startsWith('simulator'));
   const problems = [

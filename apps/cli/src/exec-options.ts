@@ -49,9 +49,18 @@ export function execFields(
 }
 
 const EXEC_FLAGS = {
-  ...{ env: '--env', cwd: '--cwd', user: '--user', stdin: '--stdin' },
-  ...{ umask: '--umask', ulimit: '--ulimit', memory: '--memory', cpus: '--cpus', pids: '--pids' },
-  ...{ limitsPolicy: '--limits-policy', secretEnv: '--secret-env', secretStdin: '--secret-stdin' },
+  env: '--env',
+  cwd: '--cwd',
+  user: '--user',
+  stdin: '--stdin',
+  umask: '--umask',
+  ulimit: '--ulimit',
+  memory: '--memory',
+  cpus: '--cpus',
+  pids: '--pids',
+  limitsPolicy: '--limits-policy',
+  secretEnv: '--secret-env',
+  secretStdin: '--secret-stdin',
 } as const;
 
 /** Refuses flags that say something of a process, when `what` is none: they would be ignored in silence. */

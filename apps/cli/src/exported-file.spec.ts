@@ -6,17 +6,43 @@ import { parseJobFile } from './job-file.js';
 import { toJson, toYaml } from './output/json.js';
 
 const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => ({
-  ...{ queue: 'mail', settings, paused: false, pauseReason: '', revision: 1, waiting: 0, ready: 0, running: 0 },
-  ...{ deadLetters: 0, waitingForKey: 0, tokens: undefined, nextTokenMs: undefined, oldestReadyMs: undefined, ...more },
+  queue: 'mail',
+  settings,
+  paused: false,
+  pauseReason: '',
+  revision: 1,
+  waiting: 0,
+  ready: 0,
+  running: 0,
+  deadLetters: 0,
+  waitingForKey: 0,
+  tokens: undefined,
+  nextTokenMs: undefined,
+  oldestReadyMs: undefined,
+  ...more,
 });
 
 const scheduleOf = (spec: Partial<ScheduleSpec>, more: Partial<Schedule> = {}): Schedule => ({
-  ...{ scheduleId: 'nightly', revision: 1, paused: false, pauseReason: '', createdAtMs: 1, changedAtMs: 1 },
-  ...{ principal: '', submitter: '', file: '' },
-  ...{ decidedThroughMs: 1, nextNominalMs: undefined, ledger: [], activeJobIds: [], waitingJobIds: [] },
+  scheduleId: 'nightly',
+  revision: 1,
+  paused: false,
+  pauseReason: '',
+  createdAtMs: 1,
+  changedAtMs: 1,
+  principal: '',
+  submitter: '',
+  file: '',
+  decidedThroughMs: 1,
+  nextNominalMs: undefined,
+  ledger: [],
+  activeJobIds: [],
+  waitingJobIds: [],
   counts: { fired: 0, caughtUp: 0, skipped: 0, missed: 0 },
   spec: {
-    ...{ timing: { everyMs: 60_000 }, overlap: 'skip', catchUp: 'latest', job: { exec: { command: 'true' } } },
+    timing: { everyMs: 60_000 },
+    overlap: 'skip',
+    catchUp: 'latest',
+    job: { exec: { command: 'true' } },
     ...spec,
   },
   ...more,
@@ -32,59 +58,99 @@ const shownBack = (job: JobSpec, show: (value: unknown) => string) =>
 
 /** Something in each field. */
 const LIMITS = {
-  ...{ umask: 0o27, memoryMaxBytes: 3 * 2 ** 20, cpuMaxPercent: 150, pidsMax: 9, policy: 'prefer' as const },
+  umask: 0o27,
+  memoryMaxBytes: 3 * 2 ** 20,
+  cpuMaxPercent: 150,
+  pidsMax: 9,
+  policy: 'prefer' as const,
   ulimits: [
     { name: 'core', soft: 0, hard: -1 },
     { name: 'nofile', soft: 1_024, hard: 1_024 },
   ],
 };
 const EXEC = {
-  ...{ command: 'tar', args: ['-c'], env: { A: '1' }, cwd: '/tmp', stdin: Buffer.from('in'), user: 'me' },
-  ...{ limits: LIMITS, secrets: { B: 'file' }, secretEnv: ['A'], secretStdin: true },
+  command: 'tar',
+  args: ['-c'],
+  env: { A: '1' },
+  cwd: '/tmp',
+  stdin: Buffer.from('in'),
+  user: 'me',
+  limits: LIMITS,
+  secrets: { B: 'file' },
+  secretEnv: ['A'],
+  secretStdin: true,
 };
 const HTTP = {
-  ...{ url: 'http://h/', method: 'POST', headers: { accept: 'text/plain' }, body: Buffer.from('{}') },
-  ...{ secrets: { authorization: 'file' }, secretHeaders: ['accept'], secretBody: true },
-  ...{
-    expectedStatuses: [
-      { from: 200, to: 299 },
-      { from: 404, to: 404 },
-    ],
-    requestTimeoutMs: 1_500,
-    maxRedirects: 3,
-  },
+  url: 'http://h/',
+  method: 'POST',
+  headers: { accept: 'text/plain' },
+  body: Buffer.from('{}'),
+  secrets: { authorization: 'file' },
+  secretHeaders: ['accept'],
+  secretBody: true,
+  expectedStatuses: [
+    { from: 200, to: 299 },
+    { from: 404, to: 404 },
+  ],
+  requestTimeoutMs: 1_500,
+  maxRedirects: 3,
 };
 const RETRY = {
-  ...{ maxAttempts: 4, backoff: 'linear' as const, initialMs: 0, maxMs: 90_000, jitterPercent: 0 },
-  ...{ notRetriedExitCodes: [2, -1], notRetriedErrors: ['timedOut'] },
+  maxAttempts: 4,
+  backoff: 'linear' as const,
+  initialMs: 0,
+  maxMs: 90_000,
+  jitterPercent: 0,
+  notRetriedExitCodes: [2, -1],
+  notRetriedErrors: ['timedOut'],
 };
 const PLACEMENT = { choices: 3, loadFactorPercent: 150, spreadLabel: 'zone' };
 const OPTIONS = {
-  ...{ queue: 'mail', labels: { a: 'b' }, workerLabels: { zone: '1' }, placement: 'spread', placementKey: 'k' },
-  ...{ placementOptions: PLACEMENT, mode: 'atMostOnce', lostAfterMs: 5_000, startToCloseTimeoutMs: 3_600_000 },
-  ...{ killGraceMs: 0, maxLostAttempts: 2, priority: -5, delayMs: 86_400_000, runAtMs: 1_800_000_000_123 },
-  ...{ expiresAtMs: 300_000_000_000_000, scheduleToStartTimeoutMs: 61_000, retry: RETRY, limitKey: 'customer' },
+  queue: 'mail',
+  labels: { a: 'b' },
+  workerLabels: { zone: '1' },
+  placement: 'spread',
+  placementKey: 'k',
+  placementOptions: PLACEMENT,
+  mode: 'atMostOnce',
+  lostAfterMs: 5_000,
+  startToCloseTimeoutMs: 3_600_000,
+  killGraceMs: 0,
+  maxLostAttempts: 2,
+  priority: -5,
+  delayMs: 86_400_000,
+  runAtMs: 1_800_000_000_123,
+  expiresAtMs: 300_000_000_000_000,
+  scheduleToStartTimeoutMs: 61_000,
+  retry: RETRY,
+  limitKey: 'customer',
   onFailure: { exec: { command: 'mail', args: [] } },
-  ...{ array: { size: 9, maxRunning: 2, maxFailed: 1 }, broadcast: true, waitForWorker: true },
-  ...{ resources: { cpu: 0.5, memory: 2 ** 30 }, constraints: ['os != windows'] },
+  array: { size: 9, maxRunning: 2, maxFailed: 1 },
+  broadcast: true,
+  waitForWorker: true,
+  resources: { cpu: 0.5, memory: 2 ** 30 },
+  constraints: ['os != windows'],
 } satisfies JobOptions;
 const STEPS = [
   { name: 'a', job: { exec: EXEC, queue: 'default' }, items: ['007', '{"n":1}'] },
   { name: 'b', job: { http: HTTP }, needs: { a: 'finished' }, when: 'a.length > 0', forEach: 'a' },
 ] as const;
 const SETTINGS = {
-  ...{ maxRunning: 4, maxRunningPerKey: 1, rate: { tokens: 10, perMs: 1_500, burst: 20 }, lostAfterMs: 30_000 },
-  ...{ placement: 'powerOfChoices' as const, placementOptions: PLACEMENT },
+  maxRunning: 4,
+  maxRunningPerKey: 1,
+  rate: { tokens: 10, perMs: 1_500, burst: 20 },
+  lostAfterMs: 30_000,
+  placement: 'powerOfChoices' as const,
+  placementOptions: PLACEMENT,
 };
 const RULES = {
-  ...{
-    overlap: 'allowAll' as const,
-    catchUp: 'window' as const,
-    catchUpWindowMs: 3_600_000,
-    lateMs: 7_200_000,
-    jitterMs: 5_000,
-  },
-  ...{ startAtMs: 1_800_000_000_000, endAtMs: 1_900_000_000_000 },
+  overlap: 'allowAll' as const,
+  catchUp: 'window' as const,
+  catchUpWindowMs: 3_600_000,
+  lateMs: 7_200_000,
+  jitterMs: 5_000,
+  startAtMs: 1_800_000_000_000,
+  endAtMs: 1_900_000_000_000,
 };
 
 describe('an exported file', () => {
@@ -172,7 +238,10 @@ describe('an exported file', () => {
   ])('may be a schedule that was shown, with times in the form of %s', (_what, timing) => {
     const shown = scheduleOf({ ...RULES, timing: timing as never }, { paused: true, pauseReason: 'moves' });
     const again = {
-      ...{ place, scheduleId: 'nightly', paused: true, pauseReason: 'moves' },
+      place,
+      scheduleId: 'nightly',
+      paused: true,
+      pauseReason: 'moves',
       spec: { ...RULES, cron: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'once', job: shown.spec.job },
     };
     expect(parseJobFile(toYaml(shown), 'it')).toMatchObject({ schedules: [again], jobs: [] });
@@ -182,7 +251,10 @@ describe('an exported file', () => {
       job: { placementKey: '', delayMs: '0', exec: { command: 'a', args: [''], env: { A: '' }, cwd: '' } } as never,
     });
     expect(parseJobFile(toJson(other), 'it').schedules[0]?.spec).toEqual({
-      ...{ everyMs: 90_000, offsetMs: 0, overlap: 'skip', catchUp: 'latest' },
+      everyMs: 90_000,
+      offsetMs: 0,
+      overlap: 'skip',
+      catchUp: 'latest',
       job: { delayMs: 0, exec: { command: 'a', args: [''], env: { A: '' } } },
     });
   });

@@ -43,7 +43,13 @@ const QUEUE: WireQueueInput = {
   settings: { maxRunning: 4, rate: { tokens: 10, perMs: 1_000, burst: 10 } },
   paused: true,
   pauseReason: 'server moves',
-  ...{ revision: 3, waiting: 1, ready: 7, running: 4, deadLetters: 2, waitingForKey: 3, tokens: 0 },
+  revision: 3,
+  waiting: 1,
+  ready: 7,
+  running: 4,
+  deadLetters: 2,
+  waitingForKey: 3,
+  tokens: 0,
   nextTokenMs: 1_700_000_000_000,
 };
 
@@ -184,9 +190,15 @@ export class FakeCluster {
     });
     server.addService(services.NotificationService, fakeNotifications([]));
     server.addService(services.ScheduleService, {
-      ...{ setSchedule: unimplemented, getSchedule: unimplemented, deleteSchedule: unimplemented },
-      ...{ pauseSchedule: unimplemented, resumeSchedule: unimplemented, triggerSchedule: unimplemented },
-      ...{ backfillSchedule: unimplemented, previewSchedule: unimplemented, getCalendar: unimplemented },
+      setSchedule: unimplemented,
+      getSchedule: unimplemented,
+      deleteSchedule: unimplemented,
+      pauseSchedule: unimplemented,
+      resumeSchedule: unimplemented,
+      triggerSchedule: unimplemented,
+      backfillSchedule: unimplemented,
+      previewSchedule: unimplemented,
+      getCalendar: unimplemented,
       listSchedules: unary(async () => ({ schedules: this.schedules })),
     });
     server.addService(services.AccessService, FAKE_ACCESS);
@@ -337,7 +349,8 @@ export function output(stream: 'STDOUT' | 'STDERR', position: number, data: stri
 }
 
 const SHOWN: WireShowPlacementResponseInput = {
-  ...{ owner: 'w1', chosen: 'w2' },
+  owner: 'w1',
+  chosen: 'w2',
   preferred: [
     { workerId: 'w1', verdict: 'PLACEMENT_VERDICT_FULL', weight: 0.5, activeAttempts: 4, capacity: 4 },
     { workerId: 'w2', verdict: 'PLACEMENT_VERDICT_FREE', weight: 0.5, activeAttempts: 0, capacity: 4 },
@@ -345,12 +358,26 @@ const SHOWN: WireShowPlacementResponseInput = {
 };
 
 const SIMULATED: WireSimulatePlacementResponseInput = {
-  ...{ keys: 2, movedKeys: 1, moves: [{ key: 'customer-1', from: 'w1', to: 'w2' }] },
-  ...{ movedShare: 0.26, leastShare: 0.25, jobs: 3, placedBefore: 3, placedAfter: 3, movedJobs: 3, attemptsLeaving: 1 },
+  keys: 2,
+  movedKeys: 1,
+  moves: [{ key: 'customer-1', from: 'w1', to: 'w2' }],
+  movedShare: 0.26,
+  leastShare: 0.25,
+  jobs: 3,
+  placedBefore: 3,
+  placedAfter: 3,
+  movedJobs: 3,
+  attemptsLeaving: 1,
   workers: [
     {
-      ...{ workerId: 'w1', change: 'WORKER_CHANGE_LEAVES', activeAttempts: 4, capacity: 4 },
-      ...{ shareBefore: 0.25, shareAfter: 0, jobsBefore: 3, jobsAfter: 0 },
+      workerId: 'w1',
+      change: 'WORKER_CHANGE_LEAVES',
+      activeAttempts: 4,
+      capacity: 4,
+      shareBefore: 0.25,
+      shareAfter: 0,
+      jobsBefore: 3,
+      jobsAfter: 0,
     },
   ],
 };

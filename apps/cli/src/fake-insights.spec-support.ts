@@ -10,7 +10,9 @@ const point = { startMs: 1_700_000_000_000, succeeded: 7, failed: 2, wait: { p50
 
 /** Fixed answers to what is asked of many jobs at once. */
 export const JOB_SET_ANSWERS = {
-  ...{ cancelJobs: bulk(), retryJobs: bulk(), changeJobs: bulk() },
+  cancelJobs: bulk(),
+  retryJobs: bulk(),
+  changeJobs: bulk(),
   countJobs: unary(async () => ({ total: 12 })),
   getStats: unary(async () => ({ points: [point], total: point })),
   getJobLines: unary(async () => ({ attempt: 1, lines: [{ text: 'hi' }], stdout: { to: 3, sizeBytes: 3 } })),

@@ -27,9 +27,15 @@ const requestTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT
 const maxRedirects = option.integer({ summary: '', min: 0, max: REDIRECTS_MAX, unit: 'redirects' });
 /** Without `--http` these would be ignored in silence. */
 const OTHERS = {
-  ...{ method: '--method', header: '--header', body: '--body', bodyFile: '--body-file' },
-  ...{ expectStatus: '--expect-status', requestTimeout: '--request-timeout', maxRedirects: '--max-redirects' },
-  ...{ secretHeader: '--secret-header', secretBody: '--secret-body' },
+  method: '--method',
+  header: '--header',
+  body: '--body',
+  bodyFile: '--body-file',
+  expectStatus: '--expect-status',
+  requestTimeout: '--request-timeout',
+  maxRedirects: '--max-redirects',
+  secretHeader: '--secret-header',
+  secretBody: '--secret-body',
 } as const;
 
 /** Adds the flags of {@link HttpFlags}. */

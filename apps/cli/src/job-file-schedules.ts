@@ -30,8 +30,21 @@ export type JobReader = (job: unknown, place: FilePlace) => JobSpec;
 
 const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
 const KEYS: readonly string[] = [
-  ...['cron', 'timeZone', 'dst', 'every', 'offset', 'jitter', 'overlap', 'catchUp', 'window', 'from', 'until'],
-  ...['paused', 'job', 'jobs', ...keysOf('ScheduleSpec').filter((key) => key !== '')],
+  'cron',
+  'timeZone',
+  'dst',
+  'every',
+  'offset',
+  'jitter',
+  'overlap',
+  'catchUp',
+  'window',
+  'from',
+  'until',
+  'paused',
+  'job',
+  'jobs',
+  ...keysOf('ScheduleSpec').filter((key) => key !== ''),
 ];
 
 /**

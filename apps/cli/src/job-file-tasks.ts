@@ -21,12 +21,28 @@ import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from './limi
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
 const EXEC_KEYS: readonly string[] = [
-  ...['command', 'args', 'env', 'cwd', 'stdin', 'user', ...LIMIT_KEYS],
-  ...['secrets', 'secretEnv', 'secretStdin'],
+  'command',
+  'args',
+  'env',
+  'cwd',
+  'stdin',
+  'user',
+  ...LIMIT_KEYS,
+  'secrets',
+  'secretEnv',
+  'secretStdin',
 ];
 const HTTP_KEYS: readonly string[] = [
-  ...['url', 'method', 'headers', 'body', 'expectStatus', 'requestTimeout', 'maxRedirects'],
-  ...['secrets', 'secretHeaders', 'secretBody'],
+  'url',
+  'method',
+  'headers',
+  'body',
+  'expectStatus',
+  'requestTimeout',
+  'maxRedirects',
+  'secrets',
+  'secretHeaders',
+  'secretBody',
 ];
 
 /** A shell line, a list of words, or a mapping. @throws CliError `fileMalformed` */

@@ -33,10 +33,15 @@ placementKey: 4000000000000000123
         command: '7z',
         args: ['1.10', '01069', '+4930123', '4000000000000000123', '12e4567', 'True', '0x1F', '1_000', '2026-12-24'],
         env: { ACCOUNT: '4000000000000000123', COMMIT: '12e4567', '1.10': 'no' },
-        ...{ cwd: '2026', user: '01000', stdin: Buffer.from('1.50') },
+        cwd: '2026',
+        user: '01000',
+        stdin: Buffer.from('1.50'),
       },
-      ...{ labels: { release: '1.10' }, workerLabels: { plz: '01069' } },
-      ...{ queue: '007', limitKey: '1e3', placementKey: '4000000000000000123' },
+      labels: { release: '1.10' },
+      workerLabels: { plz: '01069' },
+      queue: '007',
+      limitKey: '1e3',
+      placementKey: '4000000000000000123',
     });
   });
 

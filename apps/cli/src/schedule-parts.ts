@@ -12,12 +12,19 @@ const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 
 const SAID_ANEW = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
 /** Fields of which the flag has another name, or that go with another one. */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
-  ...{ catchUp: ['--catch-up', '--window'], catchUpWindowMs: ['--catch-up', '--window'] },
-  ...{ placementOptions: ['--placement'], policy: ['--limits-policy'], expectedStatuses: ['--expect-status'] },
-  ...{ retry: ['--retries'], notRetriedExitCodes: ['--final-exit'] },
-  ...{ secretEnv: ['--env', '--secret-env'], secretHeaders: ['--header', '--secret-header'] },
-  ...{ secretBody: ['--body', '--secret-body'], secretPayload: ['--payload', '--secret-payload'] },
-  ...{ body: ['--body', '--secret-body'], payload: ['--payload', '--secret-payload'] },
+  catchUp: ['--catch-up', '--window'],
+  catchUpWindowMs: ['--catch-up', '--window'],
+  placementOptions: ['--placement'],
+  policy: ['--limits-policy'],
+  expectedStatuses: ['--expect-status'],
+  retry: ['--retries'],
+  notRetriedExitCodes: ['--final-exit'],
+  secretEnv: ['--env', '--secret-env'],
+  secretHeaders: ['--header', '--secret-header'],
+  secretBody: ['--body', '--secret-body'],
+  secretPayload: ['--payload', '--secret-payload'],
+  body: ['--body', '--secret-body'],
+  payload: ['--payload', '--secret-payload'],
 };
 
 /** Lists of names whose values are secret, each with the mapping that has the values. */
@@ -45,7 +52,8 @@ export function withoutFlags(spec: ScheduleSpec, command: Command, flags: Readon
 /** Secret variables and headers go together with the list of their names. */
 function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
   for (const [list, mapping] of SECRET_NAMES) {
-    const [names, values] = [task[list], task[mapping]];
+    const names = task[list];
+    const values = task[mapping];
     if (!Array.isArray(names) || !isMapping(values) || !goes(list)) continue;
     return { ...task, [mapping]: Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name))) };
   }

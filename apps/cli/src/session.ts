@@ -32,11 +32,15 @@ export const GLOBAL_OPTIONS = {
   }),
   context: option.string({
     summary: 'A cluster that `synod login` has saved; default: the current one',
-    ...{ ...CONTEXT_NAME, valueName: 'name', group: 'Connection' },
+    ...CONTEXT_NAME,
+    valueName: 'name',
+    group: 'Connection',
   }),
   token: option.string({
     summary: 'For a cluster that needs one. Others on this host see flags: prefer the variable, or `synod login`',
-    ...{ valueName: 'word', secret: true, group: 'Security' },
+    valueName: 'word',
+    secret: true,
+    group: 'Security',
   }),
   output: option.choice({
     summary: 'Tables for people, JSON or YAML for programs',

@@ -4,11 +4,26 @@ import type { Command } from 'commander';
 
 /** Fields of the wire that flags and keys of files call otherwise; empty: a level that they don't have. */
 const NAMES: Readonly<Record<string, string>> = {
-  ...{ spec: '', settings: '', limits: '', timing: '', interval: '', expression: '' },
-  ...{ start_to_close_timeout: 'timeout', schedule_to_start_timeout: 'start_within' },
-  ...{ memory_max_bytes: 'memory', cpu_max_percent: 'cpus', pids_max: 'pids', load_factor_percent: 'load_factor' },
-  ...{ start_at: 'from', end_at: 'until', catch_up_window: 'window' },
-  ...{ job_id: 'id', schedule_id: 'id', worker_id: 'id', fencing_token: 'token', handlers: 'handler' },
+  spec: '',
+  settings: '',
+  limits: '',
+  timing: '',
+  interval: '',
+  expression: '',
+  start_to_close_timeout: 'timeout',
+  schedule_to_start_timeout: 'start_within',
+  memory_max_bytes: 'memory',
+  cpu_max_percent: 'cpus',
+  pids_max: 'pids',
+  load_factor_percent: 'load_factor',
+  start_at: 'from',
+  end_at: 'until',
+  catch_up_window: 'window',
+  job_id: 'id',
+  schedule_id: 'id',
+  worker_id: 'id',
+  fencing_token: 'token',
+  handlers: 'handler',
 };
 
 /** `spec.timing.cron.time_zone` as a person knows it: `cron.timeZone`. */

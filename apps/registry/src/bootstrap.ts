@@ -33,7 +33,9 @@ export async function bootstrap(
   followCertificate(options.security, logger);
   const closing = new AbortController();
   const server = createRpcServer({
-    ...{ security: options.security, logger, describe: describeError },
+    security: options.security,
+    logger,
+    describe: describeError,
     guard: registryGuard(options.security),
   });
   const store = createStore(options, logger);

@@ -52,11 +52,10 @@ describe('registry', () => {
 
   it('streams the coordinators’ nodes, registers workers there, and several stand side by side', async () => {
     const coordinators = ['--coordinators', await coordinator()];
-    const [first, second] = [
-      await registry(['--id', 'r1', ...coordinators]),
-      await registry(['--id', 'r2', ...coordinators]),
-    ];
-    const [atFirst, atSecond] = [clientOf(first), clientOf(second)];
+    const first = await registry(['--id', 'r1', ...coordinators]);
+    const second = await registry(['--id', 'r2', ...coordinators]);
+    const atFirst = clientOf(first);
+    const atSecond = clientOf(second);
     await atFirst.register(worker('w1'));
     await membersAre(atSecond, ['r1', 'r2', 'w1']);
     expect(atSecond.nodes('worker')).toMatchObject([{ nodeId: 'w1', labels: { zone: 'a' }, capacity: 4 }]);
@@ -67,10 +66,8 @@ describe('registry', () => {
 
   it('a client of several registries goes on at another one when its own stops', async () => {
     const coordinators = ['--coordinators', await coordinator()];
-    const [first, second] = [
-      await registry(['--id', 'r1', ...coordinators]),
-      await registry(['--id', 'r2', ...coordinators]),
-    ];
+    const first = await registry(['--id', 'r1', ...coordinators]);
+    const second = await registry(['--id', 'r2', ...coordinators]);
     const store = clientOf(first, second);
     await store.register(worker('w1', { ttlMs: 3_000 }));
     await membersAre(store, ['r1', 'r2', 'w1']);

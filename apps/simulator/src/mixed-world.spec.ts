@@ -4,7 +4,9 @@ import type { BasePlan, RunReport, World } from './world.js';
 
 function world(name: string): World {
   return {
-    ...{ name, faultKinds: ['loss', `${name}Crash`], faultDescriptions: { loss: 'packets are lost' } },
+    name,
+    faultKinds: ['loss', `${name}Crash`],
+    faultDescriptions: { loss: 'packets are lost' },
     mustReach: { [`${name}Event`]: 'something happened' },
     plan: (seed) => ({ world: name, version: 1, seed, clients: 1, faultPhaseMs: 1, injections: [] }),
     keepFaults: (plan, kinds) => ({ ...plan, world: name, clients: kinds.length }),

@@ -118,14 +118,22 @@ function assemble(given: Given): AgentProcess {
   const files = new AttemptFiles(directory);
   const coordinators = knownCoordinators(options, security);
   const health: HostHealth = new HostHealth({
-    ...{ clock, timers, log, hasGuard: () => guard.connected, shortage: () => shortageIn(directory.attempts) },
+    clock,
+    timers,
+    log,
+    hasGuard: () => guard.connected,
+    shortage: () => shortageIn(directory.attempts),
     tryStart: () => guard.send({ type: 'start', order: trialOrder(options.id), heardAtMs: 0 }),
     onChange: (problem) => agent.hostChanged(problem),
   });
   const agent: WorkerAgent = new WorkerAgent(
     { workerId: options.id, capacity: options.capacity, rules: given.rules },
     {
-      ...{ clock, log, files, spool, guard: guardPort(() => guard) },
+      clock,
+      log,
+      files,
+      spool,
+      guard: guardPort(() => guard),
       health,
       hinder: (problem) => session.hinder(problem),
       endOrphans: (orphans) => endOrphans(orphans, { directory, log }),
@@ -136,7 +144,9 @@ function assemble(given: Given): AgentProcess {
   );
   const guard: GuardLink = new GuardLink(
     {
-      ...{ ...worker, directory, guardEntry },
+      ...worker,
+      directory,
+      guardEntry,
       guard: { streamBytes: options.outputBytes, orphanGraceMs: options.restartGrace, cgroup: options.cgroup },
       target: target(),
     },
@@ -151,9 +161,15 @@ function assemble(given: Given): AgentProcess {
   const owner = new AgentSessionOwner(
     { ...worker, ...facts },
     {
-      ...{ agent, heartbeats, log, logs, runsHttp: () => guard.supports('http') },
-      ...{ host: given.host, runsParts: () => guard.supports('results') },
-      ...{ onWelcome: () => app.welcomed(), onOutdated: () => app.outdated() },
+      agent,
+      heartbeats,
+      log,
+      logs,
+      runsHttp: () => guard.supports('http'),
+      host: given.host,
+      runsParts: () => guard.supports('results'),
+      onWelcome: () => app.welcomed(),
+      onOutdated: () => app.outdated(),
     },
   );
   const random = systemRandom;
@@ -183,8 +199,12 @@ function heartbeatsOf(
   { security, log, session }: { readonly security: RpcSecurity; readonly log: Logger; session: () => WorkerSession },
 ): Heartbeats {
   return new Heartbeats(worker, {
-    ...{ clock, timers, coordinators, onHeard: (sentAtMs: number) => agent.heard(sentAtMs) },
-    ...{ load: () => loadOf(agent), shortestLeaseMs: () => agent.shortestLeaseMs },
+    clock,
+    timers,
+    coordinators,
+    onHeard: (sentAtMs: number) => agent.heard(sentAtMs),
+    load: () => loadOf(agent),
+    shortestLeaseMs: () => agent.shortestLeaseMs,
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
     onStranded: (silent, answering) => session().leave(silent, answering),
     onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),

@@ -51,14 +51,16 @@ export async function measurePlanning({ backlog, queues, workers, rounds }: Plan
   });
   observer.observe({ entryTypes: ['gc'] });
   for (let round = -WARM_UP_ROUNDS; round < rounds; round += 1) {
-    let [planned, tookMs] = [0, 0];
+    let planned = 0;
+    let tookMs = 0;
     while (planned < Math.min(backlog, MAX_ASSIGNMENTS_PER_PASS)) {
       const before = performance.now();
       const goesOn = (): boolean => performance.now() < before + MAX_PASS_MS;
       const plan = planner.plan(group.machine, () => true, MAX_ASSIGNMENTS_PER_PASS - planned, goesOn);
       const after = performance.now();
       if (plan.length === 0) throw new Error('nothing was planned');
-      [planned, tookMs] = [planned + plan.length, tookMs + after - before];
+      planned += plan.length;
+      tookMs += after - before;
       if (round >= 0) slices.push({ from: before, to: after });
       group.assign(plan);
       planner.settled(plan);
@@ -89,13 +91,24 @@ export async function measurePlanning({ backlog, queues, workers, rounds }: Plan
 function separateJob(number: number, queues: number): JobSpec {
   return {
     task: {
-      ...{ kind: 'exec', command: '/usr/bin/process-order', args: ['--order', `order-${number}`] },
-      ...{ env: {}, cwd: '', stdin: '', user: '' },
+      kind: 'exec',
+      command: '/usr/bin/process-order',
+      args: ['--order', `order-${number}`],
+      env: {},
+      cwd: '',
+      stdin: '',
+      user: '',
     },
     queue: `queue-${number % queues}`,
     labels: { order: `order-${number}` },
-    ...{ workerLabels: {}, placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' },
-    ...{ lostAfterMs: 10_000, startToCloseTimeoutMs: 0, killGraceMs: 5_000, maxLostAttempts: 3 },
+    workerLabels: {},
+    placement: 'leastLoaded',
+    placementKey: '',
+    mode: 'oneLiveHolder',
+    lostAfterMs: 10_000,
+    startToCloseTimeoutMs: 0,
+    killGraceMs: 5_000,
+    maxLostAttempts: 3,
   };
 }
 

@@ -50,7 +50,11 @@ export class BuildCluster {
     for (let at = 1; at <= COORDINATORS; at += 1) await authority?.issue('coordinator', `c${String(at)}`);
     const security = (await authority?.issue('client', 'bench')) ?? {};
     const cluster = await LocalCluster.start({
-      ...{ coordinators: COORDINATORS, agents: 0, apps, security, needsTokens: secured === true },
+      coordinators: COORDINATORS,
+      agents: 0,
+      apps,
+      security,
+      needsTokens: secured === true,
       coordinatorArgs: taskStore === undefined ? [] : ['--task-store', taskStore],
       argsOf: (id) => authority?.flagsOf(id) ?? [],
     });
@@ -80,7 +84,8 @@ export class BuildCluster {
   async quiet(): Promise<void> {
     const giveUpAt = performance.now() + MAX_QUIET_WAIT_MS;
     while (performance.now() < giveUpAt) {
-      const [used, since] = [this.coordinatorSeconds(), performance.now()];
+      const used = this.coordinatorSeconds();
+      const since = performance.now();
       await pause(QUIET_SAMPLE_MS);
       const load = (this.coordinatorSeconds() - used) / ((performance.now() - since) / 1000);
       if (load <= QUIET_LOAD) return;

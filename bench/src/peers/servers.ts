@@ -48,8 +48,19 @@ export class PeerServer {
   /** `appendfsync`: when Redis flushes what it was told. */
   static redis({ path, libraries }: ServerProgram, appendfsync: 'always' | 'everysec'): Promise<PeerServer> {
     return PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
-      ...[path, '--bind', HOST, '--port', port, '--dir', directory, '--save', ''],
-      ...['--appendonly', 'yes', '--appendfsync', appendfsync],
+      path,
+      '--bind',
+      HOST,
+      '--port',
+      port,
+      '--dir',
+      directory,
+      '--save',
+      '',
+      '--appendonly',
+      'yes',
+      '--appendfsync',
+      appendfsync,
     ]);
   }
 
@@ -74,9 +85,23 @@ export class PeerServer {
     return Promise.all(
       peerUrls.map((peerUrl, index) =>
         PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
-          ...[path, '--name', `m${String(index)}`, '--data-dir', join(directory, 'data'), '--logger', 'zap'],
-          ...['--listen-peer-urls', peerUrl, '--initial-advertise-peer-urls', peerUrl, '--initial-cluster', cluster],
-          ...['--listen-client-urls', `http://${HOST}:${port}`, '--advertise-client-urls', `http://${HOST}:${port}`],
+          path,
+          '--name',
+          `m${String(index)}`,
+          '--data-dir',
+          join(directory, 'data'),
+          '--logger',
+          'zap',
+          '--listen-peer-urls',
+          peerUrl,
+          '--initial-advertise-peer-urls',
+          peerUrl,
+          '--initial-cluster',
+          cluster,
+          '--listen-client-urls',
+          `http://${HOST}:${port}`,
+          '--advertise-client-urls',
+          `http://${HOST}:${port}`,
         ]),
       ),
     );

@@ -47,7 +47,9 @@ function compare(kind: KeyKind, libraries: readonly Library[], rounds: number): 
   }
   const ofRing = best.get(OWN_RING) as number;
   return Array.from(best, ([name, lookupsPerSecond]) => ({
-    ...{ name, keys: kind, lookupsPerSecond },
+    name,
+    keys: kind,
+    lookupsPerSecond,
     ringIsFasterBy: ofRing / lookupsPerSecond,
   }));
 }

@@ -25,8 +25,10 @@ export function writeDocuments(directory: string, figures: PlacementFigures): vo
 
 /** The text with what lies between the marks of this name replaced. */
 export function withTable(text: string, name: string, table: string): string {
-  const [begin, end] = [`<!-- table ${name}: generated -->`, `<!-- end of table ${name} -->`];
-  const [from, to] = [text.indexOf(begin), text.indexOf(end)];
+  const begin = `<!-- table ${name}: generated -->`;
+  const end = `<!-- end of table ${name} -->`;
+  const from = text.indexOf(begin);
+  const to = text.indexOf(end);
   if (from < 0 || to < from) throw new Error(`the document has no marks for the table ${name}: ${begin} … ${end}`);
   return `${text.slice(0, from + begin.length)}\n\n${table}\n\n${text.slice(to)}`;
 }
@@ -51,14 +53,14 @@ function ringTable(rings: readonly RingFigures[]): string {
   return markdown(
     ['workers', 'lookups/s', 'build', 'add one', 'remove one', 'memory', 'deviation of shares', 'largest share'],
     rings.map((it) => [
-      ...[
-        it.workers.toLocaleString('en'),
-        millions(it.lookupsPerSecond),
-        ms(it.buildMs),
-        ms(it.addMs),
-        ms(it.removeMs),
-      ],
-      ...[bytes(it.memoryBytes), percent(it.deviation), `${it.worst.toFixed(2)} of the mean`],
+      it.workers.toLocaleString('en'),
+      millions(it.lookupsPerSecond),
+      ms(it.buildMs),
+      ms(it.addMs),
+      ms(it.removeMs),
+      bytes(it.memoryBytes),
+      percent(it.deviation),
+      `${it.worst.toFixed(2)} of the mean`,
     ]),
   );
 }
@@ -66,13 +68,26 @@ function ringTable(rings: readonly RingFigures[]): string {
 function policiesTable(policies: readonly PolicyFigures[]): string {
   return markdown(
     [
-      ...['policy', 'lost, median', 'lost, 99 %', 'lost, mean', 'utilisation, mean', 'busiest worker', 'deviation'],
-      ...['warm keys', 'unused workers'],
+      'policy',
+      'lost, median',
+      'lost, 99 %',
+      'lost, mean',
+      'utilisation, mean',
+      'busiest worker',
+      'deviation',
+      'warm keys',
+      'unused workers',
     ],
     policies.map((it) => [
-      ...[it.policy, ms(it.lostP50Ms), ms(it.lostP99Ms), ms(it.lostMeanMs)],
-      ...[percent(it.meanUtilisation), percent(it.worstUtilisation), percent(it.deviation)],
-      ...[percent(it.warm), String(it.unused)],
+      it.policy,
+      ms(it.lostP50Ms),
+      ms(it.lostP99Ms),
+      ms(it.lostMeanMs),
+      percent(it.meanUtilisation),
+      percent(it.worstUtilisation),
+      percent(it.deviation),
+      percent(it.warm),
+      String(it.unused),
     ]),
   );
 }

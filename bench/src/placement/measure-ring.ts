@@ -107,7 +107,8 @@ function repeat<Result>(rounds: number, turn: () => Result): Result[] {
 /** Medians of one turn: until the next lookup after one worker joined, and left again. */
 function updateTimes(ring: Ring, workers: number): { readonly addMs: number; readonly removeMs: number } {
   const joining = nodeIdOf(workers);
-  const [adds, removes]: [number[], number[]] = [[], []];
+  const adds: number[] = [];
+  const removes: number[] = [];
   // The first ones warm it up.
   for (let update = 0; update < 20; update += 1) {
     adds.push(timeMs(() => (ring.set(joining), ring.owner('after'))));

@@ -48,7 +48,10 @@ function barPlot(
     },
     yAxis: { type: yIsLog ? 'log' : 'value', name: yName, ...axisText() },
     series: Object.entries(series).map(([name, data]) => ({
-      ...{ type: 'bar', name, data, barGap: '5%' },
+      type: 'bar',
+      name,
+      data,
+      barGap: '5%',
       label: { show: true, position: 'top', fontSize: 9, formatter: shortNumber },
     })),
   });
@@ -62,7 +65,10 @@ function shortNumber({ value }: { readonly value: unknown }): string {
 
 function frame(title: string): Record<string, unknown> {
   return {
-    ...{ animation: false, backgroundColor: '#fff', color: COLOURS, textStyle: TEXT },
+    animation: false,
+    backgroundColor: '#fff',
+    color: COLOURS,
+    textStyle: TEXT,
     title: { text: title, left: 'center', top: 8, textStyle: { ...TEXT, fontSize: 15, fontWeight: 'normal' } },
     // Widths of texts are guessed without a screen, and too small.
     legend: { top: 34, itemGap: 26, textStyle: TEXT },

@@ -50,7 +50,11 @@ export async function closedCluster() {
   };
   const file = join(cluster.dataOf('c1'), 'refusals.log');
   return {
-    ...{ cluster, authority, ann, callerWith, entrances: entrancesOf(paths, jobId) },
+    cluster,
+    authority,
+    ann,
+    callerWith,
+    entrances: entrancesOf(paths, jobId),
     /** Lines of the coordinator's file. */
     refusals: () =>
       (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []).map(
@@ -77,9 +81,20 @@ function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: st
   const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };
   // One object serves all methods, as each takes the fields that it has.
   const fields = {
-    ...{ ...ids, ...node, spec: { ...job, job, cron: '0 0 29 2 *' }, specs: [job], submissions: [{ specs: [job] }] },
+    ...ids,
+    ...node,
+    spec: { ...job, job, cron: '0 0 29 2 *' },
+    specs: [job],
+    submissions: [{ specs: [job] }],
     filter: { queue: 'blue' },
-    ...{ priority: 1, settings: {}, fencingToken: 1, fromMs: 1, toMs: 2, hello: node, node, member: node },
+    priority: 1,
+    settings: {},
+    fencingToken: 1,
+    fromMs: 1,
+    toMs: 2,
+    hello: node,
+    node,
+    member: node,
   };
   const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({
     name,

@@ -142,7 +142,10 @@ export class LocalCluster {
     const { token } = await this.client.inviteMember();
     const { members } = await this.status();
     return this.startMember(id, [
-      ...['--join', members.map(({ address }) => address).join(','), '--join-token', token],
+      '--join',
+      members.map(({ address }) => address).join(','),
+      '--join-token',
+      token,
       ...(replaces === undefined ? [] : ['--replaces', replaces]),
     ]);
   }
@@ -151,7 +154,14 @@ export class LocalCluster {
   async startMember(id: string, how: readonly string[] = []): Promise<AppProcess> {
     const { listen, args } = this.network.place(id);
     return this.launch('coordinator', id, [
-      ...['--id', id, '--listen', listen, '--http-listen', HTTP_LISTEN, '--data', this.dataOf(id)],
+      '--id',
+      id,
+      '--listen',
+      listen,
+      '--http-listen',
+      HTTP_LISTEN,
+      '--data',
+      this.dataOf(id),
       ...how,
       ...args,
       ...(this.options.coordinatorArgs ?? []),
@@ -170,9 +180,13 @@ export class LocalCluster {
   /** `data`: its directory, when it is not the one of an earlier agent with this id. */
   async startAgent(id: string, extra: readonly string[] = [], data = this.dataOf(id)): Promise<AppProcess> {
     return this.launch('worker-agent', id, [
-      ...['--id', id, '--data', data],
+      '--id',
+      id,
+      '--data',
+      data,
       ...(this.options.agentArgs ?? ['--coordinators', this.memberAddresses().join(',')]),
-      ...['--capacity', String(this.options.capacity ?? 8)],
+      '--capacity',
+      String(this.options.capacity ?? 8),
       ...this.network.agentPlace(id).args,
       ...extra,
     ]);

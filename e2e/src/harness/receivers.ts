@@ -28,7 +28,9 @@ export class Receivers {
   });
 
   private readonly mail = new SMTPServer({
-    ...{ disabledCommands: ['STARTTLS', 'AUTH'], disableReverseLookup: true, closeTimeout: 100 },
+    disabledCommands: ['STARTTLS', 'AUTH'],
+    disableReverseLookup: true,
+    closeTimeout: 100,
     onData: (stream, { envelope }, done) => {
       text(stream)
         .then((body) => this.keep(envelope.rcptTo[0]?.address ?? '', body.replaceAll('=\r\n', '')))

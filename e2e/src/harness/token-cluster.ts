@@ -6,7 +6,10 @@ import { LocalCluster } from './cluster.js';
 /** A cluster that demands tokens over plain HTTP, not yet started. Its processes know each other by a key. */
 export async function tokenCluster(coordinators: number, agents: number): Promise<LocalCluster> {
   const cluster = await LocalCluster.create({
-    ...{ coordinators, agents, coordinatorArgs: ['--access', 'tokens'], needsTokens: true },
+    coordinators,
+    agents,
+    coordinatorArgs: ['--access', 'tokens'],
+    needsTokens: true,
     argsOf: () => ['--cluster-key-file', key],
   });
   const key: string = join(cluster.directory, 'cluster.key');

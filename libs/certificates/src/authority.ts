@@ -31,7 +31,9 @@ export async function createAuthority(validForMs: number): Promise<Certificate> 
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
     // Each has a name of its own, so that an old and a new one can stand in one file.
     name: [{ CN: [`Synod authority ${randomBytes(4).toString('hex')}`] }],
-    ...{ keys, serialNumber: serialNumber(), signingAlgorithm: ALGORITHM },
+    keys,
+    serialNumber: serialNumber(),
+    signingAlgorithm: ALGORITHM,
     notBefore: new Date(now - CLOCK_SKEW_MS),
     notAfter: new Date(now + validForMs),
     extensions: [
@@ -87,7 +89,10 @@ async function sign(
   const cert = await x509.X509CertificateGenerator.create({
     subject: [{ CN: [identity.name] }, { OU: [identity.role] }],
     issuer: issuer.subjectName,
-    ...{ publicKey, signingKey, serialNumber: serialNumber(), signingAlgorithm: ALGORITHM },
+    publicKey,
+    signingKey,
+    serialNumber: serialNumber(),
+    signingAlgorithm: ALGORITHM,
     notBefore: new Date(now - CLOCK_SKEW_MS),
     notAfter: new Date(Math.min(now + validForMs, issuer.notAfter.getTime())),
     extensions: [

@@ -64,7 +64,10 @@ function openWatch(coordinator: Coordinator, options: WatchOptions): AsyncIterab
     cursor: options.cursor ?? '',
     jobIds: [...(options.jobIds ?? [])],
     types: [...(options.types ?? [])],
-    ...{ queue: options.queue, schedule: options.schedule, parent: options.parent, everyMs: options.everyMs },
+    queue: options.queue,
+    schedule: options.schedule,
+    parent: options.parent,
+    everyMs: options.everyMs,
   });
   return readStream(stream, options.signal);
 }

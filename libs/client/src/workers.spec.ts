@@ -36,7 +36,10 @@ describe('workers', () => {
       getWorker: (workerId) => ({ workerId, state: 'WORKER_STATE_ONLINE', ...(workerId === 'w1' ? drained : {}) }),
     });
     await expect(client.worker('w1')).resolves.toMatchObject({
-      ...{ workerId: 'w1', scheduling: 'draining', schedulingReason: 'kernel', evictAtMs: 5 },
+      workerId: 'w1',
+      scheduling: 'draining',
+      schedulingReason: 'kernel',
+      evictAtMs: 5,
       load: { running: 1, loadPerProcessor: 0.25, freeMemoryBytes: 1024 },
     });
     await expect(client.worker('w2')).resolves.toMatchObject({ scheduling: 'active', load: undefined });
@@ -90,23 +93,27 @@ describe('tasks', () => {
     { http: { url: 'http://h/', method: 'GET' } },
     {
       http: {
-        ...{
-          url: 'http://h/',
-          method: 'PUT',
-          headers: { A: 'b' },
-          body: Buffer.from('x'),
-          requestTimeoutMs: 5,
-          maxRedirects: 2,
-        },
+        url: 'http://h/',
+        method: 'PUT',
+        headers: { A: 'b' },
+        body: Buffer.from('x'),
+        requestTimeoutMs: 5,
+        maxRedirects: 2,
         expectedStatuses: [{ from: 200, to: 204 }],
       },
     },
     { exec: { command: 'c', args: [], limits: { umask: 0 } } },
     {
       exec: {
-        ...{ command: 'c', args: ['d'], user: 'u' },
+        command: 'c',
+        args: ['d'],
+        user: 'u',
         limits: {
-          ...{ umask: 0o27, memoryMaxBytes: 2 ** 33, cpuMaxPercent: 150, pidsMax: 9, policy: 'prefer' },
+          umask: 0o27,
+          memoryMaxBytes: 2 ** 33,
+          cpuMaxPercent: 150,
+          pidsMax: 9,
+          policy: 'prefer',
           ulimits: [{ name: 'core', soft: 0, hard: -1 }],
         },
       },

@@ -21,7 +21,13 @@ export function listOptions(definitions: OptionDefinitions): readonly ListedOpti
     const name = optionName(key, definition);
     const { group, summary, valueName = '', unit = '', range, required, secret, defaultText = '' } = definition;
     return {
-      ...{ group, name, valueName, variable: variableName(name), summary, unit, range },
+      group,
+      name,
+      valueName,
+      variable: variableName(name),
+      summary,
+      unit,
+      range,
       defaultText: required ? 'required' : secret ? '' : defaultText,
     };
   });

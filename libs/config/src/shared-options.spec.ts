@@ -1,8 +1,12 @@
 import { consulSettings, type ConsulValues } from './shared-options.js';
 
 const NOTHING: ConsulValues = {
-  ...{ consulToken: undefined, consulDatacenter: undefined, consulPrefix: 'synod' },
-  ...{ consulCa: undefined, consulCert: undefined, consulKey: undefined },
+  consulToken: undefined,
+  consulDatacenter: undefined,
+  consulPrefix: 'synod',
+  consulCa: undefined,
+  consulCert: undefined,
+  consulKey: undefined,
 };
 const PAIR = { consulCert: 'a.pem', consulKey: 'a.key' };
 

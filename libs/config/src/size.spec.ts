@@ -18,7 +18,12 @@ describe('a size', () => {
 
   it('is shown in the largest unit that it has whole', () => {
     expect([0, 1_000, 2 ** 16, 2 ** 26, 2 ** 30, 2 ** 50].map(formatSize)).toEqual([
-      ...['0', '1000', '64Ki', '64Mi', '1Gi', '1024Ti'],
+      '0',
+      '1000',
+      '64Ki',
+      '64Mi',
+      '1Gi',
+      '1024Ti',
     ]);
   });
 });

@@ -41,8 +41,13 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
       `${name}:${lineOf(offset)}: this is no YAML or JSON: ${advice}`,
     );
   const parsed = parseAllDocuments(text, {
-    ...{ stringKeys: true, uniqueKeys: isSameKey, customTags: tags, resolveKnownTags: false },
-    ...{ prettyErrors: false, logLevel: 'error', lineCounter: lines },
+    stringKeys: true,
+    uniqueKeys: isSameKey,
+    customTags: tags,
+    resolveKnownTags: false,
+    prettyErrors: false,
+    logLevel: 'error',
+    lineCounter: lines,
   });
   // An empty text is told so instead of a list.
   const documents: Document.Parsed[] = Array.isArray(parsed) ? parsed : [];

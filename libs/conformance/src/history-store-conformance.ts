@@ -13,8 +13,12 @@ export interface HistoryStoreSubject {
 /** A block of jobs `slot/index`. */
 function block(slot: number, jobs: readonly string[], changes: Partial<HistoryBlock> = {}): HistoryBlock {
   return {
-    ...{ slot, part: 0, finishedAtMs: slot, jobs: jobs.flatMap((job) => job.split('/').map(Number)) },
-    ...{ records: Buffer.from(`records of ${String(slot)}`), terms: new Map() },
+    slot,
+    part: 0,
+    finishedAtMs: slot,
+    jobs: jobs.flatMap((job) => job.split('/').map(Number)),
+    records: Buffer.from(`records of ${String(slot)}`),
+    terms: new Map(),
     ...changes,
   };
 }
@@ -114,8 +118,13 @@ function readTests(store: () => HistoryStore): void {
     await store().write([block(100, ['1/0', '15/2', '16/0', '90/1']), block(101, ['15/10', '33/0'])], through(101));
     await store().write([block(102, ['15/2', '2/1048575'])], through(102));
     const all = [
-      ...['90/1 in 100.0', '33/0 in 101.0', '16/0 in 100.0', '15/10 in 101.0', '15/2 in 102.0'],
-      ...['2/1048575 in 102.0', '1/0 in 100.0'],
+      '90/1 in 100.0',
+      '33/0 in 101.0',
+      '16/0 in 100.0',
+      '15/10 in 101.0',
+      '15/2 in 102.0',
+      '2/1048575 in 102.0',
+      '1/0 in 100.0',
     ];
     expect(listed(store())).toEqual(all);
     expect(listed(store(), undefined, 3)).toEqual(all.slice(0, 3));

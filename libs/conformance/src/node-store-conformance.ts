@@ -112,7 +112,8 @@ function membershipClaims(node: MakeNode, open: () => NodeStore): void {
   });
 
   test('the first thing that a watcher hears is the whole membership, then each change; of its kind only', async () => {
-    const [registrant, other] = [open(), open()];
+    const registrant = open();
+    const other = open();
     await registrant.register(node({ nodeId: 'w1' }));
     await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
     await membership(other, 'both', (nodes) => nodes.length === 2);
@@ -150,7 +151,9 @@ function membershipClaims(node: MakeNode, open: () => NodeStore): void {
 
 function changeClaims(node: MakeNode, open: () => NodeStore): void {
   test('a node whose registrant is dead goes when its ttl is over, one whose registrant lives stays', async () => {
-    const [watcher, alive, dead] = [open(), open(), open()];
+    const watcher = open();
+    const alive = open();
+    const dead = open();
     await alive.register(node({ nodeId: 'alive' }));
     await dead.register(node({ nodeId: 'dead' }));
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
@@ -163,7 +166,8 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
   });
 
   test('labels may change: registered again, the node is seen with the new ones', async () => {
-    const [registrant, watcher] = [open(), open()];
+    const registrant = open();
+    const watcher = open();
     await registrant.register(node({ labels: { zone: 'a', old: 'x' } }));
     await here(watcher, 'w1');
     await registrant.register(node({ labels: { zone: 'b' }, capacity: 9 }));
@@ -172,7 +176,8 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
   });
 
   test('deregistering takes a node away at once and for good; unknown ones are fine', async () => {
-    const [registrant, watcher] = [open(), open()];
+    const registrant = open();
+    const watcher = open();
     await registrant.register(node({ ttlMs: 3_600_000 }));
     await here(watcher, 'w1');
     await registrant.deregister('w1');
@@ -184,7 +189,8 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
 
 function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
   test('an older incarnation is refused, also when it only renews', async () => {
-    const [newer, older] = [open(), open()];
+    const newer = open();
+    const older = open();
     await newer.register(node({ incarnation: 7 }));
     const refusal = await older.register(node({ incarnation: 6 })).catch((error: unknown) => error);
     expect(refusal).toMatchObject({ facts: { code: 'incarnationOutdated', nodeId: 'w1', incarnation: 6, newest: 7 } });
@@ -192,7 +198,9 @@ function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
   });
 
   test('a newer incarnation takes over, and the owner of the older one is told', async () => {
-    const [newer, older, watcher] = [open(), open(), open()];
+    const newer = open();
+    const older = open();
+    const watcher = open();
     const told = new Promise<DiscoveryError>((resolve, reject) => {
       older
         .register(node({ incarnation: 1 }), resolve)
@@ -205,7 +213,8 @@ function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
   });
 
   test('the end of an older incarnation does not take the newer one away', async () => {
-    const [newer, watcher] = [open(), open()];
+    const newer = open();
+    const watcher = open();
     await newer.register(node({ incarnation: 2 }));
     await here(watcher, 'w1');
     await watcher.deregister('w1', 1);
@@ -216,7 +225,8 @@ function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
 
 function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => NodeStoreEnvironment): void {
   test('in an outage the last known membership stays, with a reason and a time; afterwards all goes on by itself', async () => {
-    const [registrant, watcher] = [open(), open()];
+    const registrant = open();
+    const watcher = open();
     await registrant.register(node());
     await watcher.register(node({ nodeId: 'w2' }));
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
@@ -234,7 +244,8 @@ function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => 
   });
 
   test('what the store forgot is registered again by itself', async () => {
-    const [registrant, watcher] = [open(), open()];
+    const registrant = open();
+    const watcher = open();
     await registrant.register(node());
     await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
@@ -248,7 +259,8 @@ function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => 
 
 function lifecycleClaims(node: MakeNode, open: () => NodeStore): void {
   test('close twice is fine, ends watches and renewals, and refuses what comes later', async () => {
-    const [store, watcher] = [open(), open()];
+    const store = open();
+    const watcher = open();
     await store.register(node());
     await here(watcher, 'w1');
     await Promise.all([store.close(), store.close()]);

@@ -109,13 +109,13 @@ export function zooKeeperKind(): ServerKind {
     name: 'zookeeper',
     args: (port, directory) => {
       const lines = [
-        ...[
-          'tickTime=500',
-          `dataDir=${join(directory, 'data')}`,
-          `clientPort=${String(port)}`,
-          'clientPortAddress=127.0.0.1',
-        ],
-        ...['admin.enableServer=false', '4lw.commands.whitelist=srvr', SASL_PROVIDER],
+        'tickTime=500',
+        `dataDir=${join(directory, 'data')}`,
+        `clientPort=${String(port)}`,
+        'clientPortAddress=127.0.0.1',
+        'admin.enableServer=false',
+        '4lw.commands.whitelist=srvr',
+        SASL_PROVIDER,
       ];
       writeFileSync(join(directory, 'zoo.cfg'), lines.join('\n'));
       writeFileSync(join(directory, 'jaas.conf'), SASL_USERS);
@@ -142,7 +142,9 @@ export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind 
     ...redisKind(),
     args: (port, directory) => {
       const lines = [
-        ...[`port ${String(port)}`, 'bind 127.0.0.1', `sentinel monitor main 127.0.0.1 ${String(masterPort)} 1`],
+        `port ${String(port)}`,
+        'bind 127.0.0.1',
+        `sentinel monitor main 127.0.0.1 ${String(masterPort)} 1`,
         `sentinel down-after-milliseconds main ${String(downAfterMs)}`,
         `sentinel failover-timeout main ${String(4 * downAfterMs)}`,
       ];

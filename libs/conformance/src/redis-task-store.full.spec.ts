@@ -66,7 +66,9 @@ const itself = 'path' in found ? describe : describe.skip;
 itself('task store (redis) that is fed', () => {
   const batch = (from: number, count: number, bytes = 10) =>
     Array.from({ length: count }, (_none, index) => ({
-      ...{ jobId: `j${String(from + index)}`, finishedAtMs: Date.now(), bytes: Buffer.alloc(bytes, 'x') },
+      jobId: `j${String(from + index)}`,
+      finishedAtMs: Date.now(),
+      bytes: Buffer.alloc(bytes, 'x'),
     }));
   const servers: RealServer[] = [];
   const stores: FedTaskStore[] = [];
@@ -167,7 +169,9 @@ itself('task store (redis) that is fed', () => {
       writeFileSync(join(server.directory, name), text);
       return join(server.directory, name);
     };
-    const [ca, cert, key] = [file('ca.pem', authority.cert), file('cert.pem', own.cert), file('key.pem', own.key)];
+    const ca = file('ca.pem', authority.cert);
+    const cert = file('cert.pem', own.cert);
+    const key = file('key.pem', own.key);
     const [port = 0] = await freePorts(1);
     const settings = [
       `tls-ca-cert-file ${ca}`,

@@ -201,8 +201,13 @@ export class TestCluster {
     const make = (disk: DurableState, applied: readonly Entry[]): Replica => {
       const members = membersAfter(applied) ?? first;
       const config = {
-        ...{ clusterId: CLUSTER_ID, groupId: 0, nodeId, storageId },
-        ...{ members, contacts, priority: priorities[nodeId] ?? 0 },
+        clusterId: CLUSTER_ID,
+        groupId: 0,
+        nodeId,
+        storageId,
+        members,
+        contacts,
+        priority: priorities[nodeId] ?? 0,
         options: { ...TEST_OPTIONS, ...options },
       };
       return wrap(createReplica(config, disk), nodeId);

@@ -5,7 +5,8 @@ import type { NodeId } from './types.js';
 /** As a snapshot of a virtual machine keeps it. */
 function copyOf({ disk }: TestNode): () => void {
   const { promised, chosenThroughSlot, trimmedThroughSlot, image, flushes, heardFlushes } = disk;
-  const [accepted, peers] = [[...disk.accepted], [...disk.peers]];
+  const accepted = [...disk.accepted];
+  const peers = [...disk.peers];
   return () => {
     Object.assign(disk, { promised, chosenThroughSlot, trimmedThroughSlot, image, flushes, heardFlushes });
     disk.accepted.clear();

@@ -414,7 +414,8 @@ describe('members', () => {
     const { leader } = cluster;
     const [first = '', second = ''] = cluster.ids.filter((id) => id !== leader.nodeId);
     const without = (id: NodeId): MemberSet => nextSet(leader, (members) => members.filter((it) => it.nodeId !== id));
-    const [one, other] = [without(first), without(second)];
+    const one = without(first);
+    const other = without(second);
     cluster.input(leader.nodeId, { type: 'changeMembers', set: one });
     cluster.input(leader.nodeId, { type: 'changeMembers', set: other });
     cluster.run(300);

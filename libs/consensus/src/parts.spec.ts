@@ -102,7 +102,8 @@ describe('log in memory', () => {
     const log = new EntryLog(0);
     put(log, 1, 'xx');
     put(log, 2, 'xxxx');
-    const [first, second] = [entrySizeBytes(commands('xx')), entrySizeBytes(commands('xxxx'))];
+    const first = entrySizeBytes(commands('xx'));
+    const second = entrySizeBytes(commands('xxxx'));
     expect(log.unappliedBytes).toBe(first + second);
     log.noteApplied(1);
     expect([log.cachedBytes, log.unappliedBytes]).toEqual([first, second]);

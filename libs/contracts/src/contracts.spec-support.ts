@@ -134,7 +134,8 @@ const anyTask: fc.Arbitrary<Task> = fc.oneof(
       name.map((it) => `X-${it}`.toLowerCase()),
       fc.constantFrom('', 'a b', '*/*'),
       {
-        ...{ maxKeys: 3, noNullPrototype: true },
+        maxKeys: 3,
+        noNullPrototype: true,
       },
     ),
     body: base64,

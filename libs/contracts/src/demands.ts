@@ -24,7 +24,8 @@ export function resourceProblem(name: string, amount: unknown): string | undefin
       ? undefined
       : `must be a number of processors such as 2 or 0.25, with up to three decimals, not ${String(amount)}`;
   }
-  const [min, max] = [name === 'memory' ? MEMORY_MIN_BYTES : 1, name === 'gpu' ? GPUS_MAX : AMOUNT_MAX];
+  const min = name === 'memory' ? MEMORY_MIN_BYTES : 1;
+  const max = name === 'gpu' ? GPUS_MAX : AMOUNT_MAX;
   if (Number.isInteger(number) && number >= min && number <= max) return undefined;
   return name === 'memory'
     ? `must be a size from 1Mi on, not ${String(amount)} bytes`

@@ -18,7 +18,13 @@ const HTTP_TEXT =
   '{"kind":"http","method":"POST","url":"https://example.org/h?a=1","headers":{"X-A":"b"},"body":"aGk=",' +
   '"expectedStatuses":[{"from":200,"to":204}],"requestTimeoutMs":30000,"maxRedirects":2}';
 const EXEC: ExecTask = {
-  ...{ kind: 'exec', command: 'c', args: [], env: {}, cwd: '', stdin: '', user: '' },
+  kind: 'exec',
+  command: 'c',
+  args: [],
+  env: {},
+  cwd: '',
+  stdin: '',
+  user: '',
   limits: {
     umask: 23,
     ulimits: [{ name: 'nofile', soft: 64, hard: -1 }],
@@ -33,8 +39,17 @@ const EXEC_TEXT =
   '"ulimits":[{"name":"nofile","soft":64,"hard":-1}],"memoryMaxBytes":1048576,"cpuMaxPercent":150,"pidsMax":9,"policy":"prefer"}}';
 
 const specOf = (task: JobSpec['task']): JobSpec => ({
-  ...{ task, queue: 'default', labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '' },
-  ...{ mode: 'oneLiveHolder', lostAfterMs: 10000, startToCloseTimeoutMs: 0, killGraceMs: 5000, maxLostAttempts: 10 },
+  task,
+  queue: 'default',
+  labels: {},
+  workerLabels: {},
+  placement: 'leastLoaded',
+  placementKey: '',
+  mode: 'oneLiveHolder',
+  lostAfterMs: 10000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 5000,
+  maxLostAttempts: 10,
 });
 const specText = (task: string): string =>
   `{"task":${task},"queue":"default","labels":{},"workerLabels":{},"placement":"leastLoaded","placementKey":"",` +
@@ -57,7 +72,10 @@ export const GOLDEN_LEVEL_2_COMMANDS: readonly GoldenCommand[] = [
     {
       type: 'assignJobs',
       assignments: [0, 1].map((index) => ({
-        ...{ jobId: `j000000000003000${index}`, jobRevision: 1, workerId: 'w1', workerIncarnation: 2 },
+        jobId: `j000000000003000${index}`,
+        jobRevision: 1,
+        workerId: 'w1',
+        workerIncarnation: 2,
       })),
     },
     '{"type":"assignJobs","assignments":[{"jobId":"j0000000000030000","jobRevision":1,"workerId":"w1","workerIncarnation":2},' +
@@ -65,16 +83,24 @@ export const GOLDEN_LEVEL_2_COMMANDS: readonly GoldenCommand[] = [
   ),
   golden(
     {
-      ...{ type: 'setWorkerScheduling', workerId: 'w1', scheduling: 'draining' },
-      ...{ evictAtMs: 1763800000000, incarnation: undefined, reason: 'r' },
+      type: 'setWorkerScheduling',
+      workerId: 'w1',
+      scheduling: 'draining',
+      evictAtMs: 1763800000000,
+      incarnation: undefined,
+      reason: 'r',
     },
     '{"type":"setWorkerScheduling","workerId":"w1","scheduling":"draining","evictAtMs":1763800000000,"reason":"r"}',
   ),
   golden({ type: 'evictWorker', workerId: 'w1' }, '{"type":"evictWorker","workerId":"w1"}'),
   golden(
     {
-      ...{ type: 'setWorkerScheduling', workerId: 'w1', scheduling: 'cordoned' },
-      ...{ evictAtMs: undefined, incarnation: 2, reason: '' },
+      type: 'setWorkerScheduling',
+      workerId: 'w1',
+      scheduling: 'cordoned',
+      evictAtMs: undefined,
+      incarnation: 2,
+      reason: '',
     },
     '{"type":"setWorkerScheduling","workerId":"w1","scheduling":"cordoned","incarnation":2,"reason":""}',
   ),
@@ -85,11 +111,19 @@ export const GOLDEN_LEVEL_2_COMMANDS: readonly GoldenCommand[] = [
       incarnation: 2,
       reports: [
         {
-          ...{ jobId: 'j0000000000030000', attempt: 1, fencingToken: { generation: 1, counter: 1 } },
-          ...{ startedAtMs: undefined, finishedAtMs: 5 },
+          jobId: 'j0000000000030000',
+          attempt: 1,
+          fencingToken: { generation: 1, counter: 1 },
+          startedAtMs: undefined,
+          finishedAtMs: 5,
           end: {
-            ...{ outcome: 'lost', exitCode: undefined, signal: '', message: 'drained' },
-            ...{ result: '', stdoutTail: '', stderrTail: '' },
+            outcome: 'lost',
+            exitCode: undefined,
+            signal: '',
+            message: 'drained',
+            result: '',
+            stdoutTail: '',
+            stderrTail: '',
           },
         },
       ],

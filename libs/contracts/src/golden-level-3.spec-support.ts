@@ -5,9 +5,17 @@ import type { GoldenCommand } from './golden.spec-support.js';
 // What feature level 3 added to the log, byte for byte; see golden.spec-support.ts.
 
 const BASE: JobSpec = {
-  ...{ task: { kind: 'handler', handler: 'h', payload: '' }, queue: 'q', labels: {}, workerLabels: {} },
-  ...{ placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder', lostAfterMs: 10000 },
-  ...{ startToCloseTimeoutMs: 0, killGraceMs: 5000, maxLostAttempts: 10 },
+  task: { kind: 'handler', handler: 'h', payload: '' },
+  queue: 'q',
+  labels: {},
+  workerLabels: {},
+  placement: 'leastLoaded',
+  placementKey: '',
+  mode: 'oneLiveHolder',
+  lostAfterMs: 10000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 5000,
+  maxLostAttempts: 10,
 };
 const BASE_TEXT =
   '"task":{"kind":"handler","handler":"h","payload":""},"queue":"q","labels":{},"workerLabels":{},"placement":"leastLoaded",' +
@@ -15,10 +23,18 @@ const BASE_TEXT =
 
 const SPEC: JobSpec = {
   ...BASE,
-  ...{ priority: -3, delayMs: 1000, expiresAtMs: 1763800000000, scheduleToStartTimeoutMs: 5000 },
+  priority: -3,
+  delayMs: 1000,
+  expiresAtMs: 1763800000000,
+  scheduleToStartTimeoutMs: 5000,
   retry: {
-    ...{ maxAttempts: 4, backoff: 'linear', initialMs: 100, maxMs: 900, jitterPercent: 20 },
-    ...{ notRetriedExitCodes: [2, 64], notRetriedErrors: ['TypeError'] },
+    maxAttempts: 4,
+    backoff: 'linear',
+    initialMs: 100,
+    maxMs: 900,
+    jitterPercent: 20,
+    notRetriedExitCodes: [2, 64],
+    notRetriedErrors: ['TypeError'],
   },
   onFailure: BASE,
   limitKey: 'c1',
@@ -45,10 +61,14 @@ export const GOLDEN_LEVEL_3_COMMANDS: readonly GoldenCommand[] = [
   ),
   golden(
     {
-      ...{ type: 'setQueue', queue: 'q' },
+      type: 'setQueue',
+      queue: 'q',
       settings: {
-        ...{ maxRunning: 4, maxRunningPerKey: 1, rate: { tokens: 10, perMs: 1000, burst: 20 } },
-        ...{ placement: { policy: 'spread', options: { spreadLabel: 'zone' } }, lostAfterMs: 0 },
+        maxRunning: 4,
+        maxRunningPerKey: 1,
+        rate: { tokens: 10, perMs: 1000, burst: 20 },
+        placement: { policy: 'spread', options: { spreadLabel: 'zone' } },
+        lostAfterMs: 0,
       },
       ifRevision: undefined,
     },
@@ -57,7 +77,9 @@ export const GOLDEN_LEVEL_3_COMMANDS: readonly GoldenCommand[] = [
   ),
   golden(
     {
-      ...{ type: 'setQueue', queue: 'q', ifRevision: 0 },
+      type: 'setQueue',
+      queue: 'q',
+      ifRevision: 0,
       settings: { maxRunning: 0, maxRunningPerKey: 0, rate: undefined, placement: undefined, lostAfterMs: 30000 },
     },
     '{"type":"setQueue","queue":"q","ifRevision":0,"settings":{"maxRunning":0,"maxRunningPerKey":0,"lostAfterMs":30000}}',

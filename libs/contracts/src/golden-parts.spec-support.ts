@@ -4,12 +4,24 @@ import type { GoldenCommand } from './golden.spec-support.js';
 
 export const PLAIN: InnerSpec = {
   task: { kind: 'handler', handler: 'h', payload: '' },
-  ...{ queue: 'q', labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' },
-  ...{ lostAfterMs: 3_000, startToCloseTimeoutMs: 0, killGraceMs: 1, maxLostAttempts: 2 },
+  queue: 'q',
+  labels: {},
+  workerLabels: {},
+  placement: 'leastLoaded',
+  placementKey: '',
+  mode: 'oneLiveHolder',
+  lostAfterMs: 3_000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 1,
+  maxLostAttempts: 2,
 };
 const DEMANDING: InnerSpec = {
-  ...{ ...PLAIN, array: { size: 0, maxRunning: 2, maxFailed: 1 }, broadcast: true },
-  ...{ resources: { cpu: 0.5 }, constraints: ['ssd exists'], waitForWorker: true },
+  ...PLAIN,
+  array: { size: 0, maxRunning: 2, maxFailed: 1 },
+  broadcast: true,
+  resources: { cpu: 0.5 },
+  constraints: ['ssd exists'],
+  waitForWorker: true,
 };
 const steps = [
   { name: 'a', job: DEMANDING, needs: {} },

@@ -5,9 +5,17 @@ import type { GoldenCommand } from './golden.spec-support.js';
 // Schedules in the log, byte for byte; see golden.spec-support.ts.
 
 const job: JobSpec = {
-  ...{ task: { kind: 'handler', handler: 'h', payload: '' }, queue: 'default', labels: {}, workerLabels: {} },
-  ...{ placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder', lostAfterMs: 10000 },
-  ...{ startToCloseTimeoutMs: 0, killGraceMs: 5000, maxLostAttempts: 10 },
+  task: { kind: 'handler', handler: 'h', payload: '' },
+  queue: 'default',
+  labels: {},
+  workerLabels: {},
+  placement: 'leastLoaded',
+  placementKey: '',
+  mode: 'oneLiveHolder',
+  lostAfterMs: 10000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 5000,
+  maxLostAttempts: 10,
 };
 const JOB_TEXT =
   '{"task":{"kind":"handler","handler":"h","payload":""},"queue":"default","labels":{},"workerLabels":{},' +

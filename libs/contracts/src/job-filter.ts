@@ -21,7 +21,8 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   const worker = violations.text(prefix, 'worker', wire.worker, SOUGHT_RULE);
   const text = violations.text(prefix, 'text', wire.text, SOUGHT_RULE).toLowerCase();
   return {
-    ...{ states, queue },
+    states,
+    queue,
     ...(wire.sinceMs === undefined ? {} : { sinceMs: violations.unsigned(prefix, 'since_ms', wire.sinceMs) }),
     ...(wire.untilMs === undefined ? {} : { untilMs: violations.unsigned(prefix, 'until_ms', wire.untilMs) }),
     ...(schedule === '' ? {} : { schedule }),

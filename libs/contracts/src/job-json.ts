@@ -8,7 +8,10 @@ import { RepeatingJson } from './repeating-json.js';
 const USUAL_JOB = { cancelRequested: false, cancelReason: '', lostAttempts: 0, drainedAttempts: 0, principal: '' };
 const USUAL_SPEC = {
   ...({ placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' } as const),
-  ...{ lostAfterMs: 10_000, startToCloseTimeoutMs: 0, killGraceMs: 5_000, maxLostAttempts: 3 },
+  lostAfterMs: 10_000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 5_000,
+  maxLostAttempts: 3,
 };
 
 const json = new RepeatingJson({ ...USUAL_JOB, spec: USUAL_SPEC });

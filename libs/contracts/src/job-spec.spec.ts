@@ -36,8 +36,14 @@ describe('a job spec', () => {
 
   it('with a request gets the defaults of requests, and limits that limit nothing are none', () => {
     expect(jobSpecFromWire(wireSpec({ http: HTTP })).task).toEqual({
-      ...{ kind: 'http', method: 'GET', url: 'http://example.org/', headers: {}, body: '' },
-      ...{ expectedStatuses: [{ from: 200, to: 299 }], requestTimeoutMs: 30_000, maxRedirects: 0 },
+      kind: 'http',
+      method: 'GET',
+      url: 'http://example.org/',
+      headers: {},
+      body: '',
+      expectedStatuses: [{ from: 200, to: 299 }],
+      requestTimeoutMs: 30_000,
+      maxRedirects: 0,
     });
     const statuses = wireSpec({ http: { ...HTTP, expectedStatuses: [{ from: 404 }] } });
     expect(jobSpecFromWire(statuses).task).toMatchObject({ expectedStatuses: [{ from: 404, to: 404 }] });
@@ -169,7 +175,9 @@ describe('a job spec is refused', () => {
     [
       'with a load factor below the mean',
       {
-        ...{ exec: EXEC, placement: 'PLACEMENT_POLICY_BOUNDED_HASH', placementKey: 'k' },
+        exec: EXEC,
+        placement: 'PLACEMENT_POLICY_BOUNDED_HASH',
+        placementKey: 'k',
         placementOptions: { loadFactorPercent: 100 },
       },
       'placement_options.load_factor_percent',

@@ -65,8 +65,13 @@ describe('a job spec of level 3', () => {
 
   it('with an empty policy gets its defaults', () => {
     expect(jobSpecFromWire(wireSpec({ exec: EXEC, retry: {} })).retry).toEqual({
-      ...{ maxAttempts: 3, backoff: 'exponential', initialMs: 1_000, maxMs: 3_600_000, jitterPercent: 20 },
-      ...{ notRetriedExitCodes: [], notRetriedErrors: [] },
+      maxAttempts: 3,
+      backoff: 'exponential',
+      initialMs: 1_000,
+      maxMs: 3_600_000,
+      jitterPercent: 20,
+      notRetriedExitCodes: [],
+      notRetriedErrors: [],
     });
   });
 
@@ -110,10 +115,16 @@ describe('requests of level 3', () => {
 
   it('RetryJob and ChangeJob take a revision, where 0 is any', () => {
     expect(retryJobFromWire({ jobId: 'j1', ifRevision: '0' })).toEqual({
-      ...{ type: 'retryJob', jobId: 'j1', ifRevision: undefined },
+      type: 'retryJob',
+      jobId: 'j1',
+      ifRevision: undefined,
     });
     expect(changeJobFromWire({ jobId: 'j1', ifRevision: '7', queue: '', priority: 0 })).toEqual({
-      ...{ type: 'changeJob', jobId: 'j1', ifRevision: 7, priority: 0, queue: undefined },
+      type: 'changeJob',
+      jobId: 'j1',
+      ifRevision: 7,
+      priority: 0,
+      queue: undefined,
     });
     expect(violatedFields(() => changeJobFromWire({ jobId: 'j1', ifRevision: '0', queue: '' }))).toEqual(['priority']);
   });
@@ -121,7 +132,10 @@ describe('requests of level 3', () => {
 
 describe('settings of a queue', () => {
   const settings = {
-    ...{ maxRunning: 4, maxRunningPerKey: 2, lostAfterMs: 30_000, placementOptions: null },
+    maxRunning: 4,
+    maxRunningPerKey: 2,
+    lostAfterMs: 30_000,
+    placementOptions: null,
     rate: { tokens: 10, perMs: 1_000, burst: 0 },
     placement: 'PLACEMENT_POLICY_SPREAD' as const,
   };
@@ -129,16 +143,28 @@ describe('settings of a queue', () => {
   it('are a command, with as much burst as tokens unless it is said, and come back as they are', () => {
     const command = setQueueFromWire({ queue: 'mail', settings, ifRevision: '0' });
     expect(command).toEqual({
-      ...{ type: 'setQueue', queue: 'mail', ifRevision: 0 },
+      type: 'setQueue',
+      queue: 'mail',
+      ifRevision: 0,
       settings: {
-        ...{ maxRunning: 4, maxRunningPerKey: 2, lostAfterMs: 30_000, placement: { policy: 'spread' } },
+        maxRunning: 4,
+        maxRunningPerKey: 2,
+        lostAfterMs: 30_000,
+        placement: { policy: 'spread' },
         rate: { tokens: 10, perMs: 1_000, burst: 10 },
       },
     });
     const counts = { waiting: 1, ready: 2, assigned: 3, running: 4, succeeded: 5, failed: 6, cancelled: 7, expired: 8 };
     const shown = queueToWire({
-      ...{ queue: 'mail', settings: command.settings, paused: true, pauseReason: 'r', revision: 9 },
-      ...{ counts, waitingForKey: 1, tokens: 0, nextTokenMs: 77 },
+      queue: 'mail',
+      settings: command.settings,
+      paused: true,
+      pauseReason: 'r',
+      revision: 9,
+      counts,
+      waitingForKey: 1,
+      tokens: 0,
+      nextTokenMs: 77,
     });
     expect(shown).toMatchObject({ running: 7, deadLetters: 14, waiting: 1, ready: 2, tokens: 0, nextTokenMs: 77 });
     expect(shown.settings).toMatchObject({ placement: 'PLACEMENT_POLICY_SPREAD', rate: { burst: 10 } });

@@ -50,12 +50,11 @@ export function readWhen(given: Given, path: string, violations: Violations): Ti
     const detail = timing === null ? undefined : detailOf(given);
     if (detail !== undefined) violations.add('', at(detail), 'belongs into timing, as that says when');
     const names = {
-      ...{
-        expression: at('timing.cron.expression'),
-        timeZone: at('timing.cron.time_zone'),
-        dst: at('timing.cron.dst'),
-      },
-      ...{ everyMs: at('timing.interval.every_ms'), offsetMs: at('timing.interval.offset_ms') },
+      expression: at('timing.cron.expression'),
+      timeZone: at('timing.cron.time_zone'),
+      dst: at('timing.cron.dst'),
+      everyMs: at('timing.interval.every_ms'),
+      offsetMs: at('timing.interval.offset_ms'),
     };
     return { timing: readTiming(timing, at('timing'), names, violations), names };
   }

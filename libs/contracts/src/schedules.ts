@@ -257,7 +257,12 @@ export function scheduleToWire(
 ): WireScheduleInput {
   const { spec, counts } = record;
   const wire = writeSchedule({
-    ...{ ...record, ...record.source, ...record.results, ...counts, spec: undefined, nextNominalMs },
+    ...record,
+    ...record.source,
+    ...record.results,
+    ...counts,
+    spec: undefined,
+    nextNominalMs,
     ledger: jobs && record.ledger,
     activeJobIds: jobs?.active,
     waitingJobIds: jobs?.waiting,

@@ -27,8 +27,18 @@ const isFoundStored = (spec: JobSpec) =>
 
 function jobOf(spec: JobSpec): JobRecord {
   return {
-    ...{ jobId: 'j', spec, state: 'succeeded', revision: 1, submittedAtMs: 1, finishedAtMs: 2, attempts: [] },
-    ...{ cancelRequested: false, cancelReason: '', lostAttempts: 0, drainedAttempts: 0, principal: '' },
+    jobId: 'j',
+    spec,
+    state: 'succeeded',
+    revision: 1,
+    submittedAtMs: 1,
+    finishedAtMs: 2,
+    attempts: [],
+    cancelRequested: false,
+    cancelReason: '',
+    lostAttempts: 0,
+    drainedAttempts: 0,
+    principal: '',
   };
 }
 

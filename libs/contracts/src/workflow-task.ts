@@ -56,7 +56,8 @@ const readAhead = new WeakMap<WireStep, Step>();
 
 /** Does most of the work of {@link readWorkflowTask} beforehand, and yields after each step. It ends at the first that is wrong. */
 export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<void> {
-  const [violations, reader] = [new Violations(), inQueueOf(wire, readJob)];
+  const violations = new Violations();
+  const reader = inQueueOf(wire, readJob);
   for (const given of wire.workflow?.steps.slice(0, STEPS_MAX) ?? []) {
     const step = readStep(given, '', violations, reader);
     if (step === undefined || violations.any) return;
@@ -105,7 +106,8 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
 /** A step needs those whose results it reads. */
 function impliedNeeds(when: string, forEach: string, prefix: string, violations: Violations): Step['needs'] {
   const most = EXPRESSION_RULE.maxCharacters;
-  const [condition, path] = [parseCondition(when.slice(0, most)), parseResultPath(forEach.slice(0, most))];
+  const condition = parseCondition(when.slice(0, most));
+  const path = parseResultPath(forEach.slice(0, most));
   if (when !== '' && condition === undefined) {
     violations.add(
       prefix,

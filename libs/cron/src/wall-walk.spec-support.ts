@@ -63,8 +63,11 @@ function matcherOf(expression: string): (shown: Shown) => boolean {
   const fields = expression.split(' ') as [string, string, string, string, string];
   const table = (field: string, minimum: number, maximum: number): boolean[] =>
     Array.from({ length: maximum + 1 }, (_, value) => has(field, value, minimum, maximum));
-  const [minutes, hours] = [table(fields[0], 0, 59), table(fields[1], 0, 23)];
-  const [days, months, weekdays] = [table(fields[2], 1, 31), table(fields[3], 1, 12), table(fields[4], 0, 6)];
+  const minutes = table(fields[0], 0, 59);
+  const hours = table(fields[1], 0, 23);
+  const days = table(fields[2], 1, 31);
+  const months = table(fields[3], 1, 12);
+  const weekdays = table(fields[4], 0, 6);
   const bothDays = fields[2].startsWith('*') || fields[4].startsWith('*');
   return ({ minute, hour, day, month, weekday }) => {
     const isDay = bothDays ? days[day] && weekdays[weekday] : days[day] || weekdays[weekday];

@@ -27,7 +27,8 @@ describe('several node stores as one', () => {
   const facts = (nodes: readonly NodeRecord[]) => nodes.map(({ nodeId, incarnation }) => [nodeId, incarnation]);
 
   it('is the union by nodeId, of which the newest incarnation counts', () => {
-    const [a, b] = [puppet(), puppet()];
+    const a = puppet();
+    const b = puppet();
     const merged = mergeNodeStores([a.store, b.store]);
     a.membership.setAll([testNode({ nodeId: 'x', incarnation: 2 }), testNode({ nodeId: 'y' })]);
     b.membership.setAll([testNode({ nodeId: 'x', incarnation: 1 }), testNode({ nodeId: 'z' })]);
@@ -39,7 +40,8 @@ describe('several node stores as one', () => {
   });
 
   it('tells watchers when all have answered, or those that are unhealthy have not; then each change once', () => {
-    const [a, b] = [puppet(), puppet()];
+    const a = puppet();
+    const b = puppet();
     const told: unknown[] = [];
     mergeNodeStores([a.store, b.store]).watch(undefined, (nodes) => told.push(nodes.map(({ nodeId }) => nodeId)));
     a.membership.setAll([testNode({ nodeId: 'x' })]);
@@ -64,7 +66,8 @@ describe('several node stores as one', () => {
   });
 
   it('a refusal by one takes the registration out of the others too', async () => {
-    const [taking, refusing] = [puppet(), puppet((node) => Promise.reject(incarnationOutdated(node, 9)))];
+    const taking = puppet();
+    const refusing = puppet((node) => Promise.reject(incarnationOutdated(node, 9)));
     await expect(mergeNodeStores([taking.store, refusing.store]).register(testNode())).rejects.toMatchObject({
       facts: { code: 'incarnationOutdated', newest: 9 },
     });
@@ -73,7 +76,8 @@ describe('several node stores as one', () => {
   });
 
   it('is unhealthy while one of them is', () => {
-    const [a, b] = [puppet(), puppet()];
+    const a = puppet();
+    const b = puppet();
     const merged = mergeNodeStores([a.store, b.store]);
     const told: boolean[] = [];
     merged.onHealth(({ healthy }) => told.push(healthy));

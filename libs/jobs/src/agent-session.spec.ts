@@ -3,7 +3,8 @@ import { aWorker, Driver, refused, START_MS } from './machine.spec-support.js';
 function withAttempts() {
   const driver = new Driver();
   driver.open(aWorker('w1'));
-  const [kept, gone] = [driver.submitOne(), driver.submitOne()];
+  const kept = driver.submitOne();
+  const gone = driver.submitOne();
   return { driver, kept, gone, keptRef: driver.assign(kept, 'w1'), goneRef: driver.assign(gone, 'w1') };
 }
 
@@ -14,9 +15,18 @@ describe('openAgentSession', () => {
     const events = driver.eventsOf(() => expect(driver.open(worker)).toEqual({ type: 'agentSessionOpened' }));
     expect(events).toEqual([{ type: 'workerChanged', workerId: 'w1', incarnation: 1, state: 'online' }]);
     const record = {
-      ...{ ...worker, runsHttp: false, state: 'online', coordinatorId: 'c1', registeredAtMs: START_MS },
-      ...{ scheduling: 'active', evictAtMs: undefined, schedulingReason: '', closedByItself: false, activeAttempts: 0 },
-      ...{ lostAtMs: undefined, movedJobs: 0 },
+      ...worker,
+      runsHttp: false,
+      state: 'online',
+      coordinatorId: 'c1',
+      registeredAtMs: START_MS,
+      scheduling: 'active',
+      evictAtMs: undefined,
+      schedulingReason: '',
+      closedByItself: false,
+      activeAttempts: 0,
+      lostAtMs: undefined,
+      movedJobs: 0,
     };
     expect(driver.machine.worker('w1')).toEqual(record);
     expect(driver.machine.workers()).toEqual([record]);

@@ -47,7 +47,8 @@ describe('assignJobs', () => {
 
   it('refuses a job that is unknown, has changed, or is not ready', () => {
     const driver = withWorker();
-    const [ready, running] = [driver.submitOne(), driver.submitOne()];
+    const ready = driver.submitOne();
+    const running = driver.submitOne();
     driver.assign(running, 'w1');
     const outdated = driver.proposal(ready, 'w1', { jobRevision: 0 });
     const current = driver.proposal(running, 'w1');

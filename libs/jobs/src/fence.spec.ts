@@ -19,7 +19,9 @@ describe('checkFence', () => {
     const ref = driver.assign(jobId, 'w1');
     const { fencingToken } = ref;
     expect(checkFence(driver.job(jobId), fencingToken)).toEqual({
-      ...{ current: true, newestToken: fencingToken, jobState: 'assigned' },
+      current: true,
+      newestToken: fencingToken,
+      jobState: 'assigned',
     });
     driver.start('w1', ref);
     expect(checkFence(driver.job(jobId), fencingToken)).toMatchObject({ current: true, jobState: 'running' });
@@ -34,7 +36,8 @@ describe('checkFence', () => {
     expect(checkFence(driver.job(jobId), first.fencingToken)).toMatchObject({ current: false, jobState: 'ready' });
     const second = driver.assign(jobId, 'w1');
     expect(checkFence(driver.job(jobId), first.fencingToken)).toMatchObject({
-      ...{ current: false, newestToken: second.fencingToken },
+      current: false,
+      newestToken: second.fencingToken,
     });
     expect(checkFence(driver.job(jobId), second.fencingToken).current).toBe(true);
   });

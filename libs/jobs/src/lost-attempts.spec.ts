@@ -184,7 +184,9 @@ describe('closeWorker', () => {
     ['guardEnded', 'lost'],
   ] as const)('for cause %s loses what the worker ran, in order of token, and leaves others alone', (cause, state) => {
     const driver = withWorkers();
-    const [first, second, elsewhere] = [driver.submitOne(), driver.submitOne(), driver.submitOne()];
+    const first = driver.submitOne();
+    const second = driver.submitOne();
+    const elsewhere = driver.submitOne();
     driver.assign(second, 'w1');
     driver.assign(first, 'w1');
     driver.assign(elsewhere, 'w2');

@@ -98,7 +98,10 @@ export class Model {
         const isOver = before.byIncarnation !== undefined && before.byIncarnation < incarnation;
         const scheduled = isOver ? ACTIVE : before;
         this.workers.set(workerId, {
-          ...{ incarnation, online: true, capacity, does },
+          incarnation,
+          online: true,
+          capacity,
+          does,
           scheduling: scheduled.scheduling,
           evictAtMs: scheduled.evictAtMs,
           byIncarnation: scheduled.byIncarnation,

@@ -140,7 +140,11 @@ class Comparison {
 
   private stateOfModel(): string {
     const jobs = [...this.model.jobs.values()].map((job) => [
-      ...[job.jobId, job.state, job.lost, job.drained, job.cancelRequested],
+      job.jobId,
+      job.state,
+      job.lost,
+      job.drained,
+      job.cancelRequested,
     ]);
     const workers = [...this.model.workers].map(([workerId, worker]) => {
       const active = this.model.active(workerId).map((job) => [job.jobId, job.attempts.at(-1)?.evicting]);
@@ -155,7 +159,11 @@ class Comparison {
     const { machine } = this.driver;
     const listed = machine.listJobs({ states: [], queue: '' }, undefined, 10_000).slice().reverse();
     const jobs = listed.map((job) => [
-      ...[job.jobId, job.state, job.lostAttempts, job.drainedAttempts, job.cancelRequested],
+      job.jobId,
+      job.state,
+      job.lostAttempts,
+      job.drainedAttempts,
+      job.cancelRequested,
     ]);
     const workers = machine.workers().map((worker) => {
       const { workerId, incarnation, state, capacity, scheduling, evictAtMs } = worker;

@@ -14,7 +14,8 @@ describe('placement of a job', () => {
   });
 
   it('of its own word is another than the same by default', () => {
-    const [own, byDefault] = [new Driver(), new Driver()];
+    const own = new Driver();
+    const byDefault = new Driver();
     expect(own.job(own.submitOne({ ownPlacement: true })).spec.ownPlacement).toBe(true);
     expect(byDefault.job(byDefault.submitOne()).spec.ownPlacement).toBeUndefined();
     expect(own.machine.stateHash()).not.toBe(byDefault.machine.stateHash());

@@ -95,8 +95,12 @@ describe('the limit of a queue', () => {
     setQueue(driver, { maxRunning: 2 });
     const jobIds = submit(driver, 6);
     expect(assignAll(driver, jobIds)).toEqual([
-      ...['assigned', 'assigned'],
-      ...['queueFull', 'queueFull', 'queueFull', 'queueFull'],
+      'assigned',
+      'assigned',
+      'queueFull',
+      'queueFull',
+      'queueFull',
+      'queueFull',
     ]);
     expect(driver.machine.queueRoom('default')).toBe(0);
     driver.finish('w1', driver.attemptOf(jobIds[0] as string));
@@ -158,8 +162,12 @@ describe('the rate of a queue', () => {
     const jobIds = submit(driver, 6);
     expect(driver.machine.queueRoom('default')).toBe(3);
     expect(assignAll(driver, jobIds)).toEqual([
-      ...['assigned', 'assigned', 'assigned'],
-      ...['rateLimited', 'rateLimited', 'rateLimited'],
+      'assigned',
+      'assigned',
+      'assigned',
+      'rateLimited',
+      'rateLimited',
+      'rateLimited',
     ]);
     expect(driver.machine.nextDueMs).toBe(START_MS + 500);
     expect(driver.machine.queue('default')).toMatchObject({ tokens: 0, nextTokenMs: START_MS + 500 });
@@ -349,7 +357,9 @@ describe('dead letters', () => {
       driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('failed'));
       return jobId;
     };
-    const [a, b, other] = [fail('q'), fail('q'), fail('other')];
+    const a = fail('q');
+    const b = fail('q');
+    const other = fail('other');
     for (let count = 0; count < 5; count += 1) driver.complete('w1');
     expect(driver.machine.counts()).toMatchObject({ failed: 3, succeeded: 1 });
     const redrive = (limit: number) => driver.command({ type: 'redriveQueue', queue: 'q', limit });

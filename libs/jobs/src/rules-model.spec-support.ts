@@ -56,7 +56,13 @@ export class RulesModel {
     const { delayMs, ...rest } = wish;
     const waits = delayMs > 0;
     this.tasks.push({
-      ...{ jobId, ...rest, failures: 0, started: false, retried: false, lost: false, finishedAt: 0 },
+      jobId,
+      ...rest,
+      failures: 0,
+      started: false,
+      retried: false,
+      lost: false,
+      finishedAt: 0,
       state: waits ? 'waiting' : 'ready',
       waitsUntilMs: waits ? this.nowMs + delayMs : undefined,
     });
@@ -81,7 +87,8 @@ export class RulesModel {
   }
 
   set(limits: ModelLimits): void {
-    const [before, after] = [this.limits.rate, limits.rate];
+    const before = this.limits.rate;
+    const after = limits.rate;
     if (after === undefined) this.units = 0;
     else if (before === undefined) this.units = after.burst * after.perMs;
     else {

@@ -255,9 +255,22 @@ describe('time and queues against the plain rules', () => {
     );
     // Runs in which nothing happens prove nothing.
     expect([...seen].sort()).toEqual([
-      ...['assigned', 'cancelled', 'expired', 'failed', 'jobChanged', 'jobExpired', 'jobUnknown'],
-      ...['keyFull', 'left', 'queueFull'],
-      ...['queuePaused', 'rateLimited', 'ready', 'running', 'succeeded', 'waiting'],
+      'assigned',
+      'cancelled',
+      'expired',
+      'failed',
+      'jobChanged',
+      'jobExpired',
+      'jobUnknown',
+      'keyFull',
+      'left',
+      'queueFull',
+      'queuePaused',
+      'rateLimited',
+      'ready',
+      'running',
+      'succeeded',
+      'waiting',
     ]);
   });
 });

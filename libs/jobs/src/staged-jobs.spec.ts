@@ -59,7 +59,9 @@ describe('a submission in slices', () => {
     expect(ids.map((id) => driver.job(id).spec)).toEqual(SIX);
     expect(ids.some((id) => driver.machine.isStillStaged(id))).toBe(false);
     expect(driver.job(ids[5] as JobId)).toMatchObject({
-      ...{ state: 'ready', submittedAtMs: acceptedAtMs, principal: 'alice' },
+      state: 'ready',
+      submittedAtMs: acceptedAtMs,
+      principal: 'alice',
       source: { submitter: 'bob', file: 'jobs.yaml' },
     });
     const [readyClass] = driver.machine.readyClasses();
@@ -107,7 +109,8 @@ describe('a submission in slices', () => {
 
   it('is refused whole where there is no room, and keeps the room that it was given', () => {
     const driver = aDriver({ maxUnfinishedJobs: 6 });
-    const [first, second] = [stage(driver, SIX, 's'), stage(driver, SIX, 't')];
+    const first = stage(driver, SIX, 's');
+    const second = stage(driver, SIX, 't');
     const full = refused({ code: 'tooManyJobs', limit: 6 });
     idsOf(driver.command(first));
     expect(driver.command({ type: 'submitJobs', specs: [aSpec()], idempotencyKey: '' })).toEqual(full);

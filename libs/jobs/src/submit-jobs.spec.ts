@@ -73,10 +73,8 @@ describe('submitJobs', () => {
 
   it('shares equal specs, and never unequal ones', () => {
     const driver = new Driver();
-    const [first, second] = [
-      driver.submitOne({ labels: { a: '1', b: '2' } }),
-      driver.submitOne({ labels: { b: '2', a: '1' } }),
-    ];
+    const first = driver.submitOne({ labels: { a: '1', b: '2' } });
+    const second = driver.submitOne({ labels: { b: '2', a: '1' } });
     expect(driver.job(first).spec).toBe(driver.job(second).spec);
     const variants = [
       driver.submitOne({ labels: { a: '1' } }),

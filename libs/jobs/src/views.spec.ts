@@ -6,7 +6,8 @@ import { MAX_KEPT_ATTEMPTS } from './options.js';
 const ALL: JobFilter = { states: [], queue: '' };
 const RETRIES = {
   ...({ backoff: 'fixed', initialMs: 0, maxMs: 0, jitterPercent: 0 } as const),
-  ...{ notRetriedExitCodes: [], notRetriedErrors: [] },
+  notRetriedExitCodes: [],
+  notRetriedErrors: [],
 };
 const ids = (readyClass: ReadyClass | undefined) => [...(readyClass?.jobs() ?? [])].map((job) => job.jobId);
 
@@ -210,7 +211,8 @@ describe('views', () => {
     const driver = new Driver();
     for (const workerId of ['w2', 'w10', 'w1']) driver.open(aWorker(workerId));
     expect(driver.machine.workers().map((worker) => worker.workerId)).toEqual(['w1', 'w10', 'w2']);
-    const [first, second] = [driver.submitOne(), driver.submitOne()];
+    const first = driver.submitOne();
+    const second = driver.submitOne();
     const later = driver.assign(second, 'w2');
     const last = driver.assign(first, 'w2');
     driver.start('w2', last);

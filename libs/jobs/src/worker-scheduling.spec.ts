@@ -48,7 +48,9 @@ describe('setWorkerScheduling', () => {
     driver.schedule('w1', 'active', START_MS + 5);
     expect(tryAssign(driver, 'w1')).toBeUndefined();
     expect(driver.machine.worker('w1')).toMatchObject({
-      ...{ scheduling: 'active', evictAtMs: undefined, schedulingReason: '' },
+      scheduling: 'active',
+      evictAtMs: undefined,
+      schedulingReason: '',
     });
   });
 
@@ -126,7 +128,7 @@ describe('evictWorker', () => {
       driver.assign(jobId, 'w1');
       driver.schedule('w1', 'draining', START_MS);
     }
-    expect(driver.job(jobId).attempts[0]).toMatchObject({ ...{ attempt: ref.attempt }, end: drained });
+    expect(driver.job(jobId).attempts[0]).toMatchObject({ attempt: ref.attempt, end: drained });
   });
 
   it('does not count the worker against the job when it dies while it ends the attempt', () => {

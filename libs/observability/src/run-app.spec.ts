@@ -61,7 +61,8 @@ describe('an app as a process', () => {
   function run(mode: string, watch?: (child: ChildProcess, text: string) => void): Promise<Ended> {
     const child = spawn(process.execPath, [program, mode], { stdio: ['ignore', 'pipe', 'pipe'] });
     children.add(child);
-    let [stdout, stderr] = ['', ''];
+    let stdout = '';
+    let stderr = '';
     child.stdout.on('data', (data: Buffer) => {
       stdout += data.toString();
       watch?.(child, data.toString());

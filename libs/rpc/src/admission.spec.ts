@@ -106,7 +106,8 @@ describe('a cluster key', () => {
     chmodSync(clusterKeyFile, mode);
     return { insecure: false, clusterKeyFile };
   };
-  const [one, two] = ['1'.repeat(32), '2'.repeat(32)];
+  const one = '1'.repeat(32);
+  const two = '2'.repeat(32);
 
   it('lets in who has it, and is replaced with a second line', async () => {
     const address = await serve(keyFile('both', `${one}\n${two}\n`));

@@ -120,7 +120,8 @@ describe('TLS', () => {
 
   it('certificates and the authority are replaced while server and clients run', async () => {
     const replaced = await TestAuthority.make();
-    const [server, client] = [await replaced.issue('coordinator', 'c1'), await replaced.issue('client', 'ann')];
+    const server = await replaced.issue('coordinator', 'c1');
+    const client = await replaced.issue('client', 'ann');
     const address = await bench.serve(handlers, { security: server });
     const running = bench.client(address, client);
     await callUnary(running, 'getJob', {});

@@ -290,7 +290,8 @@ describe('consistentHash', () => {
       for (let at = 0; at < 300; at += 1) cluster.submit(1, { placement: 'consistentHash', placementKey: `key-${at}` });
       return workersOf(new Planner().plan(cluster.machine, everyone, 300));
     };
-    const [before, after] = [place(20), place(21)];
+    const before = place(20);
+    const after = place(21);
     expect(Object.keys(tally(before))).toHaveLength(20);
     const moved = before.flatMap((workerId, at) => (after[at] === workerId ? [] : [after[at]]));
     expect(new Set(moved)).toEqual(new Set(['w20']));

@@ -128,7 +128,14 @@ export class Planner {
     const queueLoads = new QueueLoads(view, placeOf, this.reservations);
     this.queueLoads = queueLoads;
     return {
-      ...{ roundNumber, workers, workersRevision, placeOf, ...loads, firstOfEquals, accepts, ring },
+      roundNumber,
+      workers,
+      workersRevision,
+      placeOf,
+      ...loads,
+      firstOfEquals,
+      accepts,
+      ring,
       queueLoads: (queue) => queueLoads.of(queue),
       hasFree: (place, wanted) => this.reservations.hasFree(workers[place] as WorkerRecord, wanted),
     };

@@ -15,7 +15,8 @@ const OPTIONS: Partial<Record<PlacementPolicy, PlacementOptions>> = {
 function specOf(policy: PlacementPolicy, withOptions: boolean, changes: Partial<JobSpec> = {}): Partial<JobSpec> {
   const placementOptions = withOptions ? OPTIONS[policy] : undefined;
   return {
-    ...{ placement: policy, placementKey: 'k' },
+    placement: policy,
+    placementKey: 'k',
     ...(placementOptions === undefined ? {} : { placementOptions }),
     ...changes,
   };

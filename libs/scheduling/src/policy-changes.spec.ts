@@ -104,7 +104,10 @@ class ChangingCluster {
   private spec(key: number): Partial<JobSpec> {
     const placementOptions = this.policy === 'spread' && key % 2 === 0 ? { spreadLabel: 'zone' } : undefined;
     return {
-      ...{ placement: this.policy, placementKey: `key-${key}`, queue: `q${key % 2}`, maxLostAttempts: 1_000 },
+      placement: this.policy,
+      placementKey: `key-${key}`,
+      queue: `q${key % 2}`,
+      maxLostAttempts: 1_000,
       ...(placementOptions === undefined ? {} : { placementOptions }),
     };
   }

@@ -5,9 +5,23 @@ import { hypotheticalView } from './preview/hypothetical-view.js';
 
 function worker(workerId: string, gpu: number): WorkerRecord {
   return {
-    ...{ workerId, labels: offerLabels({ gpu }), heldResources: { gpu: 1 }, capacity: 10, activeAttempts: 1 },
-    ...{ incarnation: 1, runsExec: true, handlers: [], version: '', host: '', coordinatorId: '', registeredAtMs: 0 },
-    ...{ evictAtMs: undefined, schedulingReason: '', closedByItself: false, lostAtMs: undefined, movedJobs: 0 },
+    workerId,
+    labels: offerLabels({ gpu }),
+    heldResources: { gpu: 1 },
+    capacity: 10,
+    activeAttempts: 1,
+    incarnation: 1,
+    runsExec: true,
+    handlers: [],
+    version: '',
+    host: '',
+    coordinatorId: '',
+    registeredAtMs: 0,
+    evictAtMs: undefined,
+    schedulingReason: '',
+    closedByItself: false,
+    lostAtMs: undefined,
+    movedJobs: 0,
     state: 'online',
     scheduling: 'active',
   };

@@ -40,7 +40,8 @@ async function watchTurns() {
 }
 
 async function measure(scenario, run) {
-  [isOver, longestTurnMs] = [false, 0];
+  isOver = false;
+  longestTurnMs = 0;
   const watched = watchTurns();
   const started = performance.now();
   const records = await run();

@@ -71,7 +71,8 @@ test.each([
   ['fails', 'exit 1'],
   ['says yes and reserves nothing', 'truncate -s "$2" "$3"'],
 ])('the ballast takes real room where fallocate %s', async (_how, script) => {
-  const [directory, programs] = [newDirectory(), newDirectory()];
+  const directory = newDirectory();
+  const programs = newDirectory();
   const path = process.env['PATH'] ?? '';
   if (script !== undefined)
     writeFileSync(join(programs, 'fallocate'), `#!/bin/sh\nPATH='${path}'\n${script}\n`, { mode: 0o755 });

@@ -42,7 +42,8 @@ export interface LogModel {
 export function modelAfter(seed: number, batches: number): LogModel {
   const held = new Map<Slot, string>();
   const peers = new Map<string, string>();
-  let [trimmedThroughSlot, lastSlot] = [0, 0];
+  let trimmedThroughSlot = 0;
+  let lastSlot = 0;
   for (let number = 1; number <= batches; number++) {
     for (const write of batchOf(seed, number)) {
       if (write.kind === 'trimmed') trimmedThroughSlot = Math.max(trimmedThroughSlot, write.throughSlot);

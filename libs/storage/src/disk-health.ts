@@ -46,7 +46,8 @@ export function levelOf(freeBytes: number, { lowBytes, fullBytes }: Watermarks):
 /** Looks at the file system that holds `directory`. */
 export async function diskHealth(directory: string, options: DiskHealthOptions = {}): Promise<DiskHealth> {
   const { bavail, blocks, bsize } = await statfs(directory);
-  const [freeBytes, totalBytes] = [bavail * bsize, blocks * bsize];
+  const freeBytes = bavail * bsize;
+  const totalBytes = blocks * bsize;
   const level = levelOf(freeBytes, watermarksOf(totalBytes, options));
   return { freeBytes, totalBytes, level, happy: level === 'ok' };
 }

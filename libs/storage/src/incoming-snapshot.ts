@@ -142,7 +142,9 @@ export class IncomingSnapshot {
 
   async #readBack(): Promise<{ digest: string; records: number; bytes: number }> {
     const hash = startDigest(encodeHeader(this.offer));
-    let [position, records, bytes] = [this.header.length, 0, 0];
+    let position = this.header.length;
+    let records = 0;
+    let bytes = 0;
     for (let index = 0; index < this.offer.chunks; index++) {
       const data = await this.#readFrame(position, index);
       const found = data === undefined ? undefined : decodeChunk(data);

@@ -55,7 +55,8 @@ export class LmdbImageReading implements ImageReading {
   }
 
   async *records(): AsyncGenerator<readonly ImageRecord[]> {
-    let [count, sum] = [0, 0];
+    let count = 0;
+    let sum = 0;
     let after: Buffer | undefined;
     for (;;) {
       const found = this.#read(after);

@@ -283,8 +283,14 @@ function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readon
   for (const { keyBytes, record, isHighest } of changes) {
     const isNew = clear || isHighest;
     const replaced = isNew ? undefined : peekUint32(tree, keyBytes);
-    if (replaced !== undefined) [records, recordSum] = [records - 1, (recordSum - replaced) >>> 0];
-    if (record !== undefined) [records, recordSum] = [records + 1, (recordSum + record.readUInt32BE(0)) >>> 0];
+    if (replaced !== undefined) {
+      records -= 1;
+      recordSum = (recordSum - replaced) >>> 0;
+    }
+    if (record !== undefined) {
+      records += 1;
+      recordSum = (recordSum + record.readUInt32BE(0)) >>> 0;
+    }
   }
   return { records, recordSum };
 }
@@ -319,7 +325,8 @@ async function* inSteps(source: AsyncIterable<readonly ImageRecord[]>): AsyncGen
       bytes += change.record.length;
       if (step.length < RECORDS_PER_COMMIT && bytes < BYTES_PER_COMMIT) continue;
       yield step;
-      [step, bytes] = [[], 0];
+      step = [];
+      bytes = 0;
     }
   }
   if (step.length > 0) yield step;

@@ -156,7 +156,8 @@ export class ChunkBuilder {
   take(): Buffer | undefined {
     if (this.#bytes === 0) return undefined;
     const chunk = Buffer.concat(this.#parts, this.#bytes);
-    [this.#parts, this.#bytes] = [[], 0];
+    this.#parts = [];
+    this.#bytes = 0;
     return chunk;
   }
 }

@@ -78,7 +78,8 @@ async function writeFile(
   const hash = startDigest(header);
   const builder = new ChunkBuilder(options.chunkBytes ?? DEFAULT_CHUNK_BYTES);
   let position = await writeAll(file, header, 0);
-  let [chunks, bytes] = [0, 0];
+  let chunks = 0;
+  let bytes = 0;
   const put = async (chunk: Buffer): Promise<void> => {
     const head = encodeFrameHead(chunks, chunk);
     hash.update(head).update(chunk);

@@ -81,7 +81,8 @@ test('an image without records has a snapshot without chunks; no image has none'
 test('a snapshot is of one slot, though batches become durable while it is written', async () => {
   const image = await imageOf(5_000);
   const before = await contentOf(image.records());
-  let [slot, isDone] = [10, false];
+  let slot = 10;
+  let isDone = false;
   const writing = writeSnapshot(image, path, OPTIONS).finally(() => (isDone = true));
   while (!isDone) await image.write(batchAt(++slot, recordsOf(200, `at ${String(slot)}`)));
   expect(await writing).toMatchObject({ slot: 10, stateHash: 'hash-10', records: 5_000 });

@@ -260,7 +260,8 @@ describe('simulated network', () => {
 
   it('is the same twice for one seed', () => {
     const faults = { dropRate: 0.1, duplicateRate: 0.1, reorderRate: 0.5, maxDelayMs: 40 };
-    const [one, other] = [network(faults, 5), network(faults, 5)];
+    const one = network(faults, 5);
+    const other = network(faults, 5);
     one.sendMany(300);
     other.sendMany(300);
     expect(one.arrived).toEqual(other.arrived);

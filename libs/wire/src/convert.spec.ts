@@ -5,7 +5,9 @@ const { messages } = loadWire();
 describe('converters made of the schema', () => {
   it('read what they wrote: words, numbers of 64 bits, bytes, maps and messages inside', () => {
     const spec = {
-      ...{ exec: { command: 'ls', args: ['-l'], stdin: Buffer.from('in') }, queue: 'q', labels: { a: 'b' } },
+      exec: { command: 'ls', args: ['-l'], stdin: Buffer.from('in') },
+      queue: 'q',
+      labels: { a: 'b' },
       ...({ mode: 'atMostOnce', killGraceMs: 0, priority: -5, delayMs: 2 ** 40 } as const),
       retry: { maxAttempts: 3, backoff: 'fixed', maxMs: 9, notRetriedExitCodes: [2], notRetriedErrors: [] } as const,
       onFailure: { queue: 'q', handler: { handler: 'h', payload: Buffer.from('x') } },

@@ -5,7 +5,9 @@ import { useCli } from '../cli-bench.spec-support.js';
 
 const cli = useCli();
 const scheduleOf = (scheduleId: string, job: object) => ({
-  ...{ scheduleId, paused: scheduleId === 'later', pauseReason: scheduleId === 'later' ? 'holidays' : '' },
+  scheduleId,
+  paused: scheduleId === 'later',
+  pauseReason: scheduleId === 'later' ? 'holidays' : '',
   spec: { timing: { interval: { everyMs: '60000' } }, job },
 });
 
@@ -16,17 +18,19 @@ describe('cluster export', () => {
     await expect(cli.run('cluster', 'export')).resolves.toBe(0);
     expect(cli.io.stdout.text).toBe(
       [
-        ...['queues:', '  mail:', '    paused: true', '    maxRunning: 4', '    rate: 10/1s'],
-        ...[
-          'schedules:',
-          '  later:',
-          '    every: 1m',
-          '    paused: true',
-          '    job:',
-          '      exec:',
-          '        - "true"',
-          '',
-        ],
+        'queues:',
+        '  mail:',
+        '    paused: true',
+        '    maxRunning: 4',
+        '    rate: 10/1s',
+        'schedules:',
+        '  later:',
+        '    every: 1m',
+        '    paused: true',
+        '    job:',
+        '      exec:',
+        '        - "true"',
+        '',
       ].join('\n'),
     );
     for (const note of [

@@ -46,7 +46,10 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
 async function watch(session: CliSession, flags: EventsFlags): Promise<void> {
   let left = flags.limit ?? Infinity;
   const events = session.client.watchEvents({
-    ...{ queue: flags.queue, schedule: flags.schedule, parent: flags.parent, everyMs: flags.every },
+    queue: flags.queue,
+    schedule: flags.schedule,
+    parent: flags.parent,
+    everyMs: flags.every,
     ...(flags.job === undefined ? {} : { jobIds: flags.job }),
     ...(flags.type === undefined ? {} : { types: flags.type }),
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),

@@ -23,7 +23,9 @@ const figure = (
   value: (point: StatsPoint) => string | number,
   dispensable?: number,
 ): Column<StatsPoint> => ({
-  ...{ title, align: 'right', value: (point) => String(value(point)) },
+  title,
+  align: 'right',
+  value: (point) => String(value(point)),
   ...(dispensable === undefined ? {} : { dispensable }),
 });
 

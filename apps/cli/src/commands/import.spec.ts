@@ -59,7 +59,8 @@ describe('import crontab', () => {
       { line: 3, scheduleId: null, change: 'refused' },
     ]);
     expect(cluster.known.get(`${host}.night-jobs.backup`)?.spec?.job).toMatchObject({
-      ...{ workerLabels: { host: hostname() }, exec: { user: userInfo().username } },
+      workerLabels: { host: hostname() },
+      exec: { user: userInfo().username },
     });
     expect(io.stderr.text).toContain(`host=${hostname()}`);
   });
@@ -83,21 +84,28 @@ describe('import crontab', () => {
   });
 
   it('a line keeps its schedule when others go from the file, come or change their places', async () => {
-    const [a, b] = ['0 1 1 1 * php /srv/a.php\n', '0 2 1 1 * php /srv/b.php\n'];
+    const a = '0 1 1 1 * php /srv/a.php\n';
+    const b = '0 2 1 1 * php /srv/b.php\n';
     expect(await imported('web', a + b)).toEqual(['1 web.php created', '2 web.php-2 created']);
     expect(await imported('web', b)).toEqual(['1 web.php-2 unchanged', '- web.php left']);
     expect(printed()[0]?.detail).not.toContain('kept');
     expect(printed()[1]?.detail).toContain('still runs');
     expect(await imported('web', `# first\n@daily php /srv/c.php\n${b}${a}`)).toEqual([
-      ...['2 web.php-3 created', '3 web.php-2 unchanged', '4 web.php unchanged'],
+      '2 web.php-3 created',
+      '3 web.php-2 unchanged',
+      '4 web.php unchanged',
     ]);
     const moved = b.replace('0 2', '30 4');
     expect(await imported('web', moved, '--prune', '--dry-run')).toEqual([
-      ...['1 web.php-2 planned', '- web.php planned', '- web.php-3 planned'],
+      '1 web.php-2 planned',
+      '- web.php planned',
+      '- web.php-3 planned',
     ]);
     expect(cluster.known.size).toBe(3);
     expect(await imported('web', moved, '--prune')).toEqual([
-      ...['1 web.php-2 updated', '- web.php deleted', '- web.php-3 deleted'],
+      '1 web.php-2 updated',
+      '- web.php deleted',
+      '- web.php-3 deleted',
     ]);
     expect([...cluster.known.keys()]).toEqual(['web.php-2']);
   });
@@ -105,10 +113,12 @@ describe('import crontab', () => {
   it('an argument that changes is the same line; a line that is refused has not gone', async () => {
     await imported('web', '@daily backup --all\n@hourly poll');
     expect(await imported('web', '@daily backup --fast\n61 * * * * poll', '--prune')).toEqual([
-      ...['1 web.backup updated', '2 - refused'],
+      '1 web.backup updated',
+      '2 - refused',
     ]);
     expect(await imported('web', '@daily backup --fast\n* * * * * * poll', '--prune')).toEqual([
-      ...['1 web.backup unchanged', '2 - refused'],
+      '1 web.backup unchanged',
+      '2 - refused',
     ]);
     expect([...cluster.known.keys()]).toEqual(['web.backup', 'web.poll']);
   });
@@ -140,11 +150,9 @@ describe('import crontab', () => {
     expect(await imported('web', '@hourly backup')).toEqual(['1 web.backup updated']);
     expect(printed()[0]?.detail).toMatch(/; kept as changed since: paused, overlap skip, priority 7, retry$/);
     expect(cluster.known.get('web.backup')?.spec).toMatchObject({
-      ...{
-        timing: { cron: { expression: '@hourly' } },
-        overlap: 'OVERLAP_POLICY_SKIP',
-        catchUp: 'CATCH_UP_POLICY_NONE',
-      },
+      timing: { cron: { expression: '@hourly' } },
+      overlap: 'OVERLAP_POLICY_SKIP',
+      catchUp: 'CATCH_UP_POLICY_NONE',
       job: { priority: 7, retry: { maxAttempts: 4 }, onFailure: null },
     });
     await imported('web', '@hourly backup', '--overlap', 'bufferOne', '--retries', '2', '--timeout', '1h30m');
@@ -196,7 +204,8 @@ describe('import crontab', () => {
     ['@daily sh /srv/a.sh', ['--system'], '"sh" stands where the user should'],
   ])('%s with %j is refused: %s', async (text, flags, why) => {
     expect(await imported('web', `@daily ${flags.length === 0 ? '' : 'root '}before\n${text}`, ...flags)).toEqual([
-      ...['1 web.before created', '2 - refused'],
+      '1 web.before created',
+      '2 - refused',
     ]);
     expect(printed()[1]?.detail).toContain(why);
   });

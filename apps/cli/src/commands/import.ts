@@ -107,14 +107,21 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
   const crontab = crontabOf(file, text, flags);
   const result = crontabSchedules(crontab, {
     ...sourceOf(file, host, user, flags.prefix),
-    ...{ user, queue: flags.queue, overlap: flags.overlap, timeoutMs: flags.timeout, retries: flags.retries },
+    user,
+    queue: flags.queue,
+    overlap: flags.overlap,
+    timeoutMs: flags.timeout,
+    retries: flags.retries,
     timeZone: flags.timeZone ?? ownTimeZone(session.io.env),
     nowMs: Date.now(),
     known: await knownSchedules(session, dryRun),
   });
   const { schedules, problems } = result;
   const lines: ImportedLine[] = problems.map(({ line, message }) => ({
-    ...{ line, scheduleId: null, change: 'refused', detail: message },
+    line,
+    scheduleId: null,
+    change: 'refused',
+    detail: message,
   }));
   const mailed = dryRun ? { schedules, notes: [] } : await setMails(session.client, schedules);
   for (const schedule of mailed.schedules) lines.push(await take(session, schedule, sourceText(file), dryRun));

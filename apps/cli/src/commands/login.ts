@@ -51,7 +51,8 @@ function addContextCommand(root: UsageCommand, session: CliSession): void {
   list.action(async () => {
     const { contexts } = session;
     const rows = contexts.names().map((name) => ({
-      ...{ name, current: name === contexts.current() },
+      name,
+      current: name === contexts.current(),
       addresses: [readConfigFile(contexts.fileOf(name), KEYS_OF_FILE).get('address')?.value ?? []].flat() as string[],
     }));
     await session.showList(

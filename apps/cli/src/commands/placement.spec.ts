@@ -24,12 +24,19 @@ describe('placement show', () => {
     ).resolves.toBe(0);
     expect(cli.cluster.placements).toMatchObject([
       {
-        ...{ key: 'customer-1', queue: 'mail', placement: 'PLACEMENT_POLICY_BOUNDED_HASH', handler: 'h', count: 2 },
-        ...{ placementOptions: { loadFactorPercent: 150 }, workerLabels: { zone: 'a' } },
+        key: 'customer-1',
+        queue: 'mail',
+        placement: 'PLACEMENT_POLICY_BOUNDED_HASH',
+        handler: 'h',
+        count: 2,
+        placementOptions: { loadFactorPercent: 150 },
+        workerLabels: { zone: 'a' },
       },
     ]);
     expect(printed()).toMatchObject({
-      ...{ key: 'customer-1', owner: 'w1', chosen: 'w2' },
+      key: 'customer-1',
+      owner: 'w1',
+      chosen: 'w2',
       preferred: [
         { workerId: 'w1', verdict: 'full', activeAttempts: 4, capacity: 4 },
         { workerId: 'w2', verdict: 'free' },
@@ -60,12 +67,20 @@ describe('placement simulate', () => {
     ).resolves.toBe(0);
     expect(cli.cluster.placements).toMatchObject([
       {
-        ...{ queue: 'mail', add: 3, addCapacity: 8, addLabels: { zone: 'b' }, remove: ['w1', 'w2'] },
-        ...{ placement: 'PLACEMENT_POLICY_SPREAD', placementOptions: { spreadLabel: 'zone' } },
+        queue: 'mail',
+        add: 3,
+        addCapacity: 8,
+        addLabels: { zone: 'b' },
+        remove: ['w1', 'w2'],
+        placement: 'PLACEMENT_POLICY_SPREAD',
+        placementOptions: { spreadLabel: 'zone' },
       },
     ]);
     expect(printed()).toMatchObject({
-      ...{ keys: 2, movedKeys: 1, moves: [{ key: 'customer-1', from: 'w1', to: 'w2' }], attemptsLeaving: 1 },
+      keys: 2,
+      movedKeys: 1,
+      moves: [{ key: 'customer-1', from: 'w1', to: 'w2' }],
+      attemptsLeaving: 1,
       workers: [{ workerId: 'w1', change: 'leaves', shareBefore: 0.25, shareAfter: 0, jobsBefore: 3, jobsAfter: 0 }],
     });
   });

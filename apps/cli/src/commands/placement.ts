@@ -57,7 +57,8 @@ function addShow(placement: UsageCommand, session: CliSession): void {
   command.action(async (key: string, flags: ShowFlags) => {
     const { queue, policy, workerLabel, handler, count } = flags;
     const shown = await session.client.showPlacement({
-      ...{ key, ...placementOptions(flags) },
+      key,
+      ...placementOptions(flags),
       ...(queue === undefined ? {} : { queue }),
       ...(policy === undefined ? {} : { placement: policy }),
       ...(workerLabel === undefined ? {} : { workerLabels: workerLabel }),

@@ -49,7 +49,8 @@ describe('queue', () => {
         set: 'new',
         settings: {
           rate: { tokens: 5, perMs: 60_000, burst: 9 },
-          ...{ placement: 'PLACEMENT_POLICY_CONSISTENT_HASH', lostAfterMs: 30_000 },
+          placement: 'PLACEMENT_POLICY_CONSISTENT_HASH',
+          lostAfterMs: 30_000,
         },
         ifRevision: '0',
       },
@@ -125,7 +126,10 @@ describe('when and how often a job runs', () => {
     const retry = ['--retries', '4', '--backoff', 'linear', '--retry-initial', '2s', '--final-exit', '2,64'];
     await expect(run('submit', ...when, ...retry, '--limit-key', 'c1', '--', 'true')).resolves.toBe(0);
     expect(cluster.submitted[0]).toMatchObject({
-      ...{ priority: 7, delayMs: '90000', scheduleToStartTimeoutMs: '3600000', limitKey: 'c1' },
+      priority: 7,
+      delayMs: '90000',
+      scheduleToStartTimeoutMs: '3600000',
+      limitKey: 'c1',
       expiresAtMs: String(Date.UTC(2026, 11, 24, 18)),
       retry: { maxAttempts: 5, backoff: 'BACKOFF_LINEAR', initialMs: 2_000, notRetriedExitCodes: [2, 64] },
     });
@@ -187,7 +191,9 @@ describe('a job file', () => {
     expect(cluster.submitted).toMatchObject([
       { delayMs: '5000', retry: { maxAttempts: 3 } },
       {
-        ...{ priority: 4, limitKey: 'c1', runAtMs: String(Date.UTC(2026, 11, 24, 18)) },
+        priority: 4,
+        limitKey: 'c1',
+        runAtMs: String(Date.UTC(2026, 11, 24, 18)),
         scheduleToStartTimeoutMs: '120000',
         retry: { maxAttempts: 2, backoff: 'BACKOFF_FIXED', initialMs: 1_000, maxMs: 60_000, notRetriedExitCodes: [64] },
         onFailure: { exec: { args: ['-c', 'echo failed'] } },

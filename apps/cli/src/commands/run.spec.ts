@@ -151,7 +151,10 @@ describe('run', () => {
           { name: 'nofile', soft: '64', hard: '64' },
           { name: 'core', soft: '0', hard: '-1' },
         ],
-        ...{ memoryMaxBytes: '1610612736', cpuMaxPercent: 150, pidsMax: 20, policy: 'LIMITS_POLICY_PREFER' },
+        memoryMaxBytes: '1610612736',
+        cpuMaxPercent: 150,
+        pidsMax: 20,
+        policy: 'LIMITS_POLICY_PREFER',
       },
     });
     await run('run', '--', 'true');
@@ -177,17 +180,16 @@ describe('run', () => {
     expect(cli.io.stdout.text).toBe('pong\n');
     expect(cli.cluster.submitted[0]).toMatchObject({
       http: {
-        ...{
-          url: 'http://h/',
-          method: 'POST',
-          headers: { Accept: 'text/plain', 'X-A': 'b' },
-          body: Buffer.from('ping'),
-        },
+        url: 'http://h/',
+        method: 'POST',
+        headers: { Accept: 'text/plain', 'X-A': 'b' },
+        body: Buffer.from('ping'),
         expectedStatuses: [
           { from: 200, to: 204 },
           { from: 409, to: 409 },
         ],
-        ...{ requestTimeoutMs: 5_000, maxRedirects: 3 },
+        requestTimeoutMs: 5_000,
+        maxRedirects: 3,
       },
       queue: 'q',
     });

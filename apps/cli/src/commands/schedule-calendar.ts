@@ -47,7 +47,9 @@ export function addCalendar(schedule: UsageCommand, session: CliSession): void {
 function timesOf({ scheduleId, past, comingMs }: CalendarRow): readonly Time[] {
   return [
     ...past.map(({ fromMs, jobId, jobState, outcome, reason, count }) => ({
-      ...{ timeMs: fromMs, scheduleId, jobId },
+      timeMs: fromMs,
+      scheduleId,
+      jobId,
       became: jobState ?? `${outcome} (${reason})${count > 1 ? `, ${count} times` : ''}`,
     })),
     ...comingMs.map((timeMs) => ({ timeMs, scheduleId, became: 'to come' })),

@@ -43,8 +43,11 @@ describe('schedule', () => {
       paused: false,
       spec: {
         timing: { cron: { expression: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'DST_RULE_ONCE' } },
-        ...{ overlap: 'OVERLAP_POLICY_BUFFER_ONE', catchUp: 'CATCH_UP_POLICY_WINDOW', catchUpWindowMs: '3600000' },
-        ...{ jitterMs: '5000', endAtMs: String(Date.UTC(2027, 0, 1)) },
+        overlap: 'OVERLAP_POLICY_BUFFER_ONE',
+        catchUp: 'CATCH_UP_POLICY_WINDOW',
+        catchUpWindowMs: '3600000',
+        jitterMs: '5000',
+        endAtMs: String(Date.UTC(2027, 0, 1)),
         job: { exec: { command: 'tar', args: ['-c'] } },
       },
     });
@@ -170,15 +173,20 @@ describe('a file with schedules', () => {
     expect(io.stderr.text).toContain('schedule nightly is created');
     expect(cluster.known.get('nightly')?.spec).toMatchObject({
       timing: { cron: { expression: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'DST_RULE_BOTH' } },
-      ...{ catchUp: 'CATCH_UP_POLICY_ALL', job: { exec: { command: 'backup' }, retry: { maxAttempts: 3 } } },
+      catchUp: 'CATCH_UP_POLICY_ALL',
+      job: { exec: { command: 'backup' }, retry: { maxAttempts: 3 } },
     });
     expect(cluster.known.get('other')).toMatchObject({
-      ...{ paused: true, spec: { catchUp: 'CATCH_UP_POLICY_ALL', startAtMs: String(Date.UTC(2026, 11, 1)) } },
+      paused: true,
+      spec: { catchUp: 'CATCH_UP_POLICY_ALL', startAtMs: String(Date.UTC(2026, 11, 1)) },
     });
     expect(cluster.known.get('often')?.spec).toMatchObject({
       timing: { interval: { everyMs: '90000', offsetMs: '1000' } },
-      ...{ jitterMs: '2000', overlap: 'OVERLAP_POLICY_ALLOW_ALL', catchUp: 'CATCH_UP_POLICY_WINDOW' },
-      ...{ catchUpWindowMs: '3600000', job: { http: { url: 'http://x/y' } } },
+      jitterMs: '2000',
+      overlap: 'OVERLAP_POLICY_ALLOW_ALL',
+      catchUp: 'CATCH_UP_POLICY_WINDOW',
+      catchUpWindowMs: '3600000',
+      job: { http: { url: 'http://x/y' } },
     });
   });
 

@@ -40,7 +40,8 @@ export async function submitFiles(session: CliSession, names: readonly string[],
 
 /** Where a field of a submission of these files stands. */
 export function placesOf(files: readonly JobFile[]): (field: string) => string {
-  const [jobs, places] = [files.flatMap((file) => file.jobs), files.flatMap((file) => file.places)];
+  const jobs = files.flatMap((file) => file.jobs);
+  const places = files.flatMap((file) => file.places);
   return (field) => {
     const [, index, rest = ''] = /^specs\[(\d+)\]\.?(.*)$/.exec(field) ?? [];
     return String(placeInStep(jobs[Number(index)], rest) ?? places[Number(index)]?.field(plainName(rest)) ?? field);

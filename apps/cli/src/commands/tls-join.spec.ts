@@ -30,7 +30,8 @@ describe('synod tls join', () => {
     signedByOther = false,
   }: Pose = {}): Promise<string> {
     const { createAuthority, issueCertificate, signCertificate } = await import('@synod/certificates');
-    const [right, other] = [await createAuthority(validForMs), await createAuthority(validForMs)];
+    const right = await createAuthority(validForMs);
+    const other = await createAuthority(validForMs);
     const own = await issueCertificate(signedByOther ? other : right, {
       role,
       name: 'c1',

@@ -42,7 +42,8 @@ function addInitCommand(tls: UsageCommand, session: CliSession): void {
     .requiredOption('--out <dir>', 'where the files go; made if it isn’t there');
   withExamples(command, [['synod tls init --out ca', 'ca/ca.pem and ca/ca.key']]);
   command.action(async ({ out }: { out: string }) => {
-    const [cert, key] = [join(out, 'ca.pem'), join(out, 'ca.key')];
+    const cert = join(out, 'ca.pem');
+    const key = join(out, 'ca.key');
     await refuseToReplace(cert);
     await refuseToReplace(key);
     // Loaded when it is needed: it would slow down the start of every other command.

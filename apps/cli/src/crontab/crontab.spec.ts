@@ -4,8 +4,13 @@ import type { ImportOptions } from './crontab-schedules.js';
 import { parseCrontab } from './parse-crontab.js';
 
 const OPTIONS: ImportOptions = {
-  ...{ prefix: 'crontab.', olderPrefix: 'crontab.', file: 'crontab', known: [] },
-  ...{ overlap: undefined, timeoutMs: undefined, retries: undefined },
+  prefix: 'crontab.',
+  olderPrefix: 'crontab.',
+  file: 'crontab',
+  known: [],
+  overlap: undefined,
+  timeoutMs: undefined,
+  retries: undefined,
   timeZone: 'Europe/Berlin',
   host: undefined,
   queue: undefined,
@@ -56,7 +61,8 @@ describe('a line of a crontab', () => {
         scheduleId: 'crontab.backup',
         command: '/usr/local/bin/backup --all > /dev/null',
         nextMs: Date.UTC(2026, 0, 1, 1, 30),
-        ...{ kept: [], isForeign: false },
+        kept: [],
+        isForeign: false,
         spec: {
           timing: { cron: '30 2 * * 1-5', timeZone: 'Europe/Berlin' },
           overlap: 'allowAll',
@@ -154,7 +160,10 @@ describe('a line of a crontab', () => {
   it('has an id of its command, and a number where another has the same', () => {
     const ids = imported('@daily /a/run.sh x\n@daily [ -x /y ] && z\n@daily run.sh\n@daily ./run.sh').schedules;
     expect(ids.map(({ scheduleId }) => scheduleId)).toEqual([
-      ...['crontab.run.sh', 'crontab.z', 'crontab.run.sh-2', 'crontab.run.sh-3'],
+      'crontab.run.sh',
+      'crontab.z',
+      'crontab.run.sh-2',
+      'crontab.run.sh-3',
     ]);
   });
 

@@ -11,8 +11,11 @@ const OF_LINE: readonly string[] = ['exec', 'http', 'handler', 'labels', 'worker
 
 /** What the cluster fills in for every job. */
 const FILLED_IN: Readonly<Record<string, unknown>> = {
-  ...{ queue: DEFAULT_QUEUE, mode: 'oneLiveHolder', lostAfterMs: LOST_AFTER_DEFAULT_MS },
-  ...{ killGraceMs: KILL_GRACE_DEFAULT_MS, maxLostAttempts: LOST_ATTEMPTS_DEFAULT },
+  queue: DEFAULT_QUEUE,
+  mode: 'oneLiveHolder',
+  lostAfterMs: LOST_AFTER_DEFAULT_MS,
+  killGraceMs: KILL_GRACE_DEFAULT_MS,
+  maxLostAttempts: LOST_ATTEMPTS_DEFAULT,
 };
 
 /** The schedule of a line, with what was changed since it was made; what the import itself is told is stronger. */
@@ -33,7 +36,10 @@ export function withChanges(
   const ownFailure = onFailure === undefined || isMail(onFailure) ? {} : { onFailure };
   const { [MAIL_LABEL]: _, ...labels } = before.spec.job.labels ?? {};
   const job = {
-    ...{ ...fresh.job, ...options, ...ownQueue, ...ownFailure },
+    ...fresh.job,
+    ...options,
+    ...ownQueue,
+    ...ownFailure,
     labels: { ...labels, ...fresh.job.labels },
     workerLabels: { ...before.spec.job.workerLabels, ...fresh.job.workerLabels },
     exec: {

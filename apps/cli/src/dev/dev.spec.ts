@@ -131,7 +131,7 @@ describe('synod dev', () => {
   it('a second dev on the same directory is refused while the first one runs', async () => {
     const ended = dev('--coordinators', '1', '--agents', '0');
     await io.stdout.until('ready\n');
-    const [first] = [io];
+    const first = io;
     // The lock names a process: another one than this is needed to hold it.
     writeFileSync(join(data, 'dev.lock'), `${listed()[0]?.pid}\n`);
     io = new FakeIo();
@@ -227,16 +227,14 @@ describe('synod dev', () => {
 
 describe('plan', () => {
   const options: DevOptions = {
-    ...{
-      coordinators: 2,
-      agents: 1,
-      data: '/d',
-      basePort: 7_400,
-      nodeStore: 'consul',
-      zookeeper: '',
-      ofCoordinators: [],
-      consul: 'http://127.0.0.1:8500',
-    },
+    coordinators: 2,
+    agents: 1,
+    data: '/d',
+    basePort: 7_400,
+    nodeStore: 'consul',
+    zookeeper: '',
+    ofCoordinators: [],
+    consul: 'http://127.0.0.1:8500',
     capacity: 3,
   };
 

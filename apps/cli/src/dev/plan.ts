@@ -43,7 +43,9 @@ const local = (port: number) => `127.0.0.1:${port}`;
 export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const { basePort, data, nodeStore } = options;
   const members = numbered(options.coordinators, (i) => ({
-    ...{ id: `c${i}`, address: local(basePort + i), httpAddress: local(basePort + HTTP_OFFSET + i) },
+    id: `c${i}`,
+    address: local(basePort + i),
+    httpAddress: local(basePort + HTTP_OFFSET + i),
   }));
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');

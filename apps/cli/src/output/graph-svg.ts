@@ -46,7 +46,9 @@ export function graphSvg(steps: readonly StepStatus[]): string {
 
 /** One that passes columns runs in the gap between two rows, where no box hides it. */
 function edge(from: Box, to: Box, boxWidth: number, end: string): string {
-  const [x, y, toY] = [from.x + boxWidth, from.y + BOX_HEIGHT / 2, to.y + BOX_HEIGHT / 2];
+  const x = from.x + boxWidth;
+  const y = from.y + BOX_HEIGHT / 2;
+  const toY = to.y + BOX_HEIGHT / 2;
   const bend = (rise: number): string => `c${COLUMN_GAP / 2} 0 ${COLUMN_GAP / 2} ${rise} ${COLUMN_GAP} ${rise}`;
   const gapY = to.y - ROW_GAP / 2;
   const way = to.x - x === COLUMN_GAP ? bend(toY - y) : `${bend(gapY - y)}H${to.x - COLUMN_GAP}${bend(toY - gapY)}`;

@@ -43,7 +43,8 @@ function drawLanes(steps: readonly StepStatus[]): readonly string[] | undefined 
 }
 
 function drawRow(below: readonly string[], own: number, joined: readonly number[]): string {
-  const [first, last] = [Math.min(own, ...joined), Math.max(own, ...joined)];
+  const first = Math.min(own, ...joined);
+  const last = Math.max(own, ...joined);
   const cells = below.map((holder, lane) => {
     const across = lane >= first && lane < last ? '─' : ' ';
     if (lane === own) return `●${across}`;

@@ -4,9 +4,14 @@ export type JobFilter = ReturnType<typeof filterOf>;
 export function filterOf(parameters: URLSearchParams) {
   const one = (name: string) => parameters.get(name) ?? '';
   return {
-    ...{ states: parameters.getAll('states'), labels: parameters.getAll('labels') },
-    ...{ text: one('text'), queue: one('queue'), schedule: one('schedule'), worker: one('worker') },
-    ...{ since: isoOf(one('since')), until: isoOf(one('until')) },
+    states: parameters.getAll('states'),
+    labels: parameters.getAll('labels'),
+    text: one('text'),
+    queue: one('queue'),
+    schedule: one('schedule'),
+    worker: one('worker'),
+    since: isoOf(one('since')),
+    until: isoOf(one('until')),
   };
 }
 

@@ -8,7 +8,8 @@ describe('stream hub', () => {
 
   beforeEach(() => {
     jest.useFakeTimers();
-    [streams, hub] = [[], new StreamHub()];
+    streams = [];
+    hub = new StreamHub();
     jest.spyOn(globalThis, 'fetch').mockImplementation((url, init) => {
       const signal = init?.signal as AbortSignal;
       const start = (body: ReadableStreamDefaultController) => {

@@ -84,7 +84,8 @@ function joined(first: readonly Stretch[], second: readonly Stretch[]): Stretch[
   // A line that was still growing comes again.
   const again = new Set(linesOf({ stretches: second }).map(keyOf));
   const kept = first.map((stretch) => ({ ...stretch, lines: stretch.lines.filter((line) => !again.has(keyOf(line))) }));
-  const [left, right] = [kept.at(-1), second[0]];
+  const left = kept.at(-1);
+  const right = second[0];
   if (left === undefined || right === undefined || left.lines.length + right.lines.length > PAGE_LINES)
     return [...kept, ...second];
   return [

@@ -49,7 +49,11 @@ export function Field({ label, hint, set, type = 'text', suggestions, ...others 
   const id = useId();
   const kind: object = suggestions === undefined ? { type } : { list: `${id}-list` };
   const common = {
-    ...{ ...others, id, spellcheck: false, autocomplete: 'off', 'aria-describedby': hint && `${id}-hint` },
+    ...others,
+    id,
+    spellcheck: false,
+    autocomplete: 'off',
+    'aria-describedby': hint && `${id}-hint`,
     autocapitalize: 'off' as const,
     onInput: (event: Event) => set((event.target as HTMLInputElement).value),
   };

@@ -13,18 +13,20 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
   const rate = before?.rate;
   const text = (value: number | undefined) => (value ? String(value) : '');
   const [form, bind] = useFields({
-    ...{ name: queue?.queue ?? '', placement: before?.placement ?? '' },
-    ...{ maxRunning: text(before?.maxRunning), perKey: text(before?.maxRunningPerKey) },
-    ...{
-      tokens: text(rate?.tokens),
-      per: durationField(rate?.perMs) || '1m',
-      burst: rate?.burst === rate?.tokens ? '' : text(rate?.burst),
-    },
+    name: queue?.queue ?? '',
+    placement: before?.placement ?? '',
+    maxRunning: text(before?.maxRunning),
+    perKey: text(before?.maxRunningPerKey),
+    tokens: text(rate?.tokens),
+    per: durationField(rate?.perMs) || '1m',
+    burst: rate?.burst === rate?.tokens ? '' : text(rate?.burst),
   });
   const save = async () => {
     const placement = form.placement || undefined;
     const settings = {
-      ...{ ...before, maxRunning: Number(form.maxRunning), maxRunningPerKey: Number(form.perKey) },
+      ...before,
+      maxRunning: Number(form.maxRunning),
+      maxRunningPerKey: Number(form.perKey),
       rate:
         form.tokens === ''
           ? undefined

@@ -15,7 +15,8 @@ export function clockChanges(timeZone: string, fromMs: number): ClockChange[] {
   // +05:30 reads as 530, which is enough to compare.
   const offsetAt = (timeMs: number) => Number(format.format(timeMs).split('GMT')[1]?.replace(':', ''));
   return Array.from({ length: STEPS }, (_, step) => fromMs + step * STEP_MS).flatMap((startMs) => {
-    let [low, high] = [startMs, startMs + STEP_MS];
+    let low = startMs;
+    let high = startMs + STEP_MS;
     const before = offsetAt(low);
     if (offsetAt(high) === before) return [];
     while (high - low > 1) {

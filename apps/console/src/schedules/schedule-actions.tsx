@@ -78,7 +78,8 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
     to: timeField(Date.now()),
     overlap: 'bufferAll',
   });
-  const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
+  const fromMs = Date.parse(from);
+  const toMs = Date.parse(to);
   const preview = useAsked<{ nominalMs: string[] }>(
     '/v1/schedules:preview',
     fromMs > 0 ? { scheduleId, afterMs: fromMs - 1, count: MOST_PREVIEWED } : undefined,

@@ -38,7 +38,10 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
   const { queue, overlap, catchUp } = form;
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
   return {
-    ...{ ...before, timing: timingOfForm(form), overlap, catchUp },
+    ...before,
+    timing: timingOfForm(form),
+    overlap,
+    catchUp,
     catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,
     lateMs: parseDuration(form.late, 'Late after'),
     job: { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') },

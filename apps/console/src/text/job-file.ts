@@ -8,8 +8,13 @@ import { decoded } from './words.js';
 type Fields = Record<string, unknown>;
 
 const NAMES: Readonly<Record<string, string>> = {
-  ...{ startToCloseTimeoutMs: 'timeout', scheduleToStartTimeoutMs: 'startWithin', expression: 'cron' },
-  ...{ startAtMs: 'from', endAtMs: 'until', catchUpWindowMs: 'window', loadFactorPercent: 'loadFactor' },
+  startToCloseTimeoutMs: 'timeout',
+  scheduleToStartTimeoutMs: 'startWithin',
+  expression: 'cron',
+  startAtMs: 'from',
+  endAtMs: 'until',
+  catchUpWindowMs: 'window',
+  loadFactorPercent: 'loadFactor',
 };
 /** Fields whose 0 is not the same as leaving them out. */
 const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];

@@ -34,14 +34,16 @@ export function layOut<Item extends Needing>(steps: readonly Item[]) {
   const lineOf = (from: Needing, to: Needing) => {
     let line = `M${xOf(from.stage) + BOX.width} ${yOf(from.stage, from.name)}`;
     for (let stage = from.stage + 1; stage <= to.stage; stage += 1) {
-      const [x, y] = [xOf(stage), yOf(stage, stage === to.stage ? to.name : from.name)];
+      const x = xOf(stage);
+      const y = yOf(stage, stage === to.stage ? to.name : from.name);
       const bend = x - GAP.across / 2;
       line += `H${x - GAP.across}C${bend} ${yOf(stage - 1, from.name)} ${bend} ${y} ${x} ${y}`;
     }
     return line;
   };
   return {
-    ...{ width: xOf(stages) - GAP.across, height },
+    width: xOf(stages) - GAP.across,
+    height,
     boxes: steps.map((step) => ({ step, x: xOf(step.stage), y: yOf(step.stage, step.name) })),
     edges: steps.flatMap((to) =>
       steps.filter(({ name }) => Object.hasOwn(to.needs, name)).map((from) => ({ from, to, line: lineOf(from, to) })),

@@ -97,7 +97,8 @@ export function FailedPart({ parent, prefix = '' }: { parent: string; prefix?: s
 }
 
 export function PartList({ parent }: { parent: string }) {
-  const [states, pageToken] = [parameter('states'), parameter('pageToken')];
+  const states = parameter('states');
+  const pageToken = parameter('pageToken');
   const live = useLive<JobList>(
     withQuery('/v1/jobs', { parent, states: states.split(','), pageToken, view: 'summary', pageSize: 50 }),
     ['jobs'],

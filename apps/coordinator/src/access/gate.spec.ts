@@ -9,8 +9,14 @@ import { Gate } from './gate.js';
 import { digestOf } from './token-secrets.js';
 
 const TOKEN: TokenRecord = {
-  ...{ ...digestOf('secret'), name: 'ann', role: 'admin', queues: [] },
-  ...{ expiresAtMs: undefined, createdAtMs: 0, createdBy: '', revoked: false },
+  ...digestOf('secret'),
+  name: 'ann',
+  role: 'admin',
+  queues: [],
+  expiresAtMs: undefined,
+  createdAtMs: 0,
+  createdBy: '',
+  revoked: false,
 };
 
 function aGate() {
@@ -21,7 +27,10 @@ function aGate() {
     catchUp: (): void => undefined,
   };
   const gate = new Gate({
-    ...{ clock, timers: clock, firstMode: 'tokens', security: { insecure: false } },
+    clock,
+    timers: clock,
+    firstMode: 'tokens',
+    security: { insecure: false },
     access: { mode: () => state.mode, token: () => state.token },
     reads: { pass: () => Promise.resolve().then(() => state.catchUp()) },
     refusals: { count: () => undefined, record: () => undefined },
@@ -72,7 +81,8 @@ describe('the gate', () => {
   it('ends a stream within a second of its token, and has forgotten calls that are over', async () => {
     const { clock, state, call } = aGate();
     state.token = { ...TOKEN, expiresAtMs: clock.wallMs() + 30_100 };
-    const [stream, over] = [await call('watchEvents'), await call('getJob')];
+    const stream = await call('watchEvents');
+    const over = await call('getJob');
     over.end();
     await advance(clock, 30_000, 500);
     expect(stream.outcome).toBe('open');
@@ -83,7 +93,8 @@ describe('the gate', () => {
   it('ends the streams without a token when tokens are demanded, and no others', async () => {
     const { clock, state, gate, call } = aGate();
     state.mode = 'open';
-    const [known, unknown] = [await call('watchEvents'), await call('watchEvents', '')];
+    const known = await call('watchEvents');
+    const unknown = await call('watchEvents', '');
     await advance(clock, 20_000, 500);
     expect(gate.tolerated()).toMatchObject([{ reason: 'TOKEN_MISSING', caller: { address: '::1' } }]);
     state.mode = 'tokens';

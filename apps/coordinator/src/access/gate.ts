@@ -89,7 +89,11 @@ export class Gate {
     return (call) => {
       const secret = tokenIn(call.metadata);
       const visit = {
-        ...{ call, method, permission, address: hostOf(call.peer), identity: call.identity },
+        call,
+        method,
+        permission,
+        address: hostOf(call.peer),
+        identity: call.identity,
         hasClusterKey: key?.matches(call.metadata) === true,
         digest: secret === undefined ? undefined : digestOf(secret),
       };

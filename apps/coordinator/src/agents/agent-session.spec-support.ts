@@ -131,8 +131,14 @@ export function endOf(state: TestState, jobId: JobId, changes: object = {}): obj
   const token = (BigInt(fencingToken.generation) << 48n) + BigInt(fencingToken.counter);
   const bytes = Buffer.alloc(0);
   const end = {
-    ...{ outcome: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0, signal: '', message: '', errorType: '', result: bytes },
-    ...{ stdoutTail: bytes, stderrTail: bytes },
+    outcome: 'ATTEMPT_STATE_SUCCEEDED',
+    exitCode: 0,
+    signal: '',
+    message: '',
+    errorType: '',
+    result: bytes,
+    stdoutTail: bytes,
+    stderrTail: bytes,
     ...changes,
   };
   return { jobId, attempt, fencingToken: String(token), startedAtMs: '1', finishedAtMs: '2', end };

@@ -452,13 +452,14 @@ describe('a session of a worker that is drained', () => {
 
 describe('session messages', () => {
   const attempt = (payload: string) => ({
-    ...{ jobId: 'j', attempt: 1, fencingToken: { generation: 0, counter: 1 }, workerIncarnation: 1 },
-    ...{
-      spec: aSpec({ task: { kind: 'handler', handler: 'noop', payload } }),
-      started: false,
-      cancelRequested: false,
-      evicting: false,
-    },
+    jobId: 'j',
+    attempt: 1,
+    fencingToken: { generation: 0, counter: 1 },
+    workerIncarnation: 1,
+    spec: aSpec({ task: { kind: 'handler', handler: 'noop', payload } }),
+    started: false,
+    cancelRequested: false,
+    evicting: false,
   });
 
   const messagesOf = (attempts: readonly ActiveAttempt[]) =>

@@ -31,8 +31,10 @@ export class HeardWorkers {
     return workers
       .filter(({ state }) => state === 'online')
       .map(({ workerId: id, incarnation }) => ({
-        ...{ workerId: id, heardAgoMs: liveness.silentForMs(id) },
-        ...{ eligible: liveness.eligible(id, incarnation), load: liveness.loadOf(id) },
+        workerId: id,
+        heardAgoMs: liveness.silentForMs(id),
+        eligible: liveness.eligible(id, incarnation),
+        load: liveness.loadOf(id),
       }));
   }
 

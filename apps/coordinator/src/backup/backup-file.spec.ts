@@ -2,16 +2,14 @@ import { BackupEncoder, decodeBackup } from './backup-file.js';
 import type { BackupHeader, BackupPart } from './backup-file.js';
 
 const header: BackupHeader = {
-  ...{
-    formatVersion: 1,
-    clusterId: 'k',
-    groupId: 0,
-    slot: 7,
-    stateHash: '2:00',
-    records: 1,
-    madeAtMs: 5,
-    version: '1',
-  },
+  formatVersion: 1,
+  clusterId: 'k',
+  groupId: 0,
+  slot: 7,
+  stateHash: '2:00',
+  records: 1,
+  madeAtMs: 5,
+  version: '1',
 };
 const PARTS: readonly BackupPart[] = [
   { kind: 'header', header },

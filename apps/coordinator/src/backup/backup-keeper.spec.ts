@@ -69,7 +69,11 @@ class Group {
     const others = () =>
       this.keepers.flatMap((keeper, at) => (at === index || this.away.has(at) ? [] : [{ at, keeper }]));
     return new BackupKeeper({
-      ...{ clusterId: 'k', store, timeoutMs: TIMEOUT_MS, clock: this.clock, timers: this.clock },
+      clusterId: 'k',
+      store,
+      timeoutMs: TIMEOUT_MS,
+      clock: this.clock,
+      timers: this.clock,
       logger: { ...quiet, error },
       times: nominalTimes({ kind: 'every', everyMs: HOUR_MS, offsetMs: 0 }),
       make: () => parts(7),

@@ -12,7 +12,8 @@ describe('a directory in which a new group is being made', () => {
 
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'synod-unfinished-'));
-    [directory, killed] = [join(root, 'data'), join(root, 'killed')];
+    directory = join(root, 'data');
+    killed = join(root, 'killed');
   });
 
   afterEach(() => rmSync(root, { recursive: true }));

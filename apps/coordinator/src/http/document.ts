@@ -114,7 +114,8 @@ function operationOf(route: Route): Record<string, unknown> {
 
 function parametersOf(place: string, parameters: Readonly<Record<string, Parameter>> = {}, always = false): object[] {
   return Object.entries(parameters).map(([name, { schema, description, required = always }]) => ({
-    ...{ name, in: place },
+    name,
+    in: place,
     ...(required ? { required } : {}),
     ...(description === undefined ? {} : { description }),
     schema,

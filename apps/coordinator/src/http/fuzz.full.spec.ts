@@ -107,10 +107,21 @@ describe('whatever is sent', () => {
     const document = await bench.document();
     const jobId = [await bench.submit(), await bench.submit({ handler: { handler: 'noop' }, delayMs: 3_600_000 })];
     const fuzzer = new RequestFuzzer(document, {
-      ...{ jobId, jobIds: jobId, scheduleId: ['s1', 's2'], queue: ['q1', 'default'], workerId: ['w1'] },
-      ...{ command: ['true'], expression: ['30 2 * * *'], timeZone: ['UTC'], everyMs: ['60000'], targetId: ['c1'] },
-      ...{ types: ['jobSubmitted'], exec: [{ command: 'true' }], timing: [{ interval: { everyMs: '60000' } }] },
-      ...{ job: [{ exec: { command: 'true' } }], settings: [{ maxRunning: 3 }] },
+      jobId,
+      jobIds: jobId,
+      scheduleId: ['s1', 's2'],
+      queue: ['q1', 'default'],
+      workerId: ['w1'],
+      command: ['true'],
+      expression: ['30 2 * * *'],
+      timeZone: ['UTC'],
+      everyMs: ['60000'],
+      targetId: ['c1'],
+      types: ['jobSubmitted'],
+      exec: [{ command: 'true' }],
+      timing: [{ interval: { everyMs: '60000' } }],
+      job: [{ exec: { command: 'true' } }],
+      settings: [{ maxRunning: 3 }],
     });
     const judge = new Judge(document);
     // Some of the requests have the cluster demand tokens.

@@ -16,7 +16,9 @@ function member(changes: Partial<OwnStatus> = {}, modules: Partial<HealthModules
   const own = { role: 'follower', leader: 'c2', appliedSlot: 7, disk: 'ok', snapshot: undefined, replica: REPLICA };
   return {
     own: () => ({ ...own, nowMs: NOW_MS, ...changes }) as OwnStatus,
-    ...{ coordinatorId: 'c1', stopping: () => false, whyNoLeader: () => 'c2: disk full' },
+    coordinatorId: 'c1',
+    stopping: () => false,
+    whyNoLeader: () => 'c2: disk full',
     ...modules,
   };
 }

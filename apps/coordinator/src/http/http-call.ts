@@ -30,7 +30,8 @@ export function httpCall(
       get cancelled() {
         return gone.aborted;
       },
-      ...{ metadata, identity: peerIdentity(socket, socket as Partial<TLSSocket>) },
+      metadata,
+      identity: peerIdentity(socket, socket as Partial<TLSSocket>),
       getPeer: () => `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`,
       getDeadline: () => deadline,
       once: (_event, listener) => {

@@ -10,7 +10,11 @@ import type { LogPlace } from './log-follower.js';
 type Chunk = WireGetJobLogsResponseInput;
 
 const chunk = (text: string, position = 0, changes: Partial<Chunk> = {}): Chunk => ({
-  ...{ attempt: 1, stream: 'LOG_STREAM_STDOUT', position: String(position), data: Buffer.from(text), truncated: false },
+  attempt: 1,
+  stream: 'LOG_STREAM_STDOUT',
+  position: String(position),
+  data: Buffer.from(text),
+  truncated: false,
   ...changes,
 });
 
@@ -30,8 +34,16 @@ class TestLog {
 
   attempt(number: number, changes: Partial<AttemptRecord> = {}): void {
     const record = {
-      ...{ attempt: number, workerId: 'w1', workerIncarnation: 1, fencingToken: number, state: 'running' },
-      ...{ assignedAtMs: 1, startedAtMs: 2, finishedAtMs: undefined, end: undefined, ...changes },
+      attempt: number,
+      workerId: 'w1',
+      workerIncarnation: 1,
+      fencingToken: number,
+      state: 'running',
+      assignedAtMs: 1,
+      startedAtMs: 2,
+      finishedAtMs: undefined,
+      end: undefined,
+      ...changes,
     } as unknown as AttemptRecord;
     this.attempts = [...this.attempts.filter((it) => it.attempt !== number), record];
   }
@@ -106,7 +118,9 @@ describe('followers of a log', () => {
     log.state = 'succeeded';
     log.readings = [[chunk('output'), chunk('errors', 0, { stream: 'LOG_STREAM_STDERR' })]];
     expect(await log.follow(log.follower({ attempt: 1, stdout: 4, stderr: 2 }))).toEqual([
-      ...['ut 1-6-2', 'rors 1-6-6', 'over'],
+      'ut 1-6-2',
+      'rors 1-6-6',
+      'over',
     ]);
     expect(log.asked[0]).toMatchObject({ stdoutPosition: 4, stderrPosition: 2, follow: true });
   });

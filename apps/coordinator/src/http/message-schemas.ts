@@ -140,7 +140,9 @@ function scalarSchema(type: ScalarType, isRequest: boolean): JsonSchema {
       return { type: 'string' };
     case 'bytes':
       return {
-        ...{ type: 'string', contentEncoding: 'base64', pattern: BASE64 },
+        type: 'string',
+        contentEncoding: 'base64',
+        pattern: BASE64,
         ...(isRequest ? { maxLength: BASE64_MAX_CHARACTERS } : {}),
       };
     case 'bool':

@@ -25,18 +25,26 @@ const fieldsOf = ({ json }: Answer): string[] =>
 describe('jobs over HTTP', () => {
   it('one is submitted, said where, and looked at', async () => {
     const { status, json, headers } = await bench.post('/v1/jobs', {
-      ...{ exec: { command: 'echo', args: ['hello'], stdinText: 'in' }, queue: 'one', labels: { team: 'red' } },
-      ...{ priority: 3, mode: 'atMostOnce' },
+      exec: { command: 'echo', args: ['hello'], stdinText: 'in' },
+      queue: 'one',
+      labels: { team: 'red' },
+      priority: 3,
+      mode: 'atMostOnce',
     });
     expect(status).toBe(201);
     expect(json).toEqual({ jobId: expect.any(String) as unknown, replayed: false });
     expect(headers.get('location')).toBe(`/v1/jobs/${String(json?.['jobId'])}`);
     const job = await bench.get(headers.get('location') ?? '');
     expect(job.json).toMatchObject({
-      ...{ jobId: json?.['jobId'], state: 'ready', revision: '1' },
+      jobId: json?.['jobId'],
+      state: 'ready',
+      revision: '1',
       spec: {
         exec: { command: 'echo', args: ['hello'], stdin: Buffer.from('in').toString('base64') },
-        ...{ queue: 'one', labels: { team: 'red' }, priority: 3, mode: 'atMostOnce' },
+        queue: 'one',
+        labels: { team: 'red' },
+        priority: 3,
+        mode: 'atMostOnce',
       },
       attempts: [],
     });
@@ -64,7 +72,8 @@ describe('jobs over HTTP', () => {
     expect([first.status, again.status]).toEqual([201, 200]);
     expect(again.json).toEqual({ jobId: first.json?.['jobId'], replayed: true });
     expect(problem(await bench.post('/v1/jobs', { exec: { command: 'false' } }, headers))).toEqual([
-      ...[409, 'IDEMPOTENCY_KEY_REUSED'],
+      409,
+      'IDEMPOTENCY_KEY_REUSED',
     ]);
     const badLife = await bench.post('/v1/jobs', body, { ...headers, 'Idempotency-Key-Lifetime-Ms': '5' });
     expect(problem(badLife)).toEqual([400, 'INVALID_REQUEST']);
@@ -208,7 +217,9 @@ describe('schedules over HTTP', () => {
       'REVISION_MISMATCH',
     ]);
     expect((await bench.get(path)).json).toMatchObject({
-      ...{ scheduleId: 'nightly', paused: false, ledger: [] },
+      scheduleId: 'nightly',
+      paused: false,
+      ledger: [],
       spec: { timing: { cron: { expression: '30 2 * * *', timeZone: 'Europe/Berlin' } } },
     });
     expect((await bench.post(`${path}:pause`, { reason: 'holiday' })).json).toEqual({ changed: true });
@@ -246,7 +257,11 @@ describe('queues, workers and the cluster over HTTP', () => {
     const paused = await bench.post(`${path}:pause`, { reason: 'the server is down' });
     expect(Number(paused.json?.['revision'])).toBeGreaterThan(Number(seen));
     expect((await bench.get(path)).json).toMatchObject({
-      ...{ queue: 'mail', settings, paused: true, pauseReason: 'the server is down', ready: 0 },
+      queue: 'mail',
+      settings,
+      paused: true,
+      pauseReason: 'the server is down',
+      ready: 0,
     });
     expect((await bench.post(`${path}:resume`)).status).toBe(200);
     expect((await bench.post(`${path}:redrive`)).json).toEqual({ redriven: 0, more: false });
@@ -267,10 +282,12 @@ describe('queues, workers and the cluster over HTTP', () => {
 
   it('the cluster says who leads, and one alone hands over to nobody', async () => {
     expect((await bench.get('/v1/cluster')).json).toMatchObject({
-      ...{ leaderId: 'c1', members: [{ id: 'c1', role: 'leader', happy: true, diskState: 'ok' }] },
+      leaderId: 'c1',
+      members: [{ id: 'c1', role: 'leader', happy: true, diskState: 'ok' }],
     });
     expect(problem(await bench.post('/v1/cluster:transferLeadership', { targetId: 'c9' }))).toEqual([
-      ...[409, 'TRANSFER_REFUSED'],
+      409,
+      'TRANSFER_REFUSED',
     ]);
   });
 });
@@ -288,13 +305,15 @@ describe('events over HTTP', () => {
     });
     const third = await bench.submit();
     expect([await again.next(), await again.next()].map((it) => (it?.data as { jobId: string }).jobId)).toEqual([
-      ...[second, third],
+      second,
+      third,
     ]);
     again.close();
   });
 
   it('only those of the jobs that are asked for', async () => {
-    const [mine, other] = [await bench.submit(), await bench.submit()];
+    const mine = await bench.submit();
+    const other = await bench.submit();
     const reader = await EventReader.open(`${bench.url}/v1/events?jobIds=${mine}`);
     await bench.post(`/v1/jobs/${other}:cancel`);
     await bench.post(`/v1/jobs/${mine}:cancel`);
@@ -338,7 +357,9 @@ describe('the server', () => {
     const big = JSON.stringify({ reason: 'x'.repeat(2_000_000) });
     const jobId = await bench.submit();
     const tooLarge = await fetch(`${bench.url}/v1/jobs/${jobId}:cancel`, {
-      ...{ method: 'POST', body: big, headers: { 'content-type': 'application/json' } },
+      method: 'POST',
+      body: big,
+      headers: { 'content-type': 'application/json' },
     });
     expect(tooLarge.status).toBe(413);
     const manyBytes = {

@@ -196,7 +196,9 @@ function addRoute(
   const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
   app.route({
-    ...{ method: route.method, url: innerPath(route.path), exposeHeadRoute: route.tag === OPERATIONS_TAG },
+    method: route.method,
+    url: innerPath(route.path),
+    exposeHeadRoute: route.tag === OPERATIONS_TAG,
     ...(route.body?.maxBytes === undefined ? {} : { bodyLimit: route.body.maxBytes }),
     config: { path: route.path },
     // Before the body is read: a stranger's is never parsed.
@@ -303,7 +305,9 @@ function answerUnreadable(error: Error & { readonly code: string }, socket: Sock
   const body = lineOf(problem);
   const head = [
     `HTTP/1.1 ${String(problem.status)} ${problem.title}`,
-    ...[`Content-Type: ${PROBLEM_TYPE}`, `Content-Length: ${String(Buffer.byteLength(body))}`, 'Connection: close'],
+    `Content-Type: ${PROBLEM_TYPE}`,
+    `Content-Length: ${String(Buffer.byteLength(body))}`,
+    'Connection: close',
   ];
   if (socket.writable) socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
   socket.destroy(error);

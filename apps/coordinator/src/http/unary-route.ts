@@ -54,7 +54,11 @@ export class UnaryRoutes {
     const { restOfQuery: rest } = spec;
     const body = this.bodyOf(spec, shape.request);
     return {
-      ...{ method: spec.method, path: spec.path, operationId: spec.rpc, tag: spec.tag, summary: spec.summary },
+      method: spec.method,
+      path: spec.path,
+      operationId: spec.rpc,
+      tag: spec.tag,
+      summary: spec.summary,
       description: spec.description ?? inJsonWords(commentOf(`${spec.service}.${method}`)),
       pathParameters: this.parameters(shape.request, spec.inPath),
       query: {

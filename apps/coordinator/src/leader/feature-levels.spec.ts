@@ -14,7 +14,11 @@ function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
     return Promise.resolve({ type: 'featureLevelSet' } as CommandReply);
   };
   const featureLevels = new FeatureLevels({
-    ...{ view, ownLevel, logger: quiet, timers: clock, clock },
+    view,
+    ownLevel,
+    logger: quiet,
+    timers: clock,
+    clock,
     peers: () =>
       Object.entries(levels).map(
         ([nodeId, featureLevel]) =>

@@ -53,7 +53,8 @@ describe('the loop of a leader', () => {
   });
 
   it('what an earlier leadership had under way ends nothing of this one', async () => {
-    const [before, now] = [work(), work()];
+    const before = work();
+    const now = work();
     const { clock, looks, loop } = setUp(before.done, now.done);
     loop.lead();
     await settled();

@@ -69,7 +69,8 @@ describe('read gate', () => {
     const test = new TestGate();
     const first = test.read();
     await settled();
-    const [late, later] = [test.read(), test.read()];
+    const late = test.read();
+    const later = test.read();
     test.atLeader[0]?.answer(1);
     await settled();
     test.awaited[0]?.reach();

@@ -12,7 +12,8 @@ class TwoWorkers {
   readonly state = new TestState();
   readonly told: string[] = [];
   readonly observer = new SpeedObserver({
-    ...{ view: this.state.machine, clock: this.clock },
+    view: this.state.machine,
+    clock: this.clock,
     logger: { ...quiet, info: (facts) => this.told.push(String((facts as { workerId?: string }).workerId)) },
   });
   readonly planner = new Planner({ speeds: this.observer });
@@ -73,7 +74,8 @@ class TwoWorkers {
 }
 
 const shareOf2 = (counts: readonly { readonly w1: number; readonly w2: number }[]) => {
-  const [w1, w2] = [sum(counts.map((it) => it.w1)), sum(counts.map((it) => it.w2))];
+  const w1 = sum(counts.map((it) => it.w1));
+  const w2 = sum(counts.map((it) => it.w2));
   return w2 / (w1 + w2);
 };
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);

@@ -70,7 +70,8 @@ export class StampClock implements Clock {
 
   wallMs(): number {
     const { clock, logger, maxSkewMs } = this.modules;
-    const [wallMs, monotonicMs] = [clock.wallMs(), clock.monotonicMs()];
+    const wallMs = clock.wallMs();
+    const monotonicMs = clock.monotonicMs();
     if (this.last === undefined) return this.follow(wallMs, monotonicMs);
     const expectedMs = this.last.wallMs + monotonicMs - this.last.monotonicMs;
     const jumpMs = Math.round(wallMs - expectedMs);

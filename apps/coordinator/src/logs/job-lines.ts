@@ -37,7 +37,8 @@ export async function readJobLines(
   const spanOf = async (stream: StreamName): Promise<WireLogSpanInput> => {
     const { start, reached, truncated } = readers[stream];
     const { size, isLastPart } = sources[stream];
-    const [from, to] = [Math.min(start, reached), Math.max(start, reached)];
+    const from = Math.min(start, reached);
+    const to = Math.max(start, reached);
     const last = ended || to < size ? undefined : await new StreamLines(sources[stream], size, LAST_LINE).peek();
     return {
       from,
@@ -47,7 +48,10 @@ export async function readJobLines(
     };
   };
   return {
-    ...{ attempt: record.attempt, ended, stdout: await spanOf('stdout'), stderr: await spanOf('stderr') },
+    attempt: record.attempt,
+    ended,
+    stdout: await spanOf('stdout'),
+    stderr: await spanOf('stderr'),
     lines: lines.map(({ stream, end: _, ...line }) => ({ ...line, stream: WORDS.LogStream[stream] })),
     more: wanted.some((stream) => readers[stream].hasMore),
   };

@@ -181,7 +181,8 @@ describe('job logs', () => {
     };
     test.apply(test.state.finish(test.jobId, 'w1', tails));
     test.worker = broken;
-    const [all, rest] = [test.read(), test.read({ stdoutPosition: 2 })];
+    const all = test.read();
+    const rest = test.read({ stdoutPosition: 2 });
     await settled();
     expect([all.texts, all.outcome, rest.texts]).toEqual([['out', 'err'], 'ended', ['t', 'err']]);
   });

@@ -58,7 +58,9 @@ export class JobLogs {
         const tail = {
           jobId: job.jobId,
           attempt: wanted,
-          ...{ follow, lossless, ...(endsOnly && { endsOnly }) },
+          follow,
+          lossless,
+          ...(endsOnly && { endsOnly }),
           stdoutPosition: position.stdout,
           stderrPosition: position.stderr,
         };

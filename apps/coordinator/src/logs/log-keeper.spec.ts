@@ -175,7 +175,8 @@ describe('log keeper', () => {
 
   it('leaves logs of workers that are connected elsewhere alone, and lets go of all when it is stopped', async () => {
     const bench = new Bench();
-    const [here, elsewhere] = [bench.assign(), bench.assign()];
+    const here = bench.assign();
+    const elsewhere = bench.assign();
     bench.start(here);
     bench.connected = false;
     bench.start(elsewhere);

@@ -23,7 +23,8 @@ async function paged(source: StreamSource, place: number, backwards: boolean, se
       if (line !== undefined) lines.push(line);
       reader.take();
     }
-    [place, more] = [reader.reached, reader.hasMore];
+    place = reader.reached;
+    more = reader.hasMore;
   }
   return backwards ? lines.reverse() : lines;
 }

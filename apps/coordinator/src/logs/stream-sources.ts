@@ -19,7 +19,8 @@ class Gathered {
   constructor(private readonly keptBytes = Infinity) {}
 
   add({ position: at, data: bytes, times = [], truncated }: WireGetJobLogsResponseInput): void {
-    const [position, data] = [Number(at ?? 0), Buffer.from((bytes ?? []) as Uint8Array)];
+    const position = Number(at ?? 0);
+    const data = Buffer.from((bytes ?? []) as Uint8Array);
     // It tells of a gap at the end: the bytes before that are still shown.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];

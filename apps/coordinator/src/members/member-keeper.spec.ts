@@ -6,7 +6,10 @@ import { MemberKeeper } from './member-keeper.js';
 import { Roster } from './roster.js';
 
 const member = (nodeId: string, changes: Partial<Member> = {}): Member => ({
-  ...{ nodeId, address: `${nodeId}:1`, storageId: nodeId, votes: true },
+  nodeId,
+  address: `${nodeId}:1`,
+  storageId: nodeId,
+  votes: true,
   ...changes,
 });
 
@@ -16,7 +19,11 @@ function group(members: readonly Member[], whole: readonly string[]) {
   let set: MemberSet = { version: 1, members };
   const has = new Set(whole);
   const status = () => ({
-    ...{ set, setIsSettled: true, leader: 'c1', chosenThroughSlot: 9, trimmedThroughSlot: 0 },
+    set,
+    setIsSettled: true,
+    leader: 'c1',
+    chosenThroughSlot: 9,
+    trimmedThroughSlot: 0,
     peers: set.members.map(({ nodeId }) => ({ nodeId, heardAtMs: clock.monotonicMs() + 1, chosenThroughSlot: 9 })),
   });
   const keeper = new MemberKeeper({
@@ -29,8 +36,11 @@ function group(members: readonly Member[], whole: readonly string[]) {
       },
       transferLeadership: () => Promise.resolve('noTarget' as never),
     },
-    ...{ view: { featureLevel: MEMBERS_CHANGE_LEVEL }, roster: new Roster('c1', set) },
-    ...{ clock, timers: clock, logger: quiet },
+    view: { featureLevel: MEMBERS_CHANGE_LEVEL },
+    roster: new Roster('c1', set),
+    clock,
+    timers: clock,
+    logger: quiet,
     hasWholeHistory: (id) => Promise.resolve(has.has(id)),
   });
   return { clock, keeper, has, ids: () => set.members.map(({ nodeId }) => nodeId).join(' ') };

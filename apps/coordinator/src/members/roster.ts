@@ -97,7 +97,10 @@ export class Roster {
 export function membersOf({ joined, initialMembers }: LogIdentity): MemberSet {
   if (joined !== undefined) return joined;
   const members = initialMembers.map(({ id, address, storageId = '' }) => ({
-    ...{ nodeId: id, address, storageId, votes: true },
+    nodeId: id,
+    address,
+    storageId,
+    votes: true,
   }));
   return { version: 0, members };
 }

@@ -15,7 +15,9 @@ class Scraped {
 
   constructor() {
     addCoordinatorMetrics({
-      ...{ metrics: this.metrics, view: this.state.machine, clock: this.clock },
+      metrics: this.metrics,
+      view: this.state.machine,
+      clock: this.clock,
       own: () => this.own as OwnStatus,
       log: { stats: () => ({ flushes: 4, lastFlushDurationMs: 2, oldestOutstandingFlushMs: 1_500 }) as never },
       agentSessions: () => 2,
@@ -94,8 +96,13 @@ describe('metrics of a coordinator', () => {
     scraped.own = { ...scraped.own, appliedSlot: 95, replica: replica as never, disk: 'low' };
     const seen = await scraped.scrape();
     expect(seen).toMatchObject({
-      ...{ synod_log_lag_slots: 5, synod_image_lag_slots: 55, synod_leader: 0, synod_leader_known: 1 },
-      ...{ synod_log_flush_wait_seconds: 1.5, synod_gateway_pending_commands: 5, synod_gateway_unsent_commands: 3 },
+      synod_log_lag_slots: 5,
+      synod_image_lag_slots: 55,
+      synod_leader: 0,
+      synod_leader_known: 1,
+      synod_log_flush_wait_seconds: 1.5,
+      synod_gateway_pending_commands: 5,
+      synod_gateway_unsent_commands: 3,
       'synod_peer_silent_seconds{peer="c2"}': 0.5,
       'synod_peer_lag_slots{peer="c2"}': 10,
       'synod_peer_clock_offset_seconds{peer="c2"}': -0.02,

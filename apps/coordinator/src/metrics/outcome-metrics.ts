@@ -34,7 +34,8 @@ export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRec
       const ofQueue = counts.get(queue) ?? {};
       counts.set(queue, ofQueue);
       ofQueue[job.state] = (ofQueue[job.state] ?? 0) + 1;
-      const [tookMs, waitedMs] = [durationMs(job), waitMs(job)];
+      const tookMs = durationMs(job);
+      const waitedMs = waitMs(job);
       if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
       if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
     }

@@ -43,39 +43,42 @@ export function messageOf(
   const base = consoleUrl();
   const job = phase === 'over' ? undefined : facts.job;
   return {
-    ...{ id: `${clusterId}-m${order}`, incidentKey: incidentKeyOf(clusterId, incident) },
-    ...{ type: subject.trouble, status: phase, notification },
+    id: `${clusterId}-m${order}`,
+    incidentKey: incidentKeyOf(clusterId, incident),
+    type: subject.trouble,
+    status: phase,
+    notification,
     title:
       phase === 'over'
         ? titleOfEnd(incident)
         : `${titleOf(incident)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
     details: [...(job ? jobDetails(job) : []), ...details(incident, phase)],
-    ...{ timeMs: incident.toldAtMs, sinceMs, count },
+    timeMs: incident.toldAtMs,
+    sinceMs,
+    count,
     link: base && `${base}${job ? `/jobs/${job.jobId}` : pathOf(subject)}`,
     scheduleId: subject.kind === 'schedule' ? subject.id : undefined,
     memberId: subject.kind === 'member' ? subject.id : undefined,
-    ...{ nominalMs: facts.nominalMs, workers: facts.workers, job: job && withLines(job) },
+    nominalMs: facts.nominalMs,
+    workers: facts.workers,
+    job: job && withLines(job),
   };
 }
 
 export function testMessage(notification: string, timeMs: number, { clusterId, consoleUrl }: MessageSource): Message {
   const id = `${clusterId}-t${timeMs}`;
   return {
-    ...{
-      id,
-      incidentKey: id,
-      type: 'test',
-      status: 'began',
-      notification,
-      title: `Test of the notification ${notification}`,
-    },
-    ...{
-      details: ['Nothing is wrong. When something is, you are told here.'],
-      timeMs,
-      sinceMs: timeMs,
-      count: 1,
-      link: consoleUrl(),
-    },
+    id,
+    incidentKey: id,
+    type: 'test',
+    status: 'began',
+    notification,
+    title: `Test of the notification ${notification}`,
+    details: ['Nothing is wrong. When something is, you are told here.'],
+    timeMs,
+    sinceMs: timeMs,
+    count: 1,
+    link: consoleUrl(),
   };
 }
 

@@ -9,26 +9,28 @@ export const NOTIFY_OPTIONS = {
     summary:
       'Mail server for notifications: smtp://host:587, or smtps://host:465, with user:password@ before the host where it asks for them. ' +
       'The same on every coordinator',
-    ...{ valueName: 'url', secret: true, group },
+    valueName: 'url',
+    secret: true,
+    group,
   }),
   mailFrom: option.string({
     summary: 'Sender of those mails; default: synod@ and the name of this host',
-    ...{
-      valueName: 'address',
-      pattern: /^[^\n\r]+@[^\s@]+$/,
-      patternText: 'a mail address, such as synod@example.org',
-      group,
-    },
+    valueName: 'address',
+    pattern: /^[^\n\r]+@[^\s@]+$/,
+    patternText: 'a mail address, such as synod@example.org',
+    group,
   }),
   consoleUrl: option.string({
     summary:
       'Where people open the console, for the links in notifications; default: the HTTP address of the coordinator that sends',
-    ...{ valueName: 'url', group },
+    valueName: 'url',
+    group,
   }),
   otlpEndpoint: option.string({
     summary:
       'Collector of OpenTelemetry that gets a trace of each job that ends, by OTLP over HTTP, such as http://127.0.0.1:4318',
-    ...{ valueName: 'url', group },
+    valueName: 'url',
+    group,
   }),
 };
 

@@ -66,9 +66,14 @@ function signature(id: string, body: string, signingKey: string, nowMs: number):
 async function post(url: URL, body: string, headers: Record<string, string>): Promise<Outcome> {
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64');
   const response = await fetch(`${url.origin}${url.pathname}${url.search}`, {
-    ...{ method: 'POST', body, redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) },
+    method: 'POST',
+    body,
+    redirect: 'manual',
+    signal: AbortSignal.timeout(TIMEOUT_MS),
     headers: {
-      ...{ 'content-type': 'application/json', 'user-agent': `synod/${VERSION}`, ...headers },
+      'content-type': 'application/json',
+      'user-agent': `synod/${VERSION}`,
+      ...headers,
       ...(url.username === '' && url.password === '' ? {} : { authorization: `Basic ${login}` }),
     },
   });
@@ -116,21 +121,25 @@ async function mail(smtp: NotifySettings['smtp'], address: string, message: Mess
   const secure = protocol === 'smtps:';
   const auth = username === '' ? undefined : { user: unescape(username), pass: unescape(password) };
   const transport = createTransport({
-    ...{ host, secure, port: Number(port) || (secure ? 465 : 25), ...(auth && { auth }) },
+    host,
+    secure,
+    port: Number(port) || (secure ? 465 : 25),
+    ...(auth && { auth }),
     // A relay on this host has a certificate that nobody signed. A password leaves the host only under TLS.
     ...(isLoopback(host) ? { ignoreTLS: true } : { requireTLS: auth !== undefined }),
-    ...{
-      dnsTimeout: TIMEOUT_MS,
-      connectionTimeout: TIMEOUT_MS,
-      greetingTimeout: TIMEOUT_MS,
-      socketTimeout: 3 * TIMEOUT_MS,
-    },
+    dnsTimeout: TIMEOUT_MS,
+    connectionTimeout: TIMEOUT_MS,
+    greetingTimeout: TIMEOUT_MS,
+    socketTimeout: 3 * TIMEOUT_MS,
   });
   const { id, incidentKey, title, details, job, link = '' } = message;
   const output = job?.lastLines.length ? ['Last lines:', ...job.lastLines.map((line) => `  ${line}`)] : [];
   await transport.sendMail({
-    ...{ from: smtp.from, to: { name: '', address: address.includes('@') ? address : `${address}@localhost` } },
-    ...{ subject: `[Synod] ${title}`, messageId: `<${id}@synod>`, references: `<${incidentKey}@synod>` },
+    from: smtp.from,
+    to: { name: '', address: address.includes('@') ? address : `${address}@localhost` },
+    subject: `[Synod] ${title}`,
+    messageId: `<${id}@synod>`,
+    references: `<${incidentKey}@synod>`,
     headers: { 'Auto-Submitted': 'auto-generated', 'X-Synod-Incident-Key': incidentKey },
     text: `${[title, details.join('\n'), output.join('\n'), link].filter((part) => part !== '').join('\n\n')}\n`,
   });

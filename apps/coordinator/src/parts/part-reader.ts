@@ -106,17 +106,19 @@ export class PartReader {
     const state = this.states.get(index);
     const ofParent = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {
-      ...{ jobId: `${parent}.${partName(part)}`, part, state: JOB_STATES[state][0], submittedAtMs, principal },
+      jobId: `${parent}.${partName(part)}`,
+      part,
+      state: JOB_STATES[state][0],
+      submittedAtMs,
+      principal,
       spec: step === undefined ? indexSpec(spec) : stepSpec(spec, step),
       cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? ofParent : ''),
-      ...{
-        revision: 0,
-        finishedAtMs: undefined,
-        cancelRequested: false,
-        lostAttempts: 0,
-        drainedAttempts: 0,
-        attempts: [],
-      },
+      revision: 0,
+      finishedAtMs: undefined,
+      cancelRequested: false,
+      lostAttempts: 0,
+      drainedAttempts: 0,
+      attempts: [],
       ...(state === 'skipped' ? { skipped: true } : {}),
     };
   }

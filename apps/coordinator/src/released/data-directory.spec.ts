@@ -54,7 +54,12 @@ describe('a data directory of version 0.1', () => {
   const recovered = async (image: Durable['image']): Promise<JobsStateMachine> => {
     const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommand);
     await recoverState({
-      ...{ log: durable.log, image, state, logger: quiet, clock: systemClock, decode: decodeStateRecord },
+      log: durable.log,
+      image,
+      state,
+      logger: quiet,
+      clock: systemClock,
+      decode: decodeStateRecord,
       begin: (slot) => beginJobsRestore({ groupId: 0, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot),
       written: () => durable.history.written(),
     });
@@ -77,16 +82,29 @@ describe('a data directory of version 0.1', () => {
     const state = await recovered(durable.image);
     const jobs = state.listJobs({ states: [], queue: '' }, undefined, 100);
     expect(jobs.map((job) => [job.state, job.spec.task.kind, job.spec.queue].join(' '))).toEqual([
-      ...['ready exec default', 'ready exec default', 'succeeded exec default', 'cancelled exec default'],
-      ...['succeeded exec default', 'failed exec reports', 'ready exec later', 'failed exec default'],
-      ...['failed exec reports', 'succeeded exec default', 'running exec default', 'ready handler default'],
-      ...['waiting http default', 'ready exec default', 'waiting exec default', 'succeeded exec default'],
+      'ready exec default',
+      'ready exec default',
+      'succeeded exec default',
+      'cancelled exec default',
+      'succeeded exec default',
+      'failed exec reports',
+      'ready exec later',
+      'failed exec default',
+      'failed exec reports',
+      'succeeded exec default',
+      'running exec default',
+      'ready handler default',
+      'waiting http default',
+      'ready exec default',
+      'waiting exec default',
+      'succeeded exec default',
       'failed exec reports',
     ]);
     const [running, later] = ['j00000000000m0000', 'j00000000000g0000'].map((jobId) => state.job(jobId));
     expect(running?.attempts).toMatchObject([{ workerId: 'w1', state: 'running' }]);
     expect(later?.spec).toMatchObject({
-      ...{ priority: 7, startToCloseTimeoutMs: 300_000 },
+      priority: 7,
+      startToCloseTimeoutMs: 300_000,
       task: {
         command: 'echo',
         args: ['later'],

@@ -49,7 +49,10 @@ describe('finished jobs of version 0.1', () => {
     expect(history.find(newest?.jobId ?? '')).toStrictEqual(newest);
     expect(newest).toStrictEqual({
       ...newest,
-      ...{ revision: 4, submittedAtMs: 1_790_000_000_210, finishedAtMs: 1_790_000_000_217, lostAttempts: 0 },
+      revision: 4,
+      submittedAtMs: 1_790_000_000_210,
+      finishedAtMs: 1_790_000_000_217,
+      lostAttempts: 0,
     });
     await history.stop();
   });

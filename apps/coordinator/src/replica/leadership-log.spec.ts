@@ -3,7 +3,10 @@ import { logLeadership } from './leadership-log.js';
 import type { Leadership } from './replica-host.js';
 
 const following = (leader: string | undefined): Leadership => ({
-  ...{ role: 'follower', ballot: ballot(2), leader, serving: false },
+  role: 'follower',
+  ballot: ballot(2),
+  leader,
+  serving: false,
 });
 const LEADING: Leadership = { role: 'leader', ballot: ballot(1), leader: 'c1', serving: true };
 const STANDING: Leadership = { role: 'candidate', ballot: ballot(1), leader: undefined, serving: false };

@@ -60,7 +60,9 @@ describe('disk watch', () => {
     const logger = { ...quiet, info: tell, error: tell };
     let ballasts = 0;
     const watch = new DiskWatch('d', {
-      ...{ timers: clock, logger, diskHealth },
+      timers: clock,
+      logger,
+      diskHealth,
       makeBallast: () => {
         ballasts += 1;
         return Promise.reject(new Error('EIO'));

@@ -172,7 +172,9 @@ describe('replica host', () => {
   it('reads are answered by their own id: ready, refused, or refused by the stop', async () => {
     const { host, start, core, inputs } = setUp();
     start();
-    const [ready, refused, stopped] = [host.read(), watched(host.read()), watched(host.read())];
+    const ready = host.read();
+    const refused = watched(host.read());
+    const stopped = watched(host.read());
     const [first = 0, second = 0] = inputs.flatMap((input) => (input.type === 'read' ? [input.readId] : []));
     core.script = () => [
       { type: 'readsRefused', readIds: [second], leader: 'c2' },
@@ -237,7 +239,8 @@ describe('replica host', () => {
     const { host, start, core, inputs } = setUp();
     expect(await host.transferLeadership('c2')).toBe('notLeader');
     start();
-    const [first, second] = [host.transferLeadership('c2'), host.transferLeadership(undefined)];
+    const first = host.transferLeadership('c2');
+    const second = host.transferLeadership(undefined);
     const asked = inputs.filter((input) => input.type === 'transferLeadership');
     expect(asked.map(({ to }) => to)).toEqual(['c2', undefined]);
     core.script = () => [{ type: 'transferEnded', transferId: asked[0]?.transferId ?? 0, outcome: 'transferred' }];

@@ -32,7 +32,11 @@ class Bench {
 
   readonly snapshot: OutgoingSnapshot = {
     info: {
-      ...{ snapshotId: '20-a', slot: 20, stateHash: 'a', records: 3, chunks: CHUNKS },
+      snapshotId: '20-a',
+      slot: 20,
+      stateHash: 'a',
+      records: 3,
+      chunks: CHUNKS,
       clusterId: 'k',
       groupId: 0,
     },

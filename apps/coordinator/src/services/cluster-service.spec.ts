@@ -20,12 +20,19 @@ describe('the status of a cluster of three, two of which do not answer', () => {
     const peers = ['c2', 'c3'].map((id) => ({ id, address: '127.0.0.1:1' }));
     const replica = { peers: peers.map(({ id }) => ({ nodeId: id, learner: false, heardAtMs })), unfitReason: '' };
     const { getClusterStatus } = clusterServiceHandlers({
-      ...{ coordinatorId: 'c1', clusterId: 'k', address: '127.0.0.1:2', incarnation: 1, version: 'test' },
-      ...{ peers: () => peers, learners: () => [] },
+      coordinatorId: 'c1',
+      clusterId: 'k',
+      address: '127.0.0.1:2',
+      incarnation: 1,
+      version: 'test',
+      peers: () => peers,
+      learners: () => [],
       own: () =>
         ({ ballot: ballot(1), disk: 'ok', stores: [], nowMs: NOW_MS, replica, ...own }) as unknown as OwnStatus,
       client: () => pool.get('127.0.0.1:1'),
-      ...{ view: { counts: () => ({}), workers: () => [] }, clock: { wallMs: () => 0 }, ownBackups: () => null },
+      view: { counts: () => ({}), workers: () => [] },
+      clock: { wallMs: () => 0 },
+      ownBackups: () => null,
     } as unknown as ClusterServiceModules);
     const { handle } = getClusterStatus as UnaryHandler<object, WireGetClusterStatusResponseInput>;
     return (await handle({}, {} as CallContext)).leaderId;

@@ -74,8 +74,12 @@ export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers
         base: String(modules.base),
         hold: wireHold(modules.view.hold),
         verdict: verdict({
-          ...{ members, leaderId, workers: modules.view.workers(), nowMs: modules.clock.wallMs() },
-          ...{ isHeld: modules.view.hold !== undefined, backupFailed: (backup?.problem ?? '') !== '' },
+          members,
+          leaderId,
+          workers: modules.view.workers(),
+          nowMs: modules.clock.wallMs(),
+          isHeld: modules.view.hold !== undefined,
+          backupFailed: (backup?.problem ?? '') !== '',
         }),
         backup,
       };

@@ -46,7 +46,8 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
       return {
         state: jobStates.toWire[state],
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
-        ...{ summary, hindrances: hindrances.map(hindranceToWire) },
+        summary,
+        hindrances: hindrances.map(hindranceToWire),
         ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
         ...choiceToWire(job),
       };

@@ -4,8 +4,12 @@ import { joining } from '../options.js';
 import { inviteWithCertificate } from './invite.js';
 
 const WORD = formatJoinWord({
-  ...{ role: 'coordinator', uses: 1, address: '[::1]:7601', invitation: 'until.signed' },
-  ...{ fingerprint: 'f'.repeat(64), secret: 's'.repeat(43) },
+  role: 'coordinator',
+  uses: 1,
+  address: '[::1]:7601',
+  invitation: 'until.signed',
+  fingerprint: 'f'.repeat(64),
+  secret: 's'.repeat(43),
 });
 
 describe('a coordinator without the key of the authority, asked for a word that brings a certificate', () => {

@@ -56,7 +56,8 @@ async function countJobs(
   call: CallContext,
 ): Promise<WireCountJobsResponseInput> {
   const counts = new Map<string, number>();
-  let [total, partial] = [0, false];
+  let total = 0;
+  let partial = false;
   for await (const jobs of matchingJobs(modules, filter, call)) {
     total += jobs.length;
     if (groupBy !== undefined)

@@ -111,7 +111,8 @@ export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof
       return { job: jobToWire(await knownJob(modules, jobId, call)) };
     }),
     resubmitJob: unary(async (request, call) => {
-      const [jobId, submission] = [jobIdFromWire(request), resubmitJobFromWire(request)];
+      const jobId = jobIdFromWire(request);
+      const submission = resubmitJobFromWire(request);
       await modules.reads.pass(patienceMs(call.remainingMs));
       const specs = [specToResubmit(await knownJob(modules, jobId, call))];
       const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);

@@ -102,15 +102,21 @@ async function set(
 
 function list(modules: NotificationModules): WireNotificationInput[] {
   const { notifications } = modules.view;
-  const [incidents, outbox] = [notifications.incidents(), notifications.outbox()];
+  const incidents = notifications.incidents();
+  const outbox = notifications.outbox();
   const byName = [...notifications.all()].sort((left, right) => (left.name < right.name ? -1 : 1));
   return byName.map(({ name, spec, dropped }) => ({
-    ...{ name, dropped, spec: { ...spec, to: spec.to.map(shownReceiver), signingKey: '' } },
+    name,
+    dropped,
+    spec: { ...spec, to: spec.to.map(shownReceiver), signingKey: '' },
     incidents: incidents
       .filter(({ notification, isOver }) => notification === name && !isOver)
       .map((incident) => ({
-        ...{ incidentKey: incidentKeyOf(modules.clusterId, incident), trouble: incident.subject.trouble },
-        ...{ subject: titleOf(incident), sinceMs: incident.sinceMs, count: incident.count },
+        incidentKey: incidentKeyOf(modules.clusterId, incident),
+        trouble: incident.subject.trouble,
+        subject: titleOf(incident),
+        sinceMs: incident.sinceMs,
+        count: incident.count,
       })),
     unsent: outbox
       .filter(({ incident }) => incident.notification === name)

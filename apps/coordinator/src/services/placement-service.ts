@@ -27,7 +27,8 @@ export function placementServiceHandlers({
       return {
         owner: owner ?? '',
         chosen: chosen ?? '',
-        ...{ keyPlace, ringOwners },
+        keyPlace,
+        ringOwners,
         preferred: preferred.map(({ worker, weight, verdict }) => ({
           workerId: worker.workerId,
           verdict: placementVerdicts.toWire[verdict],
@@ -82,14 +83,12 @@ function joining(view: JobsView, { add, addCapacity, addLabels, remove }: Simula
     if (view.worker(workerId) !== undefined) continue;
     joined.push({
       ...model,
-      ...{
-        workerId,
-        activeAttempts: 0,
-        scheduling: 'active',
-        evictAtMs: undefined,
-        schedulingReason: '',
-        closedByItself: false,
-      },
+      workerId,
+      activeAttempts: 0,
+      scheduling: 'active',
+      evictAtMs: undefined,
+      schedulingReason: '',
+      closedByItself: false,
       capacity: addCapacity ?? model.capacity,
       labels: addLabels ?? model.labels,
     });

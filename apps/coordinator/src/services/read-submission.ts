@@ -28,7 +28,8 @@ export async function readEncodedSubmission(
   const { deserialize } = loadWire().messages.SubmitJobsRequest;
   const reader = new SubmissionReader(defaults);
   let last: Buffer | undefined;
-  let [read, alike] = [0, 0];
+  let read = 0;
+  let alike = 0;
   for (const field of messageFields(request)) {
     const bytes = Buffer.from(field.buffer, field.byteOffset, field.length);
     if (last?.equals(bytes)) {

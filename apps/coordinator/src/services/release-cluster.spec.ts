@@ -18,7 +18,12 @@ describe('what a release would do', () => {
     const propose = jest.fn();
     const readPoint = () => Promise.resolve();
     await expect(releaseCluster({ clock: new VirtualClock(), view, readPoint, propose }, true)).resolves.toEqual({
-      ...{ wasHeld: true, readyJobs: 1, failedJobs: 2, schedules: 1, backupMs: '1', notBeforeMs: '5' },
+      wasHeld: true,
+      readyJobs: 1,
+      failedJobs: 2,
+      schedules: 1,
+      backupMs: '1',
+      notBeforeMs: '5',
     });
     expect(propose).not.toHaveBeenCalled();
   });

@@ -52,14 +52,23 @@ describe('services over gRPC', () => {
       agentServiceHandlers({
         proposeFor: () => Promise.reject(new Error('no worker has a token here')),
         session: {
-          ...{ coordinatorId: 'c1', clusterId: 'k1', base: 0, view: state.machine, logger: quiet, propose },
+          coordinatorId: 'c1',
+          clusterId: 'k1',
+          base: 0,
+          view: state.machine,
+          logger: quiet,
+          propose,
           readPoint: () => Promise.resolve(),
           foundOutdated: () => undefined,
           opened: (session) => {
             sessions.opened(session);
           },
         },
-        ...{ sessions, heartbeats: hub, pace: new HeartbeatPace(state.machine), tails, propose },
+        sessions,
+        heartbeats: hub,
+        pace: new HeartbeatPace(state.machine),
+        tails,
+        propose,
       }),
     );
     address = await server.listen('127.0.0.1:0');

@@ -29,7 +29,10 @@ describe('a large submission (N=3)', () => {
   function submit(node: TestNode, submission = LARGE, remainingMs = Infinity, queues: readonly string[] = []) {
     const { clock } = group;
     const submissions = new Submissions({
-      ...{ view: node.replication.state.view, jobChanges: node.agents.jobChanges, clock, timers: clock },
+      view: node.replication.state.view,
+      jobChanges: node.agents.jobChanges,
+      clock,
+      timers: clock,
       pacing: node.replication.pacing,
       propose: (command, options) => node.replication.propose(command, options),
     });

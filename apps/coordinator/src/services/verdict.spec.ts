@@ -15,14 +15,12 @@ type Workers = Standing['workers'];
 
 const NOW_MS = 1_700_000_000_000;
 const ONLINE: Workers[number] = {
-  ...{
-    workerId: 'w1',
-    state: 'online',
-    lostAtMs: undefined,
-    movedJobs: 0,
-    closedByItself: false,
-    schedulingReason: '',
-  },
+  workerId: 'w1',
+  state: 'online',
+  lostAtMs: undefined,
+  movedJobs: 0,
+  closedByItself: false,
+  schedulingReason: '',
 };
 const lost = (workerId: string, agoMs: number, movedJobs = 0): Workers[number] => {
   return { ...ONLINE, workerId, state: 'lost', lostAtMs: NOW_MS - agoMs, movedJobs };
@@ -30,14 +28,12 @@ const lost = (workerId: string, agoMs: number, movedJobs = 0): Workers[number] =
 
 function verdictOn(changes: Partial<Standing>): string {
   return verdict({
-    ...{
-      members: members('vvv'),
-      leaderId: 'c1',
-      workers: [ONLINE],
-      isHeld: false,
-      backupFailed: false,
-      nowMs: NOW_MS,
-    },
+    members: members('vvv'),
+    leaderId: 'c1',
+    workers: [ONLINE],
+    isHeld: false,
+    backupFailed: false,
+    nowMs: NOW_MS,
     ...changes,
   });
 }

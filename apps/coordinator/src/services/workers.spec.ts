@@ -39,7 +39,10 @@ describe('scheduling of workers and fences over gRPC', () => {
       },
     };
     const context = {
-      ...{ coordinatorId: 'c1', clusterId: 'k1', view: state.machine, reads: gate as never },
+      coordinatorId: 'c1',
+      clusterId: 'k1',
+      view: state.machine,
+      reads: gate as never,
       propose: (command: Command): Promise<CommandReply> =>
         Promise.resolve(state.apply(command).replies[0] as CommandReply),
       findJob: (jobId: JobId) => Promise.resolve(state.machine.job(jobId)),
@@ -78,11 +81,14 @@ describe('scheduling of workers and fences over gRPC', () => {
 
   it('a drain has its deadline and reason, and ends with them; what is asked for is read back', async () => {
     await set({
-      ...{ workerId: 'w1', scheduling: 'WORKER_SCHEDULING_DRAINING' },
-      ...{ evictAfterMs: '60000', reason: 'kernel' },
+      workerId: 'w1',
+      scheduling: 'WORKER_SCHEDULING_DRAINING',
+      evictAfterMs: '60000',
+      reason: 'kernel',
     });
     expect(await worker()).toMatchObject({
-      ...{ scheduling: 'WORKER_SCHEDULING_DRAINING', schedulingReason: 'kernel' },
+      scheduling: 'WORKER_SCHEDULING_DRAINING',
+      schedulingReason: 'kernel',
       evictAtMs: String(NOW_MS + 60_000),
       heardAgoMs: '120',
       load: { running: 3, loadPerProcessor: 0.5, freeMemoryBytes: '1024' },

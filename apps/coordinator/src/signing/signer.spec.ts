@@ -33,7 +33,10 @@ describe('a coordinator with the key of the authority', () => {
   async function start(): Promise<void> {
     const plan = { caFile: file('ca.pem'), keyFile: file('ca.key'), listen: '127.0.0.1:0' };
     signer = new Signer(plan, {
-      ...{ id: 'c1', address: '127.0.0.1:7401', directory, memberAddresses: () => ['a:7401'] },
+      id: 'c1',
+      address: '127.0.0.1:7401',
+      directory,
+      memberAddresses: () => ['a:7401'],
       clock: { wallMs: () => nowMs, monotonicMs: () => nowMs },
       logger: createLogger({ name: 'test', level: 'silent' }),
     });

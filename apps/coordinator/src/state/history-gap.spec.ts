@@ -40,7 +40,10 @@ class Harness {
 
   newGap(): HistoryGap {
     return new HistoryGap({
-      ...{ history: this.history, timers: this.clock, logger: quiet, peerIds: () => ['c2', 'c3'] },
+      history: this.history,
+      timers: this.clock,
+      logger: quiet,
+      peerIds: () => ['c2', 'c3'],
       fetch: (peer, query) => this.fetch(peer, query),
     });
   }

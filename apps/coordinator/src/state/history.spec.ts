@@ -165,8 +165,15 @@ describe('history', () => {
     const limits = { maxRecords: 1e9, keptForMs: 1e15 };
     const history = new History(open(path), { clock, timers: clock, logger: quiet, groupId: 0, limits });
     const worker = (workerId: string): JobRecord['attempts'][number] => ({
-      ...{ attempt: 1, fencingToken: { generation: 0, counter: 1 }, workerId, workerIncarnation: 1 },
-      ...{ state: 'succeeded', assignedAtMs: 1, startedAtMs: 1, finishedAtMs: 2, end: undefined },
+      attempt: 1,
+      fencingToken: { generation: 0, counter: 1 },
+      workerId,
+      workerIncarnation: 1,
+      state: 'succeeded',
+      assignedAtMs: 1,
+      startedAtMs: 1,
+      finishedAtMs: 2,
+      end: undefined,
     });
     const all: JobRecord[] = [];
     for (let slot = 1; slot <= 60; slot += 1) {
@@ -174,7 +181,8 @@ describe('history', () => {
         const number = slot * 3 + index;
         const firing = { scheduleId: `s${number % 7}`, nominalMs: number, origin: 'timer' as const };
         return record(number, {
-          ...{ jobId: mintJobId(0, slot * 20, index), submittedAtMs: slot * 1_000 + index },
+          jobId: mintJobId(0, slot * 20, index),
+          submittedAtMs: slot * 1_000 + index,
           state: number % 5 === 0 ? 'failed' : 'succeeded',
           spec: aSpec({ queue: `q${number % 3}`, labels: { n: `${number % 11}`, unique: `${number}` } }),
           attempts: number % 4 === 0 ? [worker('w1'), worker('w2')] : [worker(`w${number % 4}`)],

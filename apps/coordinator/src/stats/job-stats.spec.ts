@@ -27,11 +27,9 @@ function statsOf(history: readonly JobRecord[] = [], active: readonly JobRecord[
   }
   return new JobStats({
     view: { appliedSlot: 9, timeMs: START_MS + MINUTE_MS, listJobs: () => active },
-    ...{
-      history: { missing: undefined, endedThrough },
-      clock: { wallMs: () => START_MS + 2 * MINUTE_MS },
-      logger: quiet,
-    },
+    history: { missing: undefined, endedThrough },
+    clock: { wallMs: () => START_MS + 2 * MINUTE_MS },
+    logger: quiet,
   });
 }
 

@@ -13,7 +13,8 @@ const pagesOf = (slots: readonly number[]) => {
 };
 
 const sharing = (own: readonly number[], stored: readonly number[], away = false): SharedHistory => {
-  const [ownPages, storedPages] = [pagesOf(own), pagesOf(stored)];
+  const ownPages = pagesOf(own);
+  const storedPages = pagesOf(stored);
   const answer = <Value>(value: Value): Promise<Value> =>
     away ? Promise.reject(new Error('away')) : Promise.resolve(value);
   return new SharedHistory({
@@ -35,7 +36,9 @@ const sharing = (own: readonly number[], stored: readonly number[], away = false
       listRecords: ({ beforeJobId, limit }) =>
         answer(
           storedPages(beforeJobId, limit).map((record) => ({
-            ...{ jobId: record.jobId, finishedAtMs: record.finishedAtMs ?? 0, bytes: encodeJobJson(record) },
+            jobId: record.jobId,
+            finishedAtMs: record.finishedAtMs ?? 0,
+            bytes: encodeJobJson(record),
           })),
         ),
     },

@@ -43,7 +43,9 @@ function setUp(maxRecords = 1e9) {
   const time = { clock, timers: clock, logger: quiet };
   const store = new FakeStore();
   const history = new History(new MemoryHistoryStore(), {
-    ...{ ...time, groupId: 0, limits: { maxRecords, keptForMs: 1e15 } },
+    ...time,
+    groupId: 0,
+    limits: { maxRecords, keptForMs: 1e15 },
   });
   let slot = 0;
   const deadLetters: JobRecord[] = [];

@@ -76,9 +76,18 @@ export function aSpec(changes: Partial<JobSpec> = {}): JobSpec {
 /** Of a job that was submitted with this slot and has ended. */
 export function aFinishedJob(slot: number, changes: Partial<JobRecord> = {}): JobRecord {
   return {
-    ...{ jobId: mintJobId(0, slot, 0), spec: aSpec(), state: 'succeeded', revision: 1 },
-    ...{ submittedAtMs: 1, finishedAtMs: 2, cancelRequested: false, cancelReason: '', lostAttempts: 0 },
-    ...{ drainedAttempts: 0, principal: '', attempts: [] },
+    jobId: mintJobId(0, slot, 0),
+    spec: aSpec(),
+    state: 'succeeded',
+    revision: 1,
+    submittedAtMs: 1,
+    finishedAtMs: 2,
+    cancelRequested: false,
+    cancelReason: '',
+    lostAttempts: 0,
+    drainedAttempts: 0,
+    principal: '',
+    attempts: [],
     ...changes,
   };
 }

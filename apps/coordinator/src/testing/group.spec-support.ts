@@ -86,7 +86,11 @@ export class TestNode {
     const featureLevel = group.featureLevel;
     this.replication = buildReplication({
       ...time,
-      ...{ log, image, roster, featureLevel, die },
+      log,
+      image,
+      roster,
+      featureLevel,
+      die,
       diskLevel: () => this.diskLevel,
       historyWritten: () => history.written(),
       send: (message) => {
@@ -114,7 +118,8 @@ export class TestNode {
         fetchSnapshot: (peer, request) => group.fetchSnapshot(id, peer, request),
         fetchHistory: (peer, request) => group.fetchHistory(id, peer, request),
       },
-      ...{ featureLevel, die },
+      featureLevel,
+      die,
       diskHasRoom: () => this.diskLevel === 'ok',
     });
     const { state } = this.replication;
@@ -292,7 +297,12 @@ export class TestGroup {
     this.disks.set(id, disk);
     const initialMembers = this.ids.map((member) => ({ id: member, address: '' }));
     const identityIfNew = () => ({
-      ...{ formatVersion: 1, clusterId: 'k1', groupId: 0, nodeId: id, storageId: `${id}-disk`, initialMembers },
+      formatVersion: 1,
+      clusterId: 'k1',
+      groupId: 0,
+      nodeId: id,
+      storageId: `${id}-disk`,
+      initialMembers,
     });
     const node = new TestNode(id, await openMemoryLogStore({ disk: disk.log, identityIfNew }), disk, this);
     this.nodes.set(id, node);

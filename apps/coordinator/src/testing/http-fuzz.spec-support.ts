@@ -40,7 +40,9 @@ const VALID_WEIGHT = 40;
 export function operationsOf(document: OpenApiDocument): { method: string; path: string; operation: Operation }[] {
   return Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({
-      ...{ path, method: method.toUpperCase(), operation: operation as Operation },
+      path,
+      method: method.toUpperCase(),
+      operation: operation as Operation,
     })),
   );
 }
@@ -76,7 +78,10 @@ export class RequestFuzzer {
         const query = queryOf(made.query);
         const type = made.body === undefined ? {} : { 'content-type': 'application/json' };
         return {
-          ...{ operationId, method, path, url: query === '' ? filled : `${filled}?${query}` },
+          operationId,
+          method,
+          path,
+          url: query === '' ? filled : `${filled}?${query}`,
           headers: { ...type, accept: made.accept, ...headerTexts(made.headers) },
           body: made.body === undefined ? undefined : JSON.stringify(made.body),
         };

@@ -39,7 +39,12 @@ export class HttpBench {
     );
     const coordinator = new Coordinator({
       ...time,
-      ...{ durable, security: { insecure: true }, directory, address: '127.0.0.1:1', version: 'test', featureLevel },
+      durable,
+      security: { insecure: true },
+      directory,
+      address: '127.0.0.1:1',
+      version: 'test',
+      featureLevel,
       httpAddress: '127.0.0.1:0',
       consul: { nodeStore: 'embedded', consul: undefined } as never,
       die: (reason) => {

@@ -17,7 +17,11 @@ export function spansOf(job: JobRecord): readonly object[] {
   const attempts = job.attempts.filter(({ assignedAtMs }) => assignedAtMs >= fromMs);
   return [
     {
-      ...{ traceId, spanId, parentSpanId, name: `job ${firing?.scheduleId ?? spec.queue}`, kind: KINDS.consumer },
+      traceId,
+      spanId,
+      parentSpanId,
+      name: `job ${firing?.scheduleId ?? spec.queue}`,
+      kind: KINDS.consumer,
       ...course(fromMs, finishedAtMs, state),
       attributes: attributes({
         'synod.job.id': jobId,
@@ -27,13 +31,11 @@ export function spansOf(job: JobRecord): readonly object[] {
       }),
     },
     ...attempts.map(({ attempt, workerId, assignedAtMs, startedAtMs = assignedAtMs, end, ...record }) => ({
-      ...{
-        traceId,
-        spanId: idOf(`${jobId} attempt ${attempt}`, 16),
-        parentSpanId: spanId,
-        name: 'attempt',
-        kind: KINDS.internal,
-      },
+      traceId,
+      spanId: idOf(`${jobId} attempt ${attempt}`, 16),
+      parentSpanId: spanId,
+      name: 'attempt',
+      kind: KINDS.internal,
       ...course(startedAtMs, record.finishedAtMs ?? finishedAtMs, record.state),
       attributes: attributes({
         'synod.attempt': attempt,

@@ -52,7 +52,9 @@ export class TraceExport {
     const spans = this.waiting.splice(0, SPANS_AT_ONCE);
     try {
       const response = await fetch(this.url, {
-        ...{ method: 'POST', headers: { 'content-type': 'application/json' }, signal: AbortSignal.timeout(TIMEOUT_MS) },
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        signal: AbortSignal.timeout(TIMEOUT_MS),
         body: JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ scope: { name: 'synod' }, spans }] }] }),
       });
       await response.body?.cancel();

@@ -47,7 +47,8 @@ export function buildAccess(modules: AccessModules): Access {
     else founding.yield();
   });
   return {
-    ...{ gate, refusals },
+    gate,
+    refusals,
     handshakeRefused: (address, reason) => refusals.record({ address, principal: '', method: 'TLS' }, reason),
     stop: () => {
       founding.yield();

@@ -74,7 +74,14 @@ export function buildAgents(modules: AgentsModules): Agents {
   const speeds = new SpeedObserver({ view, clock, logger });
   const planner = new Planner({ speeds });
   const plannerLoop = new PlannerLoop({
-    ...{ planner, liveness, declarer, evictor, view, clock, timers, propose },
+    planner,
+    liveness,
+    declarer,
+    evictor,
+    view,
+    clock,
+    timers,
+    propose,
     ...(modules.planned === undefined ? {} : { planned: modules.planned }),
   });
   const stamps = { view, clock: replication.stampClock, timers, logger, propose };
@@ -82,7 +89,9 @@ export function buildAgents(modules: AgentsModules): Agents {
   const scheduleLoop = new ScheduleLoop(stamps);
   const heartbeats = buildHeartbeats(modules, liveness, plannerLoop);
   const heardWorkers = new HeardWorkers({
-    ...{ view, liveness, timers },
+    view,
+    liveness,
+    timers,
     serving: () => replication.host.serving,
     askLeader: (workerId) => replication.link.workersHeard(workerId),
   });

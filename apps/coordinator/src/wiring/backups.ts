@@ -53,7 +53,12 @@ export function backupSource(modules: BackupSourceModules): (passphrase: string)
   const { log, replication, catchUp, clock, version, snapshots } = modules;
   const { clusterId, formerClusterIds, groupId } = log.identity;
   const source = {
-    ...{ clusterId, formerClusterIds, groupId, version, clock, snapshots },
+    clusterId,
+    formerClusterIds,
+    groupId,
+    version,
+    clock,
+    snapshots,
     readPoint: async () => {
       await replication.reads.pass(READ_PATIENCE_MS);
       return replication.state.view.appliedSlot;
@@ -84,7 +89,13 @@ export function buildBackups(modules: BackupsModules): Backups | undefined {
     }
   };
   const keeper = new BackupKeeper({
-    ...{ clusterId, store, times, timeoutMs, clock, timers, logger },
+    clusterId,
+    store,
+    times,
+    timeoutMs,
+    clock,
+    timers,
+    logger,
     make: () => make(passphrase),
     askOthers: async () => (await Promise.all(roster.others.map(({ id }) => ask(id)))).flat(),
     fetch: async function* (from, name, signal) {

@@ -68,12 +68,19 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     logger,
   });
   const gap = new HistoryGap({
-    ...{ history, timers, logger },
+    history,
+    timers,
+    logger,
     peerIds: () => roster.others.map(({ id }) => id),
     fetch: (peer, query) => modules.transport.fetchHistory(peer, { ...asker, ...query }),
   });
   const fetcher = new SnapshotFetcher({
-    ...{ timers, logger, clusterId, groupId: GROUP_ID, inbox: durable.snapshots, hasRoom: modules.diskHasRoom },
+    timers,
+    logger,
+    clusterId,
+    groupId: GROUP_ID,
+    inbox: durable.snapshots,
+    hasRoom: modules.diskHasRoom,
     fetch: (peer, { aboveSlot, resumeSnapshotId, fromChunk }, signal) => {
       const request = { ...asker, aboveSlot: String(aboveSlot), resumeSnapshotId, fromChunk };
       return modules.transport.fetchSnapshot(peer, request, signal);
@@ -100,7 +107,9 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
   const { view } = replication.state;
   const appliedSlot = () => view.appliedSlot;
   return {
-    ...{ server, fetcher, gap },
+    server,
+    fetcher,
+    gap,
     findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? gap.find(jobId),
     serveHistory: (request) => serveHistory({ history, appliedSlot, timers }, request),
   };

@@ -37,7 +37,11 @@ describe('a coordinator with a real data directory', () => {
   });
 
   const options = (changes: Partial<DurableOptions> = {}): DurableOptions => ({
-    ...{ directory, id: 'c1', address: '127.0.0.1:1', clusterName: 'synod', initialMembers: undefined },
+    directory,
+    id: 'c1',
+    address: '127.0.0.1:1',
+    clusterName: 'synod',
+    initialMembers: undefined,
     ...changes,
   });
 
@@ -51,15 +55,14 @@ describe('a coordinator with a real data directory', () => {
     const durable = await openDurable(options(), time);
     rosters.push(durable.roster);
     const coordinator = new Coordinator({
-      ...{ ...time, logger },
-      ...{
-        durable,
-        security: SECURITY,
-        directory,
-        address: '127.0.0.1:1',
-        version: 'test',
-        featureLevel: MAX_FEATURE_LEVEL,
-      },
+      ...time,
+      logger,
+      durable,
+      security: SECURITY,
+      directory,
+      address: '127.0.0.1:1',
+      version: 'test',
+      featureLevel: MAX_FEATURE_LEVEL,
       consul: { nodeStore: 'embedded', consul: undefined } as never,
       die: (reason) => {
         throw new Error(reason);
@@ -193,14 +196,12 @@ describe('a coordinator with a real data directory', () => {
       const durable = await openDurable(options({ directory: elsewhere }), time);
       const failing = new Coordinator({
         ...time,
-        ...{
-          durable,
-          security: SECURITY,
-          directory: elsewhere,
-          address: taken,
-          version: 'test',
-          featureLevel: MAX_FEATURE_LEVEL,
-        },
+        durable,
+        security: SECURITY,
+        directory: elsewhere,
+        address: taken,
+        version: 'test',
+        featureLevel: MAX_FEATURE_LEVEL,
         consul: { nodeStore: 'embedded', consul: undefined } as never,
         die: () => undefined,
       });

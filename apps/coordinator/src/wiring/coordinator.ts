@@ -134,14 +134,12 @@ export class Coordinator {
     if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
     catchUp.gap.begin();
     const recovered = await recoverState({
-      ...{
-        log,
-        image,
-        imaged: durable.imaged,
-        logger,
-        state: replication.state,
-        ...restoreModules(clock, featureLevel),
-      },
+      log,
+      image,
+      imaged: durable.imaged,
+      logger,
+      state: replication.state,
+      ...restoreModules(clock, featureLevel),
       written: async () => {
         await Promise.all([history.written(), replication.imageWriter.written()]);
       },
@@ -267,7 +265,12 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
   const disk = new DiskWatch(directory, { timers, logger, diskHealth, makeBallast: makeBallastIfRoom });
   const replication = buildReplication({
     ...time,
-    ...{ log, image, roster, featureLevel, die, trim: modules.trim },
+    log,
+    image,
+    roster,
+    featureLevel,
+    die,
+    trim: modules.trim,
     diskLevel: () => disk.level,
     historyWritten: () => history.written(),
     send: (message) => {
@@ -303,7 +306,11 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
   const jobLogsOf: Transport['jobLogs'] = (...call) => transport.jobLogs(...call);
   const agents = buildAgents({
     ...time,
-    ...{ nodeId, incarnation: log.incarnation, replication, findJob, jobLogsOf },
+    nodeId,
+    incarnation: log.incarnation,
+    replication,
+    findJob,
+    jobLogsOf,
     planned: plannerMetrics(metrics),
     logArchive,
     otherIds: () => roster.others.map(({ id }) => id),
@@ -314,8 +321,24 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
   const outcomes = buildOutcomes({ ...modules, replication, metrics });
   const serverModules: ServerModules = {
     ...modules,
-    ...{ log, history, roster, keeper, replication, agents, catchUp, snapshots: durable.snapshots },
-    ...{ disk, events, transport, nodeStore, findJob, metrics, backups, outside, access, outcomes },
+    log,
+    history,
+    roster,
+    keeper,
+    replication,
+    agents,
+    catchUp,
+    snapshots: durable.snapshots,
+    disk,
+    events,
+    transport,
+    nodeStore,
+    findJob,
+    metrics,
+    backups,
+    outside,
+    access,
+    outcomes,
     nodesRenewed: (renewals) => nodeStore.heard(renewals),
   };
   const door = buildClientDoor(serverModules);
@@ -331,7 +354,12 @@ function buildKeeper(
   { gap }: CatchUp,
 ): MemberKeeper {
   const keeper = new MemberKeeper({
-    ...{ clock, timers, logger, host, view: state.view, roster },
+    clock,
+    timers,
+    logger,
+    host,
+    view: state.view,
+    roster,
     hasWholeHistory: async (id) => (id === roster.selfId ? !gap.isOpen : gap.isWholeAt(id)),
   });
   board.onChange(({ serving }) => {
@@ -351,7 +379,11 @@ function buildHttpDoor(
   const { replication, agents, metrics, clock, timers, logger } = modules;
   const own = () => ownStatus(modules);
   addCoordinatorMetrics({
-    ...{ metrics, own, clock, view: context.view, log: modules.log },
+    metrics,
+    own,
+    clock,
+    view: context.view,
+    log: modules.log,
     agentSessions: () => agents.sessions.count,
     watches: () => eventWatch.count,
     gateway: () => replication.gateway.depth,
@@ -362,7 +394,9 @@ function buildHttpDoor(
   const { coordinatorId, reads, findJob } = context;
   const why = () => whyNoLeader(coordinatorId, replication.host.status(), clock.monotonicMs());
   const origins = new MemberOrigins({
-    ...{ timers, consoleUrl: notify?.consoleUrl, ownUrl: modules.ownUrl },
+    timers,
+    consoleUrl: notify?.consoleUrl,
+    ownUrl: modules.ownUrl,
     others: () => modules.roster.others.map(({ id }) => id),
     ask: async (id, deadlineMs) => {
       const { clusterId, member } = await callUnary(
@@ -375,9 +409,22 @@ function buildHttpDoor(
     },
   });
   return buildHttp({
-    ...{ origins, clusterId: context.clusterId },
-    ...{ handlers, describe, eventWatch, reads, findJob, metrics, version, security, timers, logger },
-    ...{ ...phase, access: modules.access, address: httpAddress, jobLogs: agents.jobLogs },
+    origins,
+    clusterId: context.clusterId,
+    handlers,
+    describe,
+    eventWatch,
+    reads,
+    findJob,
+    metrics,
+    version,
+    security,
+    timers,
+    logger,
+    ...phase,
+    access: modules.access,
+    address: httpAddress,
+    jobLogs: agents.jobLogs,
     health: { own, coordinatorId, stopping: phase.stopping, whyNoLeader: why },
   });
 }

@@ -101,7 +101,11 @@ export async function openDurable(
     const image = await openImageStore({ directory: options.directory, owner: ownerOf(log.identity) });
     opened.push(image);
     const snapshots = await SnapshotDirectory.open({
-      ...{ directory: options.directory, clusterId, groupId, image, reuseForMs: SNAPSHOT_REUSE_MS },
+      directory: options.directory,
+      clusterId,
+      groupId,
+      image,
+      reuseForMs: SNAPSHOT_REUSE_MS,
     });
     opened.push(snapshots);
     const finished = join(options.directory, 'history');

@@ -76,13 +76,11 @@ export function buildOutcomes(modules: OutcomesModules): Outcomes {
     courier.wake();
   });
   return {
-    ...{
-      stats,
-      send,
-      consoleUrl,
-      canMail: notify.smtp !== undefined,
-      makesPlainBackups: modules.backupPlan?.passphrase === '',
-    },
+    stats,
+    send,
+    consoleUrl,
+    canMail: notify.smtp !== undefined,
+    makesPlainBackups: modules.backupPlan?.passphrase === '',
     stop() {
       isStopped = true;
       leadOrYield();

@@ -77,7 +77,12 @@ function buildTaskStore(
   const store = cached ?? redis;
   const staying = new StayingJobs(state.view);
   const feed = new TaskStoreFeed({
-    ...{ store, staying, keptForMs, clock, timers, logger },
+    store,
+    staying,
+    keptForMs,
+    clock,
+    timers,
+    logger,
     place: describeRedis(parseRedisUrl(url)),
     history: durable.history,
     appliedSlot: () => state.appliedSlot,

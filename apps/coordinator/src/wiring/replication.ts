@@ -198,7 +198,8 @@ function buildReads(
   refusal: Refusal,
 ): ReadGate {
   return new ReadGate({
-    ...{ timers, refusal },
+    timers,
+    refusal,
     serving: () => host.serving,
     readHere: () => host.read(),
     readAtLeader: () => link.readIndex(),
@@ -216,7 +217,8 @@ function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refu
     const code = refusal();
     // Only submissions are turned away. The rest waits: this member's own commands are among it.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
-    const [needed, level] = [neededFeatureLevel(command), state.view.featureLevel];
+    const needed = neededFeatureLevel(command);
+    const level = state.view.featureLevel;
     if (needed <= level) return gateway.propose(command, options);
     return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
   };
@@ -251,7 +253,11 @@ function buildBehind(
   });
   const pacing = new Pacing({ clock, timers });
   const imageWriter = new ImageWriter(DEFAULT_IMAGE_WRITER_OPTIONS, {
-    ...{ clock, timers, logger, store: image, encode: encodeStateChange },
+    clock,
+    timers,
+    logger,
+    store: image,
+    encode: encodeStateChange,
     prepared: async (slot) => {
       await Promise.all([modules.historyWritten(), noteChosen(modules.log, host, slot)]);
     },
@@ -268,7 +274,10 @@ function buildBehind(
     },
   });
   const comparison = new StateComparison({
-    ...{ nodeId, timers, logger, memberIds: () => roster.voters.map(({ id }) => id) },
+    nodeId,
+    timers,
+    logger,
+    memberIds: () => roster.voters.map(({ id }) => id),
     leading: () => host.serving,
     prepareHash: () => {
       if (state.machine.changedCount > MAX_HASHED_AT_ONCE)
@@ -278,7 +287,11 @@ function buildBehind(
     differs: (own, agreed) => void stopDiffering(modules, { host, imageWriter }, own, agreed),
   });
   const featureLevels = new FeatureLevels({
-    ...{ clock, timers, logger, view: state.view, ownLevel: modules.featureLevel },
+    clock,
+    timers,
+    logger,
+    view: state.view,
+    ownLevel: modules.featureLevel,
     peers: () => host.status()?.peers ?? [],
     propose: (command) => parts.propose(command, { sheddable: false, once: true }),
   });
@@ -329,7 +342,11 @@ function newReplica(
   const first = joined === undefined ? membersOf(log.identity) : memberSet([], [], -1);
   return createReplica(
     {
-      ...{ clusterId, groupId, nodeId, storageId, featureLevel },
+      clusterId,
+      groupId,
+      nodeId,
+      storageId,
+      featureLevel,
       members: inForce ?? first,
       contacts: roster.set,
       // A node id that is used again after its member was removed makes other ballots.

@@ -125,7 +125,8 @@ export function buildClientDoor(modules: ServerModules): ClientDoor {
     describeRefusal(error, () => ({
       nodeId: log.identity.nodeId,
       leader: replication.board.current?.leader,
-      ...{ replica: replication.host.status(), nowMs: clock.monotonicMs() },
+      replica: replication.host.status(),
+      nowMs: clock.monotonicMs(),
     }));
   return { context, eventWatch, describe, handlers: clientHandlers(modules, { context, eventWatch, describe }) };
 }
@@ -140,14 +141,14 @@ function clientHandlers(
   return {
     JobService: jobServiceHandlers({
       ...context,
-      ...{
-        eventWatch,
-        describe,
-        jobLogs: agents.jobLogs,
-        jobChanges: agents.jobChanges,
-        history: modules.outside.finished,
-      },
-      ...{ wallMs, stats: outcomes.stats, ownHistory: modules.history },
+      eventWatch,
+      describe,
+      jobLogs: agents.jobLogs,
+      jobChanges: agents.jobChanges,
+      history: modules.outside.finished,
+      wallMs,
+      stats: outcomes.stats,
+      ownHistory: modules.history,
       submissions: new Submissions({ ...context, jobChanges: agents.jobChanges, clock, timers, pacing }),
       pacing,
       heardWorkers: agents.heardWorkers,
@@ -165,7 +166,10 @@ function clientHandlers(
     ScheduleService: scheduleServiceHandlers({ ...context, wallMs }),
     ClusterService: clusterHandlers(modules, context),
     AccessService: accessServiceHandlers({
-      ...{ ...context, ...modules.access, directory: modules.directory, wallMs },
+      ...context,
+      ...modules.access,
+      directory: modules.directory,
+      wallMs,
       knowsProcesses: () => knowsProcesses(modules.security),
       peerIds: () => modules.roster.others.map(({ id }) => id),
       reportOf: (id) =>
@@ -184,7 +188,10 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
   const { log, replication } = modules;
   const { gate, handshakeRefused } = modules.access;
   const server = createRpcServer({
-    ...{ security: modules.security, logger: modules.logger, describe, handshakeRefused },
+    security: modules.security,
+    logger: modules.logger,
+    describe,
+    handshakeRefused,
     guard: (path) => gate.guard(methodAt(path)),
     failed: (call, status) => gate.failed(call, status),
   });
@@ -270,7 +277,10 @@ function addPaxosService(server: RpcServer, modules: ServerModules): void {
       workersHeard: (workerId) => agents.heardWorkers.known(workerId),
       nodesRenewed: modules.nodesRenewed,
       compareStates: (member, hashes) => comparison.report(member, hashes),
-      ...{ clusterId, groupId: GROUP_ID, snapshots: modules.catchUp.server, history: modules.catchUp.serveHistory },
+      clusterId,
+      groupId: GROUP_ID,
+      snapshots: modules.catchUp.server,
+      history: modules.catchUp.serveHistory,
       isMember: (id) => id !== nodeId && modules.roster.get(id) !== undefined,
       exchangeOpened: (from, address, answer) => {
         if (address !== '') modules.roster.foundAt(from, address);
@@ -278,7 +288,8 @@ function addPaxosService(server: RpcServer, modules: ServerModules): void {
       },
       storageIdOf: (peer) => storageIdOf(modules, peer),
       backup: (name) => modules.backups?.store.read(name),
-      ...{ roster: modules.roster, base: log.identity.base ?? 0 },
+      roster: modules.roster,
+      base: log.identity.base ?? 0,
       formerClusterIds: log.identity.formerClusterIds ?? [],
       needsTokens: () => modules.access.gate.mode === 'tokens',
       join: (request, call) => joinAtLeader(modules, request, call),
@@ -334,7 +345,10 @@ function clusterHandlers(modules: ServerModules, context: ServiceContext) {
     client: (peer) => modules.transport.clusterClient(peer),
     transfer: (to) => replication.host.transferLeadership(to),
     leadershipChange: () => replication.board.nextChange(modules.timers),
-    ...{ clock: modules.clock, keeper: modules.keeper, signer: modules.signer, base: log.identity.base ?? 0 },
+    clock: modules.clock,
+    keeper: modules.keeper,
+    signer: modules.signer,
+    base: log.identity.base ?? 0,
     propose: (command, call) => context.propose(command, { sheddable: false }, call),
     note: (...asked) => noteRequest(context, ...asked),
     readPoint: () => context.reads.pass(READ_PATIENCE_MS),
@@ -355,7 +369,9 @@ export function ownStatus(modules: ServerModules): OwnStatus {
   const level = disk.level;
   const certificate = ownCertificate(modules.security);
   return {
-    ...{ role, leader, ballot },
+    role,
+    leader,
+    ballot,
     httpAddress: modules.ownUrl()?.split('://')[1],
     appliedSlot: state.appliedSlot,
     // Most who ask don't read it.

@@ -152,7 +152,8 @@ describe('latencies', () => {
   });
 
   it('of several runs add up', () => {
-    const [one, other] = [new LatencyHistogram(), new LatencyHistogram()];
+    const one = new LatencyHistogram();
+    const other = new LatencyHistogram();
     for (let count = 0; count < 99; count += 1) one.record(10);
     other.record(1_000);
     one.add(other.toArray());

@@ -72,8 +72,14 @@ export class Fleet {
       ownClock: new NodeClock(clock, skew),
       createReplica: (storageId, durable, inForce) => {
         const config = {
-          ...{ clusterId: beginning.clusterId, groupId: GROUP_ID, nodeId, storageId, priority, contacts },
-          ...{ members: inForce ?? members, options: plan.options },
+          clusterId: beginning.clusterId,
+          groupId: GROUP_ID,
+          nodeId,
+          storageId,
+          priority,
+          contacts,
+          members: inForce ?? members,
+          options: plan.options,
         };
         const create = (state: DurableState): Replica => createReplica(config, state);
         return wrapReplica?.(create, durable, nodeId) ?? create(durable);

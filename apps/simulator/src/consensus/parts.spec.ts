@@ -111,7 +111,8 @@ describe('the store of clients', () => {
   });
 
   it('goes on from a snapshot as if it had seen everything itself', () => {
-    const [one, other] = [new KeyValueMachine(), new KeyValueMachine()];
+    const one = new KeyValueMachine();
+    const other = new KeyValueMachine();
     one.apply(1, entryOf(append('a'), 1));
     other.restore(one.snapshot());
     for (const machine of [one, other])

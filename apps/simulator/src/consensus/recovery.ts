@@ -34,7 +34,8 @@ export function hasState({ beginsAfter }: Group, { log, goodImageSlot }: Simulat
 
 export function hasLastChosen({ checker }: Group, { log, goodImageSlot }: SimulatedHost): boolean {
   const slot = checker.chosenThroughSlot;
-  const [held, chosen] = [log.accepted.get(slot)?.entry, checker.entryAt(slot)];
+  const held = log.accepted.get(slot)?.entry;
+  const chosen = checker.entryAt(slot);
   return slot <= goodImageSlot || chosen === undefined || (held !== undefined && digestOf(held) === digestOf(chosen));
 }
 

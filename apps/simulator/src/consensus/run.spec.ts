@@ -5,7 +5,8 @@ const world = consensusWorld();
 
 describe('a run', () => {
   it('is decided by its seed alone', () => {
-    const [one, other] = [simulate(42), simulate(42)];
+    const one = simulate(42);
+    const other = simulate(42);
     expect(one).toEqual(other);
     expect(simulate(43).digest).not.toBe(one.digest);
   });

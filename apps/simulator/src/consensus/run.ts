@@ -226,7 +226,12 @@ export class Run {
   private createFaults(random: SeededRandom): Faults {
     const { plan, clock, network, lives, faultCounts, events, modules } = this;
     return new Faults({
-      ...{ plan, clock, random, lives, network, events },
+      plan,
+      clock,
+      random,
+      lives,
+      network,
+      events,
       counts: faultCounts,
       surge: ({ nodeId }) => this.clients.surge(nodeId),
       liarsReturn: modules.liarsReturn ?? false,

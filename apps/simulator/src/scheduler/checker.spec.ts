@@ -4,8 +4,16 @@ import type { JobProcess } from './process-table.js';
 
 const SPEC: JobSpec = {
   task: { kind: 'exec', command: 'work', args: [], env: {}, cwd: '', stdin: '', user: '' },
-  ...{ queue: 'default', labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '' },
-  ...{ mode: 'oneLiveHolder', lostAfterMs: 3_000, startToCloseTimeoutMs: 0, killGraceMs: 0, maxLostAttempts: 3 },
+  queue: 'default',
+  labels: {},
+  workerLabels: {},
+  placement: 'leastLoaded',
+  placementKey: '',
+  mode: 'oneLiveHolder',
+  lostAfterMs: 3_000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 0,
+  maxLostAttempts: 3,
 };
 
 class Bench {

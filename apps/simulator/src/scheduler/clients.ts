@@ -61,7 +61,9 @@ export class SchedulerClients {
     const clock = new MachineClock(modules.time, 1, 0);
     this.process = new SimulatedProcess(MACHINE, clock, modules.time);
     this.operators = new Operators({
-      ...{ plan: modules.plan, random: new SeededRandom(modules.plan.seed ^ OPERATORS_SALT), checker: modules.checker },
+      plan: modules.plan,
+      random: new SeededRandom(modules.plan.seed ^ OPERATORS_SALT),
+      checker: modules.checker,
       call: (method, request) => this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, REFUSALS),
       wait: (delayMs) => this.wait(delayMs),
       go: (work) => this.go(work),
@@ -90,7 +92,9 @@ export class SchedulerClients {
     if (plan.workflowSteps === undefined) return;
     this.go(
       runWorkflowClients(plan.workflowSteps, {
-        ...{ random: random.fork(), acknowledged: this.acknowledged, isStopped: () => this.stopped },
+        random: random.fork(),
+        acknowledged: this.acknowledged,
+        isStopped: () => this.stopped,
         call: (method, request) => this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, REFUSALS),
         wait: (delayMs) => this.wait(delayMs),
         stateOf: (jobId) => checker.jobs.get(jobId)?.state,
@@ -211,8 +215,13 @@ export class SchedulerClients {
     const workMs = random.chance(0.2) ? random.integer(2_500, 5_500) : random.integer(10, plan.maxWorkMs);
     return {
       task: {
-        ...{ kind: 'exec', command: 'simulated', args: commandLine(workMs, exitCode, random.chance(0.2)) },
-        ...{ env: {}, cwd: '', stdin: '', user: '' },
+        kind: 'exec',
+        command: 'simulated',
+        args: commandLine(workMs, exitCode, random.chance(0.2)),
+        env: {},
+        cwd: '',
+        stdin: '',
+        user: '',
       },
       queue,
       ...this.timing(mode),

@@ -221,7 +221,9 @@ export class SimulatedCoordinator {
     const snapshots = new SimulatedSnapshots(disk.snapshots, image, CLUSTER_ID);
     const caller = { machine: nodeId, process, streams };
     const replication: Replication = buildReplication({
-      ...{ ...time, ...given, featureLevel: FEATURE_LEVEL },
+      ...time,
+      ...given,
+      featureLevel: FEATURE_LEVEL,
       diskLevel: () => disk.level,
       historyWritten: () => history.written(),
       send: (message) => {
@@ -242,7 +244,10 @@ export class SimulatedCoordinator {
       servedSlots: () => catchUp.server.servedSlots(),
     });
     const catchUp: CatchUp = buildCatchUp({
-      ...{ ...time, featureLevel: FEATURE_LEVEL, replication, die },
+      ...time,
+      featureLevel: FEATURE_LEVEL,
+      replication,
+      die,
       durable: { log, image, history, snapshots, roster },
       transport: {
         fetchSnapshot: (peer, request, signal) =>
@@ -254,7 +259,10 @@ export class SimulatedCoordinator {
     replication.state.onApplied((entry) => history.retired(entry.slot, entry.retired));
     this.observe(process, replication);
     const agents = buildAgents({
-      ...{ ...time, nodeId, incarnation: log.incarnation, replication },
+      ...time,
+      nodeId,
+      incarnation: log.incarnation,
+      replication,
       findJob: catchUp.findJob,
       jobLogsOf: () => undefined,
       manyWorkers: this.plan.manyWorkers,

@@ -69,8 +69,13 @@ export class ProcessTable {
       end: undefined,
     };
     const entry: Entry = {
-      ...{ process, exits: new EventEmitter(), code: Number(code), ignoresTerm: term === 'ignore' },
-      ...{ remainingMs: Number(durationMs), resumedAtMs: startedAtMs, cancel: () => undefined },
+      process,
+      exits: new EventEmitter(),
+      code: Number(code),
+      ignoresTerm: term === 'ignore',
+      remainingMs: Number(durationMs),
+      resumedAtMs: startedAtMs,
+      cancel: () => undefined,
     };
     this.entries.set(pid, entry);
     this.listener.started(process);

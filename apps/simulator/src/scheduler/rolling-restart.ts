@@ -82,8 +82,11 @@ function planRollingRestart(seed: number): SchedulerPlan {
     keptEvents: 200_000,
     orphanGraceMs: 2_000,
     rollingRestart: {
-      ...{ onStop: style === 'kept' ? 'keep' : 'drain', stopTimeoutMs },
-      ...{ fromMs: FROM_MS, everyMs: EVERY_MS, downMs: DOWN_MS },
+      onStop: style === 'kept' ? 'keep' : 'drain',
+      stopTimeoutMs,
+      fromMs: FROM_MS,
+      everyMs: EVERY_MS,
+      downMs: DOWN_MS,
     },
   };
 }
@@ -112,7 +115,8 @@ function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }:
   const { agentAdoptedAttempts = 0, jobRunAgainAfterLoss = 0 } = events;
   const style = styleOf(plan.seed);
   const say = (invariant: string, found: readonly (KnownJob | string)[]): RunReport['failure'] => ({
-    ...{ invariant, atMs: simulatedMs },
+    invariant,
+    atMs: simulatedMs,
     detail: `${found.length} of ${jobs.length}: ${found.slice(0, 5).map(describe).join(', ')}`,
   });
   if (agentRestartedInOrder !== workers) return say('every agent is restarted', [String(agentRestartedInOrder)]);

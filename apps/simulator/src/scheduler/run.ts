@@ -113,18 +113,31 @@ export class SchedulerRun {
     this.workers = plan.workers.map((_, index) => this.createWorker(index, ids, event));
     this.workersById = new Map(this.workers.map((worker) => [worker.workerId, worker]));
     this.clients = new SchedulerClients({
-      ...{ plan, time, random: random.fork(), streams: this.streams, checker: this.checker, coordinators: ids, event },
+      plan,
+      time,
+      random: random.fork(),
+      streams: this.streams,
+      checker: this.checker,
+      coordinators: ids,
+      event,
       failed: (error) => this.fail(error),
     });
     const machine = 'clients';
     const watching = new SimulatedProcess(machine, new MachineClock(time, 1, 0), time);
     this.watchers = new Watchers({
-      ...{ caller: { machine, process: watching, streams: this.streams }, coordinators: ids, event },
+      caller: { machine, process: watching, streams: this.streams },
+      coordinators: ids,
+      event,
       wait: (delayMs) => new Promise((resolve) => watching.after(delayMs, resolve)),
       go: (work) => void work.catch((error: unknown) => this.fail(error)),
     });
     this.faults = new SchedulerFaults({
-      ...{ plan, time, coordinators: this.coordinators, workers: this.workers, links: this.links, struck: this.struck },
+      plan,
+      time,
+      coordinators: this.coordinators,
+      workers: this.workers,
+      links: this.links,
+      struck: this.struck,
       crash: (node) => this.crash(node),
     });
   }
@@ -272,7 +285,10 @@ export class SchedulerRun {
     const disk = new CoordinatorDisk(time, random.fork());
     disk.maxFlushMs = plan.maxFlushMs;
     return new SimulatedCoordinator(nodeId, ids, new MachineClock(time, rate, wallOffsetMs), disk, plan, {
-      ...{ time, logger: quiet, streams: this.streams, observer: this.observer() },
+      time,
+      logger: quiet,
+      streams: this.streams,
+      observer: this.observer(),
       send: (from, message) => {
         const bytes = this.links.network.send(from, message.header.to, message);
         this.checker.digest.number(bytes.length).number(time.nowMs * 1_000);
@@ -319,7 +335,12 @@ export class SchedulerRun {
       { workerId: `w${index + 1}`, capacity, labels },
       new MachineClock(time, clock.rate, clock.wallOffsetMs),
       {
-        ...{ time, random: random.fork(), logger: quiet, streams: this.streams, coordinators: ids, event },
+        time,
+        random: random.fork(),
+        logger: quiet,
+        streams: this.streams,
+        coordinators: ids,
+        event,
         orphanGraceMs: plan.orphanGraceMs,
         createGuard: this.modules.createGuard ?? ((options, modules) => new Guard(options, modules)),
         processes: {

@@ -41,17 +41,24 @@ export function randomSchedule(random: SeededRandom): WireScheduleSpecInput {
 function firedJob(workMs: number): JobSpec {
   return {
     task: {
-      ...{ kind: 'exec', command: 'simulated', args: commandLine(workMs, 0, false) },
-      ...{ env: {}, cwd: '', stdin: '', user: '' },
+      kind: 'exec',
+      command: 'simulated',
+      args: commandLine(workMs, 0, false),
+      env: {},
+      cwd: '',
+      stdin: '',
+      user: '',
     },
-    ...{ queue: 'default', labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '' },
-    ...{
-      mode: 'oneLiveHolder',
-      lostAfterMs: 3_000,
-      startToCloseTimeoutMs: 0,
-      killGraceMs: 100,
-      maxLostAttempts: 1_000,
-    },
+    queue: 'default',
+    labels: {},
+    workerLabels: {},
+    placement: 'leastLoaded',
+    placementKey: '',
+    mode: 'oneLiveHolder',
+    lostAfterMs: 3_000,
+    startToCloseTimeoutMs: 0,
+    killGraceMs: 100,
+    maxLostAttempts: 1_000,
   };
 }
 

@@ -13,7 +13,8 @@ function setUp(lossRate = 0) {
   const delays = { minDelayMs: 1, maxDelayMs: 5, lossRate };
   const streams = new Streams({ time, random, links, delays });
   const process = (name: string) => new SimulatedProcess(name, new MachineClock(time, 1, 0), time);
-  const [client, server] = [process('a'), process('b')];
+  const client = process('a');
+  const server = process('b');
   const received: string[] = [];
   const ended: string[] = [];
   const accepted: CallEnd[] = [];
@@ -63,7 +64,8 @@ describe('a simulated call', () => {
   it('a link that is cut twice is mended when both cuts are', () => {
     const { time, links, received, say } = setUp();
     time.advance(20);
-    const [one, other] = [links.cut('a', 'b', false), links.cut('a', 'b', false)];
+    const one = links.cut('a', 'b', false);
+    const other = links.cut('a', 'b', false);
     say('late');
     one();
     time.advance(20);

@@ -104,7 +104,9 @@ export class WorkerMachine {
     const agent = new WorkerAgent(
       { workerId: this.workerId, capacity: this.facts.capacity },
       {
-        ...{ ...base, files: this.files.attemptFiles(), spool: new AttemptSpool(spool, base) },
+        ...base,
+        files: this.files.attemptFiles(),
+        spool: new AttemptSpool(spool, base),
         guard: {
           isConnected: () => running.socket !== undefined,
           send: (message) => running.socket?.send(JSON.stringify(message)),
@@ -119,7 +121,9 @@ export class WorkerMachine {
       },
     );
     const heartbeats = new Heartbeats(worker, {
-      ...{ ...base, coordinators: addresses, onHeard: (sentAtMs) => agent.heard(sentAtMs) },
+      ...base,
+      coordinators: addresses,
+      onHeard: (sentAtMs) => agent.heard(sentAtMs),
       shortestLeaseMs: () => agent.shortestLeaseMs,
       onStranded: (silent, answering) => session.leave(silent, answering),
       connect: (address) => ({ heartbeat: () => this.heartbeatCall(caller, address), close: () => undefined }),
@@ -127,13 +131,11 @@ export class WorkerMachine {
     const session = new WorkerSession(
       this.workerId,
       {
-        ...{
-          ...base,
-          random: this.random.fork(),
-          coordinators: addresses,
-          outbox: agent.outbox,
-          followed: new FollowedCluster(),
-        },
+        ...base,
+        random: this.random.fork(),
+        coordinators: addresses,
+        outbox: agent.outbox,
+        followed: new FollowedCluster(),
         connect: (address) => ({
           session: () => new ClientCall(caller, address, 'session', METHODS.session),
           close: () => undefined,
@@ -142,8 +144,12 @@ export class WorkerMachine {
       new AgentSessionOwner(
         { ...worker, ...this.facts, version: 'simulated', host: this.workerId },
         {
-          ...{ agent, heartbeats, log: logger, onWelcome: () => undefined },
-          ...{ runsParts: () => true, host: { resources: OFFERED, gpuNames: [], canLimit: false } },
+          agent,
+          heartbeats,
+          log: logger,
+          onWelcome: () => undefined,
+          runsParts: () => true,
+          host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),
         },
@@ -188,14 +194,17 @@ export class WorkerMachine {
     return new AgentProcess(
       { onStop, stopTimeoutMs, worker },
       {
-        ...{ agent, session, heartbeats, guard, timers: process, log: this.modules.logger },
-        ...{
-          logs: { stop: () => undefined },
-          pruner: nothing,
-          health: nothing,
-          discovery: nothing,
-          close: () => Promise.resolve(),
-        },
+        agent,
+        session,
+        heartbeats,
+        guard,
+        timers: process,
+        log: this.modules.logger,
+        logs: { stop: () => undefined },
+        pruner: nothing,
+        health: nothing,
+        discovery: nothing,
+        close: () => Promise.resolve(),
       },
     ).stop();
   }

@@ -68,7 +68,8 @@ export class PartsChecker {
 
   private partMade(jobId: string, part: PartPlace): JobSpec {
     const { expect, event } = this.modules;
-    const [parent, name] = [this.parents.get(part.parent) as ParentModel, partName(part)];
+    const parent = this.parents.get(part.parent) as ParentModel;
+    const name = partName(part);
     const at = (): string => `${part.parent}.${name} is ${parent.standing(name)}`;
     expect(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
     expect(!parent.isStopped, 'nothing begins after a cancellation or maxFailed', at);

@@ -72,5 +72,9 @@ function randomJob(random: SeededRandom, failureRate: number): InnerSpec {
 
 const PLAIN = {
   ...({ labels: {}, workerLabels: {}, placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' } as const),
-  ...{ lostAfterMs: 3_000, startToCloseTimeoutMs: 0, killGraceMs: 100, maxLostAttempts: 5, waitForWorker: true },
+  lostAfterMs: 3_000,
+  startToCloseTimeoutMs: 0,
+  killGraceMs: 100,
+  maxLostAttempts: 5,
+  waitForWorker: true,
 };

@@ -155,7 +155,8 @@ describe('an agent and its coordinator', () => {
 
 describe('discovery', () => {
   test('with a registry alone an agent finds its coordinator and registers; the registry’s death changes nothing', async () => {
-    const [registry, only] = [await startCoordinator(), await startCoordinator()];
+    const registry = await startCoordinator();
+    const only = await startCoordinator();
     registry.nodes = [{ nodeId: 'c1', kind: 'NODE_KIND_COORDINATOR', address: only.address }];
     const agent = startAgent(temporaryFolder(), [], [`--registry=${registry.address}`, '--labels=zone=a']);
     const session = await only.session(0);
@@ -244,7 +245,8 @@ describe('logs', () => {
     const only = await startCoordinator();
     const outputBytes = 8 * 2 ** 20;
     const { agent, session, data } = await startUsable([only], [`--output-bytes=${outputBytes}`, '--capacity=4']);
-    const [agentPid, guard] = [agent.process.pid ?? 0, guardPid(data)];
+    const agentPid = agent.process.pid ?? 0;
+    const guard = guardPid(data);
     const total = 2 ** 30;
     const go = join(data, 'go');
     session.assign(

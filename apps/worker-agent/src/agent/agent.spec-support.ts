@@ -39,7 +39,8 @@ export function startAgent(data: string, addresses: readonly string[], flags: re
   const known = addresses.length === 0 ? [] : [`--coordinators=${addresses.join(',')}`];
   const args = [...id, `--data=${data}`, ...known, ...flags];
   const child = startEntry(agentFile(), args);
-  let [out, log] = ['', ''];
+  let out = '';
+  let log = '';
   child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
   child.stderr?.on('data', (chunk: Buffer) => (log += chunk.toString()));
   return {

@@ -106,8 +106,19 @@ export const TRIAL_KEY = 'trial.1';
 
 export function trialOrder(workerId: string): StartOrder {
   return {
-    ...{ key: TRIAL_KEY, jobId: 'trial', attempt: 1, fencingToken: '1', workerId },
-    ...{ command: 'true', args: [], env: {}, cwd: '', stdin: '', user: '' },
-    ...{ timeoutMs: 10_000, killGraceMs: 0, leaseMs: 0 },
+    key: TRIAL_KEY,
+    jobId: 'trial',
+    attempt: 1,
+    fencingToken: '1',
+    workerId,
+    command: 'true',
+    args: [],
+    env: {},
+    cwd: '',
+    stdin: '',
+    user: '',
+    timeoutMs: 10_000,
+    killGraceMs: 0,
+    leaseMs: 0,
   };
 }

@@ -62,7 +62,8 @@ export class FileLogReading implements LogReading {
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined {
     const isActive = this.isActive();
     this.#hold?.readsOn({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
-    const [hasStdout, hasStderr] = [this.#stdout.fill(!isActive), this.#stderr.fill(!isActive)];
+    const hasStdout = this.#stdout.fill(!isActive);
+    const hasStderr = this.#stderr.fill(!isActive);
     if (!hasStdout && !hasStderr) {
       const hasPart = this.#stdout.reached + this.#stderr.reached > 0;
       if (hasPart && !isActive && !existsSync(this.#root)) throw new Error('the rest of the output is gone');
@@ -87,7 +88,8 @@ export class FileLogReading implements LogReading {
   }
 
   #isStdoutFirst(): boolean {
-    const [stdout, stderr] = [this.#stdout.isNextAfter(this.#stderr), this.#stderr.isNextAfter(this.#stdout)];
+    const stdout = this.#stdout.isNextAfter(this.#stderr);
+    const stderr = this.#stderr.isNextAfter(this.#stdout);
     // Both or none: the records are coarse there, or something is missing.
     return stdout === stderr ? this.#stdout.timeMs <= this.#stderr.timeMs : stdout;
   }

@@ -61,7 +61,8 @@ export class StreamCursor {
 
   /** What follows up to where `other` goes on; without `other` nothing more comes of that. */
   take(maxBytes: number, other: StreamCursor | undefined): StreamPart {
-    const [position, truncated] = [this.#position, this.#truncated];
+    const position = this.#position;
+    const truncated = this.#truncated;
     other?.passOver(this.#times[0]?.otherPosition ?? 0);
     const turn = this.#times.find((time, index) => index > 0 && other !== undefined && !isAfter(time, other));
     const end = Math.min(turn?.position ?? Infinity, position + Math.min(maxBytes, this.#data.length));

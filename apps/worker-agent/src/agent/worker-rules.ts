@@ -31,7 +31,9 @@ export async function workerRules(
   return {
     http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate },
     ...(allowCommands === undefined ? {} : { allowCommands }),
-    ...{ secrets, jobUser, workDirectory: directoryOf('--work-dir', options.workDir) },
+    secrets,
+    jobUser,
+    workDirectory: directoryOf('--work-dir', options.workDir),
     allowUsers: allowUsers && [...allowUsers, ...(options.jobUser === undefined ? [] : [options.jobUser])],
   };
 }

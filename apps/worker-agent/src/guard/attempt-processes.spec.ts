@@ -8,7 +8,8 @@ test('a daemon of a job that is cancelled while its leftovers end gets SIGTERM b
   let alive = [leftover, daemon] as FamilyMember[];
   const sent: string[] = [];
   const processes = new AttemptProcesses({ leader: 7, mark: '' }, 1_000, {
-    ...{ clock: time, timers: time },
+    clock: time,
+    timers: time,
     signals: {
       signal: (group, signal) => {
         if (signal !== 0) sent.push(`${signal} to ${group === 7 ? 'leftover' : 'daemon'}`);

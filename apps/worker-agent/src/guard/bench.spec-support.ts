@@ -17,8 +17,20 @@ function noop(): void {}
 export const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export const order: StartOrder = {
-  ...{ key: 'job.1', jobId: 'job', attempt: 1, fencingToken: '1', workerId: 'w1', leaseMs: 2_300 },
-  ...{ command: 'work', args: [], env: {}, cwd: '', stdin: '', user: '', timeoutMs: 0, killGraceMs: 0 },
+  key: 'job.1',
+  jobId: 'job',
+  attempt: 1,
+  fencingToken: '1',
+  workerId: 'w1',
+  leaseMs: 2_300,
+  command: 'work',
+  args: [],
+  env: {},
+  cwd: '',
+  stdin: '',
+  user: '',
+  timeoutMs: 0,
+  killGraceMs: 0,
 };
 
 /** A guard on a host without processes, whose time is in this test. A frozen process has timers that come too late. */
@@ -39,7 +51,10 @@ export class Bench {
       { directory: dataDirectory('/nowhere'), orphanGraceMs: 2_000 },
       {
         clock: { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs },
-        ...{ timers, log, exit: noop, report: () => Promise.resolve() },
+        timers,
+        log,
+        exit: noop,
+        report: () => Promise.resolve(),
         host: {
           launch: () => {
             this.launched += 1;

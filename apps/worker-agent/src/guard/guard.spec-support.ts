@@ -105,7 +105,8 @@ export async function startGuard(
   makeDataDirectory(dataDirectory(data));
   const args = guardArguments({ data, streamBytes: 64 * 1024 * 1024, orphanGraceMs: HANG_LIMIT_MS, ...given });
   const child = startEntry(file, args, { detached: true });
-  let [out, log] = ['', ''];
+  let out = '';
+  let log = '';
   child.stdout?.on('data', (chunk: Buffer) => (out += chunk.toString()));
   child.stderr?.on('data', (chunk: Buffer) => (log += chunk.toString()));
   let closed = false;

@@ -44,7 +44,8 @@ const isRoot = process.getuid?.() === 0;
 
 describe('an exec attempt under the guard', () => {
   test('exit status 0 is success and anything else a failure with that status', async () => {
-    const [good, bad] = [shellOrder('good', 'exit 0'), shellOrder('bad', 'exit 7')];
+    const good = shellOrder('good', 'exit 0');
+    const bad = shellOrder('bad', 'exit 7');
     agent.start(good);
     agent.start(bad);
     expect(await agent.ended(good.key)).toMatchObject({ outcome: 'succeeded', exitCode: 0, signal: '', message: '' });
@@ -100,7 +101,8 @@ describe('an exec attempt under the guard', () => {
   });
 
   test('the working directory is the attempt’s own unless the task names one', async () => {
-    const [own, named] = [shellOrder('own-cwd', 'pwd'), shellOrder('named-cwd', 'pwd', { cwd: '/usr' })];
+    const own = shellOrder('own-cwd', 'pwd');
+    const named = shellOrder('named-cwd', 'pwd', { cwd: '/usr' });
     agent.start(own);
     agent.start(named);
     await Promise.all([agent.ended(own.key), agent.ended(named.key)]);
@@ -323,7 +325,8 @@ describe('the guard without its agent', () => {
   test('an agent that comes back in time finds what runs and what ended, and results stay until they are forgotten', async () => {
     const own = await startGuard(file, temporaryFolder(), { orphanGraceMs: 600_000 });
     const first = await TestAgent.connect(own.data, 1);
-    const [running, over] = [shellOrder('running', 'sleep 600'), shellOrder('over', 'exit 5')];
+    const running = shellOrder('running', 'sleep 600');
+    const over = shellOrder('over', 'exit 5');
     first.start(running);
     first.start(over);
     await first.started(running.key);

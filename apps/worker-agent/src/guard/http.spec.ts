@@ -50,8 +50,14 @@ function requestOrder(answer: Answer, changes: Partial<RequestOrder> = {}, rest:
   answers.set(path, answer);
   const rules = { privateRedirects: false, forbidPrivate: false };
   const request: RequestOrder = {
-    ...{ method: 'GET', url: origin + path, headers: {}, body: '', expectedStatuses: [{ from: 200, to: 299 }] },
-    ...{ requestTimeoutMs: HANG_LIMIT_MS, maxRedirects: 0, rules },
+    method: 'GET',
+    url: origin + path,
+    headers: {},
+    body: '',
+    expectedStatuses: [{ from: 200, to: 299 }],
+    requestTimeoutMs: HANG_LIMIT_MS,
+    maxRedirects: 0,
+    rules,
     ...changes,
   };
   return { ...shellOrder(`request-${count}`, ''), command: '', args: [], request, ...rest };
@@ -85,10 +91,15 @@ describe('an http attempt under the guard', () => {
     const sent = seen.at(-1);
     expect([sent?.request.method, sent?.body, sent?.request.headers['x-colour']]).toEqual(['PUT', 'grüß', 'blue']);
     expect(sent?.request.headers).toMatchObject({
-      ...{ 'synod-job-id': order.jobId, 'synod-attempt': '1', 'synod-fencing-token': order.fencingToken },
+      'synod-job-id': order.jobId,
+      'synod-attempt': '1',
+      'synod-fencing-token': order.fencingToken,
     });
     expect(resultOf(ending)).toMatchObject({
-      ...{ status: 201, url: order.request?.url, body: 'made', truncated: false },
+      status: 201,
+      url: order.request?.url,
+      body: 'made',
+      truncated: false,
     });
     expect(Object.keys(resultOf(ending).headers as object)).not.toContain('set-cookie');
   });

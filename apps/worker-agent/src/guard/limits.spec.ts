@@ -120,10 +120,8 @@ describe('limits of a command', () => {
     const shell = startEntry(file, args, { by });
     await new Promise((resolve) => shell.stdout?.once('data', resolve));
     const own = await TestAgent.connect(data);
-    const [plain, asked] = [
-      shellOrder('given', 'ulimit -Sn; ulimit -Hn'),
-      shellOrder('asked', 'ulimit -Sn', limits({ ulimits: [{ name: 'nofile', soft: 300, hard: 300 }] })),
-    ];
+    const plain = shellOrder('given', 'ulimit -Sn; ulimit -Hn');
+    const asked = shellOrder('asked', 'ulimit -Sn', limits({ ulimits: [{ name: 'nofile', soft: 300, hard: 300 }] }));
     own.start(plain);
     own.start(asked);
     await Promise.all([own.ended(plain.key), own.ended(asked.key)]);
@@ -144,7 +142,8 @@ describe('limits of a command', () => {
 
   test('a setpriv that can’t be started now isn’t taken for one that can’t change the user', () => {
     const path = temporaryFolder();
-    const [interpreter, setpriv] = [join(path, 'sh'), join(path, 'setpriv')];
+    const interpreter = join(path, 'sh');
+    const setpriv = join(path, 'setpriv');
     writeFileSync(interpreter, '', { mode: 0o644 });
     writeFileSync(setpriv, `#!${interpreter}\n`, { mode: 0o755 });
     const user = { uid: 1, gid: 1, name: 'daemon', home: '/' };

@@ -15,7 +15,9 @@ export const DEFAULT_ORPHAN_GRACE_MS = 2_000;
 
 export function guardArguments(given: GuardArguments): string[] {
   return [
-    ...[`--data=${given.data}`, `--stream-bytes=${given.streamBytes}`, `--orphan-grace-ms=${given.orphanGraceMs}`],
+    `--data=${given.data}`,
+    `--stream-bytes=${given.streamBytes}`,
+    `--orphan-grace-ms=${given.orphanGraceMs}`,
     ...(given.cgroup === undefined ? [] : [`--cgroup=${given.cgroup}`]),
   ];
 }

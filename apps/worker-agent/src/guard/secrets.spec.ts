@@ -91,8 +91,13 @@ describe('secrets of an attempt', () => {
       response.writeHead(302, { location: `${other}?sesame` }).end();
     });
     const request = {
-      ...{ method: 'GET', url, headers: { 'X-Marked': 'marked' }, body: '', maxRedirects: 1 },
-      ...{ expectedStatuses: [{ from: 200, to: 200 }], requestTimeoutMs: HANG_LIMIT_MS },
+      method: 'GET',
+      url,
+      headers: { 'X-Marked': 'marked' },
+      body: '',
+      maxRedirects: 1,
+      expectedStatuses: [{ from: 200, to: 200 }],
+      requestTimeoutMs: HANG_LIMIT_MS,
       rules: { privateRedirects: true, forbidPrivate: false },
     };
     const { result = '' } = await run('', {

@@ -14,7 +14,10 @@ test('a watchdog that could not be started is started with the next heartbeat', 
   const warnings: string[] = [];
   const silent = (): void => undefined;
   const log: Logger = {
-    ...{ debug: silent, info: silent, error: silent, child: () => log },
+    debug: silent,
+    info: silent,
+    error: silent,
+    child: () => log,
     warn: (_fields, message) => void warnings.push(message),
   };
   const command = spawn('sleep', ['600'], { stdio: 'ignore', detached: true });
@@ -23,7 +26,8 @@ test('a watchdog that could not be started is started with the next heartbeat', 
   const attempt = { key: 'job.1', jobId: 'job', attempt: 1, fencingToken: '1', leaseMs: 1_000, startedAtMs: 0 };
   const lapsed = {
     process: { ...attempt, pid, identity: processIdentity(pid) },
-    ...{ untilMs: hostClock.monotonicMs() - 1_000, root: join(folder, 'job.1') },
+    untilMs: hostClock.monotonicMs() - 1_000,
+    root: join(folder, 'job.1'),
   };
   const shell = join(folder, 'sh');
   const watchdog = new Watchdog(folder, { log }, shell);

@@ -94,7 +94,8 @@ export function readTimes(base: string, position: number, bytes: number, maxTime
 
 /** Records rise, so a few looks find it among many. */
 function lastAtOrBefore(index: Index, count: number, position: number): number | undefined {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if ((readRecords(index, middle, 1)[0]?.position ?? Infinity) <= position) low = middle + 1;

@@ -2,7 +2,8 @@ import { sleeplessClock } from './platform.js';
 
 describe('the clock that leases count by', () => {
   test('goes on while the host sleeps, and never back', () => {
-    let [awakeMs, sleptMs] = [1_000.4, 0];
+    let awakeMs = 1_000.4;
+    let sleptMs = 0;
     const clock = sleeplessClock(
       () => awakeMs,
       () => Math.floor((awakeMs + sleptMs) / 10) * 10,

@@ -42,7 +42,8 @@ export function readStream(base: string, position: number, maxBytes: number): St
     const segments = listSegments(base);
     const at = Math.max(from, segments[0]?.position ?? 0);
     const index = segments.findLastIndex((it) => it.position <= at);
-    const [segment, next] = [segments[index], segments[index + 1]];
+    const segment = segments[index];
+    const next = segments[index + 1];
     if (segment === undefined) return { position, data: Buffer.alloc(0) };
     const data = readAt(segment.path, at - segment.position, maxBytes);
     // It was dropped between listing and reading; the next listing shows what is left.

@@ -130,7 +130,8 @@ class PolicyRun {
     const mean = average(utilisations);
     const jobs = this.lostMs.length;
     return {
-      ...{ policy: this.policy.name, jobs },
+      policy: this.policy.name,
+      jobs,
       lostP50Ms: quantile(this.lostMs, 0.5),
       lostP99Ms: quantile(this.lostMs, 0.99),
       lostMeanMs: average(this.lostMs),

@@ -34,8 +34,14 @@ export interface WorkloadOptions {
 }
 
 export const DEFAULT_WORKLOAD: WorkloadOptions = {
-  ...{ seed: 1, workers: 50, utilisation: 0.8, durationMs: 60_000 },
-  ...{ keys: 2_000, zipfExponent: 0.9, medianLengthMs: 200, lengthSigma: 1 },
+  seed: 1,
+  workers: 50,
+  utilisation: 0.8,
+  durationMs: 60_000,
+  keys: 2_000,
+  zipfExponent: 0.9,
+  medianLengthMs: 200,
+  lengthSigma: 1,
 };
 
 /** Attempts at the same time for each processor, as the agent's default is. */
@@ -47,7 +53,9 @@ export function simulatedWorkers(count: number): SimulatedWorker[] {
     const processors = at % 5 === 0 ? 4 : 2;
     return {
       workerId: `w${String(at).padStart(4, '0')}`,
-      ...{ processors, capacity: processors * CAPACITY_PER_PROCESSOR, speed: at % 10 === 7 ? 0.5 : 1 },
+      processors,
+      capacity: processors * CAPACITY_PER_PROCESSOR,
+      speed: at % 10 === 7 ? 0.5 : 1,
       zone: `z${at % 3}`,
     };
   });
@@ -79,7 +87,8 @@ function zipf(count: number, exponent: number, random: SeededRandom): () => numb
   }
   return () => {
     const wanted = random.fraction() * sum;
-    let [low, high] = [0, count - 1];
+    let low = 0;
+    let high = count - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((cumulated[middle] as number) <= wanted) low = middle + 1;

@@ -41,9 +41,17 @@ export class SimulatedCluster {
   submit(key: string, { policy, options }: PolicyCase): string {
     const spec: JobSpec = {
       task: { kind: 'exec', command: 'work', args: [], env: {}, cwd: '', stdin: '', user: '' },
-      ...{ queue: 'default', labels: {}, workerLabels: {}, placement: policy, placementKey: key },
+      queue: 'default',
+      labels: {},
+      workerLabels: {},
+      placement: policy,
+      placementKey: key,
       ...(options === undefined ? {} : { placementOptions: options }),
-      ...{ mode: 'oneLiveHolder', lostAfterMs: 10_000, startToCloseTimeoutMs: 0, killGraceMs: 0, maxLostAttempts: 1 },
+      mode: 'oneLiveHolder',
+      lostAfterMs: 10_000,
+      startToCloseTimeoutMs: 0,
+      killGraceMs: 0,
+      maxLostAttempts: 1,
     };
     const reply = this.command({ type: 'submitJobs', specs: [spec], idempotencyKey: '' });
     if (reply.type !== 'jobsSubmitted') throw new Error(`not submitted: ${JSON.stringify(reply)}`);
@@ -69,7 +77,9 @@ export class SimulatedCluster {
     const end = { outcome: 'succeeded', exitCode: 0, signal: '', message: '' } as const;
     const report = { jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken, ...times };
     this.command({
-      ...{ type: 'reportAttempts', workerId, incarnation: 1 },
+      type: 'reportAttempts',
+      workerId,
+      incarnation: 1,
       reports: [{ ...report, end: { ...end, result: '', stdoutTail: '', stderrTail: '' } }],
     });
     this.speeds.observe({ workerId, taskKey: 'work', durationMs }, this.nowMs);

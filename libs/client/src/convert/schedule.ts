@@ -55,7 +55,9 @@ export function scheduleFromWire(wire: WireSchedule): Schedule {
 
 export function scheduleSpecOf(spec: ReadScheduleSpec | undefined): Schedule['spec'] {
   return {
-    ...{ overlap: 'skip', catchUp: 'latest', ...spec },
+    overlap: 'skip',
+    catchUp: 'latest',
+    ...spec,
     timing: timingOf(spec?.timing),
     job: withTask(spec?.job ?? { queue: '' }),
   };

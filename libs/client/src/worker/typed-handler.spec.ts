@@ -11,7 +11,11 @@ function context(payload: string | Uint8Array): HandlerContext {
     payload: typeof payload === 'string' ? Buffer.from(payload) : payload,
     spec: { handler: { handler: 'work' } },
     signal: new AbortController().signal,
-    ...{ results: {}, arrayIndex: undefined, arraySize: undefined, item: undefined, gpus: [] },
+    results: {},
+    arrayIndex: undefined,
+    arraySize: undefined,
+    item: undefined,
+    gpus: [],
     log: () => undefined,
     progress: () => undefined,
   };
@@ -32,13 +36,18 @@ describe('a typed handler', () => {
       return { id, counts, note: payload.note, rest };
     });
     expect(handler(context('{"id":"a","items":[{"count":3}],"more":1}'))).toMatchObject({
-      ...{ id: 'a', counts: [3], note: '' },
+      id: 'a',
+      counts: [3],
+      note: '',
     });
     const seen = typedHandler(order, ({ jobId, attempt, fencingToken, spec, signal }) => {
       return { jobId, attempt, fencingToken, spec, aborted: signal.aborted };
     });
     expect(seen(context('{"id":"a","items":[]}'))).toEqual({
-      ...{ jobId: 'j1', attempt: 2, fencingToken: '7', aborted: false },
+      jobId: 'j1',
+      attempt: 2,
+      fencingToken: '7',
+      aborted: false,
       spec: { handler: { handler: 'work' } },
     });
   });

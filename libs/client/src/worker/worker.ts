@@ -107,7 +107,8 @@ export class SynodWorker {
     this.heartbeats = new Heartbeats(
       { workerId: this.workerId, incarnation: this.incarnation },
       {
-        ...{ ...modules, shortestLeaseMs: () => this.runner.shortestLeaseMs },
+        ...modules,
+        shortestLeaseMs: () => this.runner.shortestLeaseMs,
         connect: (address) => connect(service, address, security, { ownConnection: true, keepalive: false }),
         onHeard: (sentAtMs) => this.lease.heard(sentAtMs, systemTime.monotonicMs()),
         onStranded: (silent, answering) => this.session.leave(silent, answering),
@@ -116,7 +117,9 @@ export class SynodWorker {
     this.session = new WorkerSession(
       this.workerId,
       {
-        ...{ ...modules, outbox: this.outbox, random: { nextUint32: () => randomInt(2 ** 32) } },
+        ...modules,
+        outbox: this.outbox,
+        random: { nextUint32: () => randomInt(2 ** 32) },
         connect: (address) => connect(service, address, security, { ownConnection: true }),
         followed: new FollowedCluster(),
       },

@@ -88,7 +88,8 @@ describe('a token for one queue', () => {
 
 describe('a worker with a token', () => {
   const hello = (workerId: string, tokenId: string): Command => ({
-    ...{ type: 'openAgentSession', held: [] },
+    type: 'openAgentSession',
+    held: [],
     worker: aWorker(workerId, { runsExec: false, token: { tokenId, queues: [] } }),
   });
   const close = (workerId: string): Command => ({ type: 'closeWorker', workerId, incarnation: 1, cause: 'left' });

@@ -119,7 +119,10 @@ function covers({ queue, schedule, labels }: NotificationSpec, job: JobSpec, sch
 function describe(state: JobsState, job: JobEntry): FailedJob {
   const { workerId = '', end: last } = job.attempts.at(-1) ?? {};
   return {
-    ...{ jobId: job.jobId, state: job.state, queue: job.spec.queue, workerId },
+    jobId: job.jobId,
+    state: job.state,
+    queue: job.spec.queue,
+    workerId,
     host: state.workers.get(workerId)?.description.host ?? '',
     exitCode: last?.exitCode,
     signal: last?.signal ?? '',

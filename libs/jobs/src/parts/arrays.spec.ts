@@ -62,7 +62,8 @@ describe('an array', () => {
 
   it('in a full cluster goes on when there is room', () => {
     const driver = new PartsDriver({ maxUnfinishedJobs: 2 });
-    const [other, id] = [driver.submitOne(), driver.submitOne(anArray(2))];
+    const other = driver.submitOne();
+    const id = driver.submitOne(anArray(2));
     driver.command({ type: 'cancelJob', jobId: other, reason: '' });
     expect(driver.states(id)).toBe('running: waiting waiting');
     driver.pass(1_000);

@@ -25,7 +25,8 @@ export function parseResultPath(text: string): ResultPath | undefined {
 /** Undefined when the text is none. */
 export function parseCondition(text: string): Condition | undefined {
   const [, left = '', sign = '', right = ''] = CONDITION.exec(text.trim()) ?? [];
-  const [path, literal] = [parseResultPath(left), literalOf(right)];
+  const path = parseResultPath(left);
+  const literal = literalOf(right);
   if (path === undefined || literal === undefined) return undefined;
   return isOrdering(sign) && !NUMBER.test(literal) ? undefined : { ...path, sign, literal };
 }

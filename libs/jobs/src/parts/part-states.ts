@@ -67,7 +67,8 @@ export class PartStates {
   /** All parts in one state get another. Runs that become alike are joined, so that equal states are always equal texts. */
   replace(from: PartState, to: PartState): void {
     if (this.counts[from] === 0) return;
-    const [old, code] = [STATES.indexOf(from), STATES.indexOf(to)];
+    const old = STATES.indexOf(from);
+    const code = STATES.indexOf(to);
     for (const [at, chunk] of this.write().entries()) {
       const runs: [length: number, code: number][] = [];
       for (const [length, was] of runsOf(chunk)) {

@@ -68,7 +68,9 @@ function opened(json: string): string {
 /** The items of a list, or keys and values of an object in turn. */
 function membersOf(json: string): readonly string[] {
   const members: string[] = [];
-  let [depth, from, inString] = [0, 1, false];
+  let depth = 0;
+  let from = 1;
+  let inString = false;
   for (let at = 0; at < json.length; at += 1) {
     const character = json.charAt(at);
     if (character === '\\') at += 1;

@@ -31,9 +31,15 @@ jest.mock('./records.js', () =>
 );
 
 const DECLARED: Readonly<Record<string, Shape<unknown>>> = {
-  ...{ 'a command': unstampedEnvelope, 'a reply': storedReply, 'a job of history': jobRecord },
-  ...{ 'a job': JOB_ROWS.shape, 'an idempotency key': KEY_ROWS.shape, 'a node': NODE_ROWS.shape },
-  ...{ 'a queue': QUEUE_ROWS.shape, 'a schedule': SCHEDULE_ROWS.shape, 'a session': SESSION_ROWS.shape },
+  'a command': unstampedEnvelope,
+  'a reply': storedReply,
+  'a job of history': jobRecord,
+  'a job': JOB_ROWS.shape,
+  'an idempotency key': KEY_ROWS.shape,
+  'a node': NODE_ROWS.shape,
+  'a queue': QUEUE_ROWS.shape,
+  'a schedule': SCHEDULE_ROWS.shape,
+  'a session': SESSION_ROWS.shape,
   'a worker': WORKER_ROWS.shape,
 };
 

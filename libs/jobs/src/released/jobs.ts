@@ -10,7 +10,9 @@ export function jobOf(jobId: string, parts: Parts): object {
     parts.slice(9);
   const [scheduleId, nominalMs, origin, terminated] = partsOf(firing);
   return {
-    ...{ ...job, jobId, drainedAttempts },
+    ...job,
+    jobId,
+    drainedAttempts,
     spec: specOf(partsOf(spec)),
     attempts: partsOf(attempts).map((attempt) => attemptOf(partsOf(attempt))),
     ...(finishedOrder === 0 ? {} : { finishedOrder }),
@@ -28,7 +30,8 @@ function attemptOf(parts: Parts): object {
   const names = 'attempt generation counter workerId workerIncarnation state assignedAtMs startedAtMs finishedAtMs';
   const { generation: _, counter: __, ...attempt } = named(names, parts);
   return {
-    ...{ ...attempt, fencingToken: { generation, counter } },
+    ...attempt,
+    fencingToken: { generation, counter },
     ...(end === null
       ? {}
       : {
@@ -47,7 +50,11 @@ export function specOf(parts: Parts): object {
   const { retry, onFailure, ...plain } = additions as { readonly retry?: Parts; readonly onFailure?: Parts };
   const retryNames = 'maxAttempts backoff initialMs maxMs jitterPercent notRetriedExitCodes notRetriedErrors';
   return {
-    ...{ task: taskOf(partsOf(task)), queue, labels, workerLabels, ...wishOf(placement) },
+    task: taskOf(partsOf(task)),
+    queue,
+    labels,
+    workerLabels,
+    ...wishOf(placement),
     ...named('placementKey mode lostAfterMs startToCloseTimeoutMs killGraceMs maxLostAttempts', parts.slice(5)),
     ...plain,
     ...(retry === undefined ? {} : { retry: named(retryNames, retry) }),

@@ -40,7 +40,10 @@ const NO_PAST: JobPast = Object.freeze({
   finishedAtMs: undefined,
   finishedOrder: 0,
   cancelReason: '',
-  ...{ lostAttempts: 0, drainedAttempts: 0, failedAttempts: 0, retriedAtMs: 0 },
+  lostAttempts: 0,
+  drainedAttempts: 0,
+  failedAttempts: 0,
+  retriedAtMs: 0,
   parts: undefined,
 });
 

@@ -137,7 +137,8 @@ export class JobsState {
 
   /** When time has to pass next; undefined: nothing waits for it. */
   get nextDueMs(): number | undefined {
-    const [timerMs, sliceMs] = [this.timers.nextDueMs, this.staged.nextDueMs];
+    const timerMs = this.timers.nextDueMs;
+    const sliceMs = this.staged.nextDueMs;
     return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
   }
 

@@ -60,7 +60,8 @@ export class KeyGroups {
 
   /** Steps through the keys, the first many at least: for people who ask. */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
-    let [otherKeys, looked] = [0, 0];
+    let otherKeys = 0;
+    let looked = 0;
     let othersHighestPriority: number | undefined;
     for (const [key, { parked }] of this.groups()) {
       if ((looked += 1) > MAX_KEYS_LOOKED_AT) break;

@@ -128,7 +128,8 @@ export class OrderedSequence<Item extends Place, Place> {
   }
 
   private joinWithNext(chunkAt: number): void {
-    const [chunk, next] = [this.chunks[chunkAt] as Item[], this.chunks[chunkAt + 1] as Item[]];
+    const chunk = this.chunks[chunkAt] as Item[];
+    const next = this.chunks[chunkAt + 1] as Item[];
     this.chunks.splice(chunkAt, 2, chunk.concat(next));
   }
 

@@ -48,7 +48,13 @@ describe('a ledger', () => {
 
   it('keeps the newest lines, in less than 4 KiB', () => {
     const fired = (at: number): FiringDecision => ({
-      ...{ origin: 'timer', outcome: 'fired', reason: 'due', fromMs: at, throughMs: at, count: 1, decidedAtMs: at },
+      origin: 'timer',
+      outcome: 'fired',
+      reason: 'due',
+      fromMs: at,
+      throughMs: at,
+      count: 1,
+      decidedAtMs: at,
       jobId: mintJobId(0, at, 0),
     });
     let ledger = ScheduleLedger.EMPTY;
@@ -59,8 +65,14 @@ describe('a ledger', () => {
 
   it('that somebody holds stays as it is', () => {
     const skipped = (at: number): FiringDecision => ({
-      ...{ origin: 'timer', outcome: 'skipped', reason: 'overlap', fromMs: at, throughMs: at, count: 1 },
-      ...{ jobId: undefined, decidedAtMs: at },
+      origin: 'timer',
+      outcome: 'skipped',
+      reason: 'overlap',
+      fromMs: at,
+      throughMs: at,
+      count: 1,
+      jobId: undefined,
+      decidedAtMs: at,
     });
     const held = ScheduleLedger.EMPTY.with(skipped(1));
     const longer = held.with(skipped(2));

@@ -111,7 +111,8 @@ export class TimerIndex {
   }
 
   private swap(left: number, right: number): void {
-    const [one, other] = [this.heap[left] as Timed, this.heap[right] as Timed];
+    const one = this.heap[left] as Timed;
+    const other = this.heap[right] as Timed;
     this.heap[left] = other;
     this.heap[right] = one;
     other.timerPlace = left;
@@ -119,7 +120,8 @@ export class TimerIndex {
   }
 
   private isBefore(left: number, right: number): boolean {
-    const [one, other] = [this.heap[left] as Timed, this.heap[right] as Timed];
+    const one = this.heap[left] as Timed;
+    const other = this.heap[right] as Timed;
     if (one.dueMs !== other.dueMs) return one.dueMs < other.dueMs;
     if (one.timerKind !== other.timerKind) return TIMER_KINDS[one.timerKind] < TIMER_KINDS[other.timerKind];
     return one.firesBefore(other);

@@ -29,7 +29,9 @@ class Coordinators {
     this.heartbeats = new Heartbeats(
       { workerId: 'w1', incarnation: 1 },
       {
-        ...{ clock: this.clock, timers: this.clock, coordinators },
+        clock: this.clock,
+        timers: this.clock,
+        coordinators,
         shortestLeaseMs: () => this.shortestLeaseMs,
         connect: (address) => ({ heartbeat: () => this.open(address), close: () => undefined }),
         onHeard: (sentAtMs) => this.heardAtMs.push(sentAtMs),

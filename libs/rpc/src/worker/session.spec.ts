@@ -18,8 +18,11 @@ class Scene {
     this.session = new WorkerSession(
       '',
       {
-        ...{ timers: this.clock, random: { nextUint32: () => 0 }, coordinators },
-        ...{ outbox: new ReportOutbox(nothing), followed: new FollowedCluster() },
+        timers: this.clock,
+        random: { nextUint32: () => 0 },
+        coordinators,
+        outbox: new ReportOutbox(nothing),
+        followed: new FollowedCluster(),
         connect: (address) => ({ session: () => this.open(address), close: nothing }),
       },
       { hello: () => ({}), welcomed: nothing, received: nothing, closed: nothing },
@@ -34,7 +37,9 @@ class Scene {
       on: (event: string, listener: (argument: never) => void) => {
         if (event === 'status') this.breakStream = listener as () => void;
       },
-      ...{ write: () => undefined, end: () => undefined, cancel: () => this.breakStream() },
+      write: () => undefined,
+      end: () => undefined,
+      cancel: () => this.breakStream(),
     };
   }
 }

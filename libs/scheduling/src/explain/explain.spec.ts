@@ -6,8 +6,13 @@ import type { Hindrance } from './hindrance.js';
 import { Scene } from './scene.spec-support.js';
 
 const RETRY: RetryPolicy = {
-  ...{ maxAttempts: 3, backoff: 'fixed', initialMs: 60_000, maxMs: 60_000, jitterPercent: 0 },
-  ...{ notRetriedExitCodes: [], notRetriedErrors: [] },
+  maxAttempts: 3,
+  backoff: 'fixed',
+  initialMs: 60_000,
+  maxMs: 60_000,
+  jitterPercent: 0,
+  notRetriedExitCodes: [],
+  notRetriedErrors: [],
 };
 
 function trigger(scene: Scene, overlap: ScheduleSpec['overlap']): string {
@@ -201,9 +206,19 @@ const CASES: readonly Case[] = [
 
 /** Those of parts and resources are taken away on a real cluster, in e2e/src/parts-of-handlers.spec.ts. */
 const CODES: Readonly<Record<Exclude<Hindrance['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
-  ...{ delay: true, backOff: true, overlap: true, queuePaused: true, queueFull: true, rateLimited: true },
-  ...{ keyFull: true, noWorkers: true, workersUnfit: true, workersClosed: true, workersFull: true },
-  ...{ workersUnheard: true, ahead: true },
+  delay: true,
+  backOff: true,
+  overlap: true,
+  queuePaused: true,
+  queueFull: true,
+  rateLimited: true,
+  keyFull: true,
+  noWorkers: true,
+  workersUnfit: true,
+  workersClosed: true,
+  workersFull: true,
+  workersUnheard: true,
+  ahead: true,
 };
 
 describe('explanation of a job that does not run', () => {

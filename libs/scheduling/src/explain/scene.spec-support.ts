@@ -69,7 +69,10 @@ export class Scene extends Cluster {
         return this.expectDone({ type: 'retryJob', jobId: name, ifRevision: undefined });
       case 'job change --priority':
         return this.expectDone({
-          ...{ type: 'changeJob', jobId: name, ifRevision: undefined, priority: Number(value) },
+          type: 'changeJob',
+          jobId: name,
+          ifRevision: undefined,
+          priority: Number(value),
           queue: undefined,
         });
       case 'queue resume':
@@ -93,7 +96,8 @@ export class Scene extends Cluster {
     const flags = labels === '' ? [] : labels.split(',').map((pair) => pair.split('=') as [string, string]);
     this.started += 1;
     this.open(`started-${this.started}`, {
-      ...{ capacity: 1, labels: Object.fromEntries(flags) },
+      capacity: 1,
+      labels: Object.fromEntries(flags),
       ...(handler === undefined ? { runsHttp: true } : { runsExec: false, handlers: [handler] }),
     });
   }

@@ -45,7 +45,8 @@ export class BoundedHash implements PlacementStrategy {
 
   /** What a worker of weight 1 may be loaded, before it is rounded up. Loads rise with every job that the plan places. */
   private boundOfWeight(round: PlanRound): number {
-    let [load, weight] = [1, 0];
+    let load = 1;
+    let weight = 0;
     for (const place of this.fitting) {
       if (!round.accepts(place)) continue;
       load += round.loads[place] as number;

@@ -71,7 +71,8 @@ export class Spread implements PlacementStrategy {
 
 function isBefore(left: Rank, right: Rank): boolean {
   for (let at = 0; at < left.length; at += 1) {
-    const [one, other] = [left[at] as number, right[at] as number];
+    const one = left[at] as number;
+    const other = right[at] as number;
     if (one !== other) return one < other;
   }
   return false;

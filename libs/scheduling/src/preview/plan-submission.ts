@@ -56,7 +56,8 @@ export class SubmissionPlan {
   /** Workers that are away count: they may come back. */
   private refusalOf({ spec }: Subject): string | undefined {
     if (!hasDemands(spec) || spec.waitForWorker) return undefined;
-    const [key, needs] = [keyOf(spec), attemptSpec(spec)];
+    const key = keyOf(spec);
+    const needs = attemptSpec(spec);
     if (this.holdable.has(key) || this.workers.some((worker) => workerFits(worker, needs))) {
       this.holdable.add(key);
       return undefined;

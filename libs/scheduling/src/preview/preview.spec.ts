@@ -73,7 +73,9 @@ describe('showPlacement', () => {
     const before = cluster.machine.stateHash();
     showPlacement(cluster.machine, question());
     simulatePlacement(cluster.machine, {
-      ...{ queue: 'default', add: [], placement: { policy: 'random' } as const },
+      queue: 'default',
+      add: [],
+      placement: { policy: 'random' } as const,
       remove: new Set(['w1']),
     });
     expect(cluster.machine.stateHash()).toBe(before);

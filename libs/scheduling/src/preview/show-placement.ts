@@ -61,7 +61,12 @@ export function showPlacement(
   });
   const { policy, options } = placement;
   const job = {
-    ...{ jobId: key, revision: 1, priority: 0, placement: policy, placementKey: key, ownPlacement: true as const },
+    jobId: key,
+    revision: 1,
+    priority: 0,
+    placement: policy,
+    placementKey: key,
+    ownPlacement: true as const,
     ...(options === undefined ? {} : { placementOptions: options }),
   };
   const classes = [{ classKey: '', ...needs, jobs: [job] }];

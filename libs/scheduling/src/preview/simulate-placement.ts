@@ -187,7 +187,8 @@ function ownerOf({ ring, fitting }: Owners, key: string): string | undefined {
 function keyMoves(keys: ReadonlySet<string>, [before, after]: readonly [Owners, Owners]): KeyMove[] {
   const moves: KeyMove[] = [];
   for (const key of [...keys].sort()) {
-    const [from, to] = [ownerOf(before, key), ownerOf(after, key)];
+    const from = ownerOf(before, key);
+    const to = ownerOf(after, key);
     if (from !== to) moves.push({ key, from, to });
   }
   return moves;
@@ -200,11 +201,13 @@ interface Shares {
 }
 
 function sampleShares([one, other]: readonly [Owners, Owners]): Shares {
-  const [before, after] = [new Map<string, number>(), new Map<string, number>()];
+  const before = new Map<string, number>();
+  const after = new Map<string, number>();
   let moved = 0;
   for (let at = 0; at < SAMPLE_KEYS; at += 1) {
     const key = `sample-${at}`;
-    const [from, to] = [ownerOf(one, key), ownerOf(other, key)];
+    const from = ownerOf(one, key);
+    const to = ownerOf(other, key);
     if (from !== undefined) before.set(from, (before.get(from) ?? 0) + 1 / SAMPLE_KEYS);
     if (to !== undefined) after.set(to, (after.get(to) ?? 0) + 1 / SAMPLE_KEYS);
     if (from !== to) moved += 1 / SAMPLE_KEYS;
@@ -221,7 +224,8 @@ function leastShare([before, after]: readonly [Owners, Owners]): number {
       return worker === undefined ? 0 : ringWeight(worker.capacity) / total;
     };
   };
-  const [was, is] = [shareIn(before), shareIn(after)];
+  const was = shareIn(before);
+  const is = shareIn(after);
   const ids = new Set([...before.fitting.keys(), ...after.fitting.keys()]);
   const changes = [...ids].map((id) => is(id) - was(id));
   return Math.max(sum(changes.filter((it) => it > 0)), -sum(changes.filter((it) => it < 0)));
@@ -229,7 +233,12 @@ function leastShare([before, after]: readonly [Owners, Owners]): number {
 
 function placedBy(classes: readonly HypotheticalClass[], { policy, options }: Placement): HypotheticalClass[] {
   const placed = ({ jobId, revision, priority, placementKey }: ReadyJob): ReadyJob => ({
-    ...{ jobId, revision, priority, placementKey, placement: policy, ownPlacement: true },
+    jobId,
+    revision,
+    priority,
+    placementKey,
+    placement: policy,
+    ownPlacement: true,
     ...(options === undefined ? {} : { placementOptions: options }),
   });
   return classes.map(({ jobs, ...needs }) => ({ ...needs, jobs: jobs.map(placed) }));
@@ -258,7 +267,8 @@ function effects(
     ReadonlyMap<string, number>,
   ];
   const effectOf = (worker: WorkerRecord, change: WorkerEffect['change']): WorkerEffect => ({
-    ...{ worker, change },
+    worker,
+    change,
     shareBefore: shares.before.get(worker.workerId) ?? 0,
     shareAfter: shares.after.get(worker.workerId) ?? 0,
     jobsBefore: jobsBefore.get(worker.workerId) ?? 0,

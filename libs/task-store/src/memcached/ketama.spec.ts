@@ -24,7 +24,8 @@ describe('the ring of memcached servers', () => {
   });
 
   it('without a server only its keys move', () => {
-    const [all, two] = [new KetamaRing(servers), new KetamaRing(servers.slice(0, 2))];
+    const all = new KetamaRing(servers);
+    const two = new KetamaRing(servers.slice(0, 2));
     const moved = keys.filter((key) => all.serverOf(key) !== 2 && all.serverOf(key) !== two.serverOf(key));
     expect(moved).toEqual([]);
   });

@@ -27,14 +27,19 @@ describe('the address of a Redis', () => {
   });
 
   it.each([
-    ...['', 'h:6379', 'http://h', 'redis://', 'redis://h:0', 'redis://h:66000', 'redis://h/x', 'redis://h?db=3'],
-    ...[
-      'redis://h?ca=/x.pem',
-      'rediss://h?cert=c',
-      'redis://h/1?cluster=yes',
-      'redis://h?cluster=no',
-      'redis://a:%zz@h',
-    ],
+    '',
+    'h:6379',
+    'http://h',
+    'redis://',
+    'redis://h:0',
+    'redis://h:66000',
+    'redis://h/x',
+    'redis://h?db=3',
+    'redis://h?ca=/x.pem',
+    'rediss://h?cert=c',
+    'redis://h/1?cluster=yes',
+    'redis://h?cluster=no',
+    'redis://a:%zz@h',
   ])('refuses %j', (url) => {
     expect(() => parseRedisUrl(url)).toThrow(expect.objectContaining({ code: 'invalidArgument' }) as Error);
   });

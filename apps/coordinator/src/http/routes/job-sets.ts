@@ -13,12 +13,19 @@ const SUBMITTED = {
 };
 
 const LIST: UnaryRoute = {
-  ...{ ...READ, path: '/v1/jobs', rpc: 'listJobs', summary: 'Jobs, newest first, a page at a time' },
+  ...READ,
+  path: '/v1/jobs',
+  rpc: 'listJobs',
+  summary: 'Jobs, newest first, a page at a time',
   inQuery: ['pageSize', 'pageToken', ...FILTER, 'parent', 'view'],
 };
 const COUNT: UnaryRoute = {
-  ...{ ...READ, path: '/v1/jobs:count', rpc: 'countJobs', summary: 'How many jobs a filter finds' },
-  ...{ inQuery: ['groupBy'], restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER } },
+  ...READ,
+  path: '/v1/jobs:count',
+  rpc: 'countJobs',
+  summary: 'How many jobs a filter finds',
+  inQuery: ['groupBy'],
+  restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER },
 };
 const STATS: UnaryRoute = {
   ...READ,

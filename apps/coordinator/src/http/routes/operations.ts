@@ -35,24 +35,36 @@ export function operationsRoutes({ health, metrics, document }: OperationsModule
   const unwell = { description: 'It is not, and says why.', content: { 'application/json': HEALTH_SCHEMA } };
   return [
     {
-      ...{ ...of, path: '/healthz', operationId: 'health', summary: 'Whether this process works' },
+      ...of,
+      path: '/healthz',
+      operationId: 'health',
+      summary: 'Whether this process works',
       description: 'Start it again when it does not. Without a leader it still does.',
       responses: { 200: well, 503: unwell },
       handle: () => answer(liveness(health)),
     },
     {
-      ...{ ...of, path: '/readyz', operationId: 'readiness', summary: 'Whether requests may be sent here' },
+      ...of,
+      path: '/readyz',
+      operationId: 'readiness',
+      summary: 'Whether requests may be sent here',
       description: 'It knows a leader, has its state, and can write to its disk.',
       responses: { 200: well, 503: unwell },
       handle: () => answer(readiness(health)),
     },
     {
-      ...{ ...of, path: '/metrics', operationId: 'metrics', summary: "Metrics in Prometheus' text format" },
+      ...of,
+      path: '/metrics',
+      operationId: 'metrics',
+      summary: "Metrics in Prometheus' text format",
       responses: { 200: { description: 'The metrics.', content: { 'text/plain': { type: 'string' } } } },
       handle: async () => ({ status: 200, text: await metrics.exposition(), contentType: metrics.contentType }),
     },
     {
-      ...{ ...of, path: '/openapi.json', operationId: 'openapi', summary: 'This description' },
+      ...of,
+      path: '/openapi.json',
+      operationId: 'openapi',
+      summary: 'This description',
       responses: {
         200: { description: 'An OpenAPI 3.1 document.', content: { 'application/json': { type: 'object' } } },
       },

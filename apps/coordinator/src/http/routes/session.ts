@@ -12,7 +12,8 @@ export function cookieName(clusterId: string): string {
 /** A browser keeps its token in a cookie, where no script can read it. */
 export function sessionRoutes(clusterId: string): Route[] {
   const of = {
-    ...{ path: '/v1/session', tag: 'access' },
+    path: '/v1/session',
+    tag: 'access',
     responses: { 200: { description: 'Done.', content: { 'application/json': { type: 'object' } } } },
   };
   const keep = ({ isSecure }: RouteInput, token = ''): RouteAnswer => {
@@ -21,7 +22,10 @@ export function sessionRoutes(clusterId: string): Route[] {
   };
   return [
     {
-      ...{ ...of, method: 'POST', operationId: 'logIn', summary: 'Keep the token of this request in a cookie' },
+      ...of,
+      method: 'POST',
+      operationId: 'logIn',
+      summary: 'Keep the token of this request in a cookie',
       description: 'For browsers: the cookie then counts as the header Authorization does.',
       handle: (input) => keep(input, callerOf(input.call)?.token && tokenIn(input.call.metadata)),
     },

@@ -55,19 +55,20 @@ function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
   const parameter = (name: string) => ({ schema: schemas.property('WatchEventsRequest', name) });
   schemas.inResponse('Event');
   return {
-    ...{
-      method: 'GET',
-      path: '/v1/events',
-      operationId: 'watchEvents',
-      tag: 'events',
-      summary: 'Changes of jobs and workers as they happen',
-    },
+    method: 'GET',
+    path: '/v1/events',
+    operationId: 'watchEvents',
+    tag: 'events',
+    summary: 'Changes of jobs and workers as they happen',
     description:
       'Server-sent events: `event` is the type, `data` an Event as JSON, `id` a cursor that every coordinator understands. Without Last-Event-ID ' +
       'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
     query: {
-      ...{ cursor: parameter('cursor'), jobIds: parameter('jobIds') },
-      ...{ queue: parameter('queue'), schedule: parameter('schedule'), parent: parameter('parent') },
+      cursor: parameter('cursor'),
+      jobIds: parameter('jobIds'),
+      queue: parameter('queue'),
+      schedule: parameter('schedule'),
+      parent: parameter('parent'),
       types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
@@ -121,13 +122,11 @@ function logsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
   const parameter = (name: string) => ({ schema: schemas.property('GetJobLogsRequest', name) });
   schemas.inResponse('GetJobLogsResponse');
   return {
-    ...{
-      method: 'GET',
-      path: '/v1/jobs/{jobId}/logs',
-      operationId: 'getJobLogs',
-      tag: 'jobs',
-      summary: 'Output of a job',
-    },
+    method: 'GET',
+    path: '/v1/jobs/{jobId}/logs',
+    operationId: 'getJobLogs',
+    tag: 'jobs',
+    summary: 'Output of a job',
     description:
       'As plain bytes; or, with Accept: text/event-stream, as server-sent events `output` whose data is a GetJobLogsResponse in JSON, with a last event ' +
       '`end`. Their id is the place behind them, attempt-stdout-stderr: with it as Last-Event-ID any coordinator goes on there, without a gap or a repetition.',

@@ -108,7 +108,13 @@ export class Faults {
     const group = { hosts, checker, durability, operator };
     const endFaults = (): void => this.repairAll();
     const repair = FAULTS[kind as InjectedKind]({
-      ...{ ...this.modules, ...group, random, named, durationMs, notice, endFaults },
+      ...this.modules,
+      ...group,
+      random,
+      named,
+      durationMs,
+      notice,
+      endFaults,
     });
     if (repair === undefined) return false;
     counts.add(kind);

@@ -49,7 +49,11 @@ export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise
     if (isIP(host) !== 0 && !mayReach(host)) return reject(new PrivateAddressError(host));
     const send = url.protocol === 'https:' ? requestSecure : requestPlain;
     const call: ClientRequest = send(url, {
-      ...{ method, headers: { ...options.headers, ...length }, signal, agent: false, lookup: lookupWithin(mayReach) },
+      method,
+      headers: { ...options.headers, ...length },
+      signal,
+      agent: false,
+      lookup: lookupWithin(mayReach),
       maxHeaderSize: 32 * 1024,
       // Old servers end lines by LF alone, or send what is not quite HTTP. Since a connection has one answer, none is taken for another.
       insecureHTTPParser: true,

@@ -73,7 +73,11 @@ const requester = httpRequester({ timers: systemTimers, directory: dataDirectory
 function send(url: string, changes: Partial<RequestOrder> = {}): Promise<RequestOutcome> {
   const rules = { privateRedirects: false, forbidPrivate: false };
   const request: RequestOrder = {
-    ...{ method: 'GET', url, headers: {}, body: '', expectedStatuses: [{ from: 200, to: 299 }] },
+    method: 'GET',
+    url,
+    headers: {},
+    body: '',
+    expectedStatuses: [{ from: 200, to: 299 }],
     requestTimeoutMs: HANG_LIMIT_MS,
     maxRedirects: 5,
     rules,
@@ -145,12 +149,10 @@ describe('a redirect', () => {
   test.each([
     ...[301, 302, 303].map((status) => [status, 'POST', 'GET', '']),
     ...[307, 308].map((status) => [status, 'POST', 'POST', 'hi']),
-    ...[
-      [301, 'PUT', 'PUT', 'hi'],
-      [302, 'DELETE', 'DELETE', 'hi'],
-      [303, 'DELETE', 'GET', ''],
-      [303, 'HEAD', 'HEAD', ''],
-    ],
+    [301, 'PUT', 'PUT', 'hi'],
+    [302, 'DELETE', 'DELETE', 'hi'],
+    [303, 'DELETE', 'GET', ''],
+    [303, 'HEAD', 'HEAD', ''],
   ] as [number, string, string, string][])('%i after %s is %s', async (status, method, then, body) => {
     service.answers.set('/form', redirect(status, 'page?a=b'));
     const sent = method === 'HEAD' ? '' : base64('hi');
@@ -161,8 +163,12 @@ describe('a redirect', () => {
 
   test('to another origin takes neither Host nor credentials along; one to the same does', async () => {
     const headers = {
-      ...{ Host: 'a.example', Authorization: 'secret', Cookie: 'a=b', 'X-Api-Key': 'k', 'Private-Token': 't' },
-      ...{ 'X-Colour': 'blue' },
+      Host: 'a.example',
+      Authorization: 'secret',
+      Cookie: 'a=b',
+      'X-Api-Key': 'k',
+      'Private-Token': 't',
+      'X-Colour': 'blue',
     };
     service.answers.set('/here', redirect(307, '/there'));
     service.answers.set('/there', redirect(307, `${other.origin}/`));
