@@ -10,6 +10,7 @@ import {
   NO_DEFAULT_EXPORT,
   NO_EXPORT_STAR,
   NO_MARKUP_FROM_TEXT,
+  NO_SQUEEZED_CODE,
 } from './tools/eslint/syntax.mjs';
 
 const TS = ['**/*.ts', '**/*.tsx'];
@@ -45,7 +46,7 @@ export default tseslint.config(
   {
     files: ['**/*.mjs'],
     languageOptions: { globals: NODE_GLOBALS },
-    rules: { 'no-restricted-syntax': ['error', NO_EXPORT_STAR] },
+    rules: { 'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR] },
   },
   {
     files: TS,
@@ -53,9 +54,7 @@ export default tseslint.config(
     plugins: { '@nx': nx },
     rules: {
       ...boundaries(),
-      'max-lines': ['error', { max: 500, skipBlankLines: true, skipComments: true }],
-      'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
-      'no-restricted-syntax': ['error', NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT],
+      'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT],
       eqeqeq: 'error',
       'no-constant-condition': ['error', { checkLoops: false }],
       '@typescript-eslint/consistent-type-imports': 'error',
@@ -71,7 +70,7 @@ export default tseslint.config(
       'no-restricted-globals': ['error', ...CORE_GLOBALS],
       'no-restricted-imports': ['error', CORE_IMPORTS],
       'no-restricted-properties': ['error', ...CORE_PROPERTIES],
-      'no-restricted-syntax': ['error', NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...CORE_SYNTAX],
+      'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...CORE_SYNTAX],
     },
   },
   {
@@ -79,15 +78,12 @@ export default tseslint.config(
     ignores: TESTS,
     rules: {
       'no-restricted-globals': ['error', 'process', 'Buffer', 'require'],
-      'no-restricted-syntax': ['error', NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, NO_MARKUP_FROM_TEXT],
+      'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, NO_MARKUP_FROM_TEXT],
     },
   },
   {
     files: TESTS,
-    rules: {
-      ...boundaries({ forTests: true }),
-      'max-lines-per-function': 'off',
-    },
+    rules: boundaries({ forTests: true }),
   },
   {
     // The one project that runs whole apps inside its own process; nx forbids imports of apps whatever the tags say.

@@ -14,6 +14,26 @@ export const NO_DEFAULT_EXPORT = [
   },
 ];
 
+const PAIRED_ASSIGNMENT = 'Write one assignment for each variable.';
+
+/** Forms whose only purpose is to keep the formatter from laying code out. Conditional spreads and swaps are fine. */
+export const NO_SQUEEZED_CODE = [
+  {
+    selector: 'ObjectExpression > SpreadElement > ObjectExpression',
+    message: 'Write these properties directly: a spread hides them from the check for excess properties.',
+  },
+  { selector: 'SpreadElement > ArrayExpression', message: 'Write these elements directly, without a spread.' },
+  {
+    selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement))',
+    message: PAIRED_ASSIGNMENT,
+  },
+  {
+    selector:
+      'AssignmentExpression[right.type="ArrayExpression"] > ArrayPattern.left:not(:has(> MemberExpression[computed=true]))',
+    message: PAIRED_ASSIGNMENT,
+  },
+];
+
 /** For the console. */
 export const NO_MARKUP_FROM_TEXT = {
   selector:
@@ -37,8 +57,29 @@ export const CORE_SYNTAX = [
 ];
 
 const UNSAFE_MATH = [
-  ...['acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1', 'hypot'],
-  ...['log', 'log10', 'log1p', 'log2', 'pow', 'sin', 'sinh', 'sqrt', 'tan', 'tanh'],
+  'acos',
+  'acosh',
+  'asin',
+  'asinh',
+  'atan',
+  'atan2',
+  'atanh',
+  'cbrt',
+  'cos',
+  'cosh',
+  'exp',
+  'expm1',
+  'hypot',
+  'log',
+  'log10',
+  'log1p',
+  'log2',
+  'pow',
+  'sin',
+  'sinh',
+  'sqrt',
+  'tan',
+  'tanh',
 ];
 
 export const CORE_PROPERTIES = [
@@ -52,10 +93,32 @@ export const CORE_PROPERTIES = [
 ];
 
 export const CORE_GLOBALS = [
-  ...['Date', 'Intl', 'performance', 'Temporal'],
-  ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
-  ...['queueMicrotask', 'Promise', 'Atomics', 'SharedArrayBuffer', 'WeakRef', 'FinalizationRegistry'],
-  ...['process', 'console', 'crypto', 'fetch', 'Buffer', 'require', 'global', 'globalThis', 'eval', 'Function'],
+  'Date',
+  'Intl',
+  'performance',
+  'Temporal',
+  'setTimeout',
+  'setInterval',
+  'setImmediate',
+  'clearTimeout',
+  'clearInterval',
+  'clearImmediate',
+  'queueMicrotask',
+  'Promise',
+  'Atomics',
+  'SharedArrayBuffer',
+  'WeakRef',
+  'FinalizationRegistry',
+  'process',
+  'console',
+  'crypto',
+  'fetch',
+  'Buffer',
+  'require',
+  'global',
+  'globalThis',
+  'eval',
+  'Function',
 ].map((name) => ({ name, message: pure(name) }));
 
 /** Core imports: relative files and other core projects; never npm, never Node. The nx rule does not see built-ins. */

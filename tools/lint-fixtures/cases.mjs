@@ -275,21 +275,42 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
     code: `export function f(x: 'a' | 'b'): number {\n  switch (x) {\n    case 'a':\n      return 1;\n  }\n  return 2;\n}\n`,
   },
   {
-    name: 'a file of 501 lines',
+    name: 'an object literal spread into another',
     as: ADAPTER,
-    rule: 'max-lines',
-    code: Array.from({ length: 501 }, (_, i) => `export const x${i} = ${i};\n`).join(''),
+    rule: 'no-restricted-syntax',
+    message: /properties directly/,
+    code: `export const x = { ...{ a: 1, b: 2 }, c: 3 };\n`,
   },
   {
-    name: 'a function of 71 lines',
+    name: 'an array literal spread into another',
     as: ADAPTER,
-    rule: 'max-lines-per-function',
-    code: `export function f(y: number): number {\n${'  y += 1;\n'.repeat(70)}  return y;\n}\n`,
+    rule: 'no-restricted-syntax',
+    message: /elements directly/,
+    code: `export const x = [...[1, 2], 3];\n`,
+  },
+  {
+    name: 'a paired declaration',
+    as: ADAPTER,
+    rule: 'no-restricted-syntax',
+    message: /one assignment/,
+    code: `export const [a, b] = [1, 2];\n`,
+  },
+  {
+    name: 'a paired assignment',
+    as: ADAPTER,
+    rule: 'no-restricted-syntax',
+    message: /one assignment/,
+    code: `export let a, b;\n[a, b] = [1, 2];\n`,
   },
 ];
 
 /** Files that must pass, so that a rule that reports everything is noticed too. */
 export const PASSING = [
+  {
+    name: 'a conditional spread and a swap',
+    as: ADAPTER,
+    code: `export function f(x: number[]): object {\n  [x[0], x[1]] = [x[1], x[0]];\n  return { ...(x.length > 1 && { x }) };\n}\n`,
+  },
   { name: 'core imports base', as: CORE, code: `import * as base from '@synod/base';\nexport const x = base;\n` },
   {
     name: 'scheduling imports jobs and hashing',
