@@ -1,4 +1,4 @@
-import { checkedValue, chosenWord, UsageError, type OptionDefinition } from '@synod/config';
+import { checkedValue, chosenValue, UsageError, type OptionDefinition } from '@synod/config';
 import type { Command } from 'commander';
 
 /** A parser for commander that checks as the definition says. */
@@ -59,6 +59,6 @@ export function foldChoices({ options }: Command): void {
   for (const option of options) {
     const { argChoices, parseArg } = option;
     if (argChoices === undefined || parseArg === undefined) continue;
-    option.parseArg = (text, previous) => parseArg(String(chosenWord(text, argChoices)), previous);
+    option.parseArg = (text, previous) => parseArg(String(chosenValue(text, argChoices)), previous);
   }
 }

@@ -7,7 +7,7 @@ import {
   UsageError,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
-import { formatAddress, MEMBER_ID, parseJoinWord } from '@synod/base';
+import { formatAddress, MEMBER_ID, parseJoinToken } from '@synod/base';
 import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './access/access-options.js';
@@ -198,7 +198,7 @@ export function joining(options: {
     throw refuse('join-token', '--join needs --join-token: `synod cluster invite` prints the word');
   }
   const addresses = join.map((address) => formatAddress(parseAddress(address.trim())));
-  return { join: addresses, token: parseJoinWord(token)?.invitation ?? token, replaces };
+  return { join: addresses, token: parseJoinToken(token)?.invitation ?? token, replaces };
 }
 
 /** What a recovery goes by; undefined: there is none. */

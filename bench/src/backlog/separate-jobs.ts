@@ -3,7 +3,7 @@ import type { LocalCluster } from '@synod/e2e';
 
 const BATCH_JOBS = 1_000;
 /** What little goes on without load is written a second later. */
-const MAX_IMAGE_LAG_SLOTS = 20;
+const MAX_CHECKPOINT_LAG_SLOTS = 20;
 const LIMIT_MS = 600_000;
 
 /** What is applied is in every member's image: until then each writes the backlog down, behind what is measured. */
@@ -13,7 +13,7 @@ export async function imagesWritten(cluster: LocalCluster): Promise<void> {
     async () => {
       const { members } = await cluster.status();
       const behind = members.map(({ appliedSlot, imageSlot }) => appliedSlot - imageSlot);
-      return Math.max(...behind) < MAX_IMAGE_LAG_SLOTS ? true : undefined;
+      return Math.max(...behind) < MAX_CHECKPOINT_LAG_SLOTS ? true : undefined;
     },
     LIMIT_MS,
   );

@@ -17,8 +17,8 @@ export {
   PROCESS_ROLES,
 } from './identity.js';
 export type { Identity, ProcessRole } from './identity.js';
-export { formatJoinWord, JOIN_PATHS, MAX_JOIN_WORD_USES, parseJoinWord } from './join-word.js';
-export type { CertificateDelivery, CertificateOrder, JoinWord } from './join-word.js';
+export { formatJoinToken, JOIN_PATHS, MAX_JOIN_TOKEN_USES, parseJoinToken } from './join-token.js';
+export type { CertificateDelivery, CertificateOrder, JoinToken } from './join-token.js';
 export type {
   CancelTimer,
   Clock,

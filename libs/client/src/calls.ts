@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { callUnary, Turnstile } from '@synod/rpc';
+import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import { AnswerTimes } from './answer-times.js';
 import { Backoff } from './backoff.js';
 import type { Channels, Coordinator } from './channels.js';
@@ -65,7 +65,7 @@ export class Calls {
   /** Whether any coordinator has ever answered this client: until then it gives up after `connectDeadlineMs`. */
   private everAnswered = false;
   private readonly answerTimes = new AnswerTimes();
-  private readonly tryingAgain = new Turnstile(TRIED_AGAIN_AT_ONCE);
+  private readonly tryingAgain = new ConcurrencyLimiter(TRIED_AGAIN_AT_ONCE);
 
   constructor(
     readonly channels: Channels,

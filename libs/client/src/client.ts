@@ -1,4 +1,4 @@
-import { parseJoinWord } from '@synod/base';
+import { parseJoinToken } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
 import { callUnary } from '@synod/rpc';
 import {
@@ -403,7 +403,7 @@ export class SynodClient {
         callUnary(cluster, 'inviteMember', { ...options.certificate, ttlMs }, { ...once, ...patience }),
       options,
     );
-    if (options.certificate !== undefined && parseJoinWord(response.token) === undefined)
+    if (options.certificate !== undefined && parseJoinToken(response.token) === undefined)
       throw clientError('failedPrecondition', 'this coordinator is too old to sign certificates: upgrade it');
     return readInviteMemberResponse(response);
   }

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Timers } from '@synod/base';
-import { Turnstile } from '@synod/rpc';
+import { ConcurrencyLimiter } from '@synod/rpc';
 import type { Calls } from './calls.js';
 import { EndWatch } from './end-watch.js';
 import { abortedError, clientError } from './errors.js';
@@ -49,7 +49,7 @@ export async function unlessGivenUp(
 
 /** All who wait for jobs with one client. */
 export class JobWaits {
-  private readonly looks = new Turnstile(LOOKS_AT_ONCE);
+  private readonly looks = new ConcurrencyLimiter(LOOKS_AT_ONCE);
   private shortWaits = 0;
   private readonly ends: EndWatch;
 

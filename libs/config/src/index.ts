@@ -9,7 +9,7 @@ export { addFlags, checkedValue, resolveFlags } from './flags.js';
 export type { Environment } from './flags.js';
 export { kebabCase, optionName } from './names.js';
 export { nearestName, suggestionText } from './nearest-name.js';
-export { chosenWord, option } from './option.js';
+export { chosenValue, option } from './option.js';
 export type { OptionDefinition, ResolvedOptions } from './option.js';
 export {
   CONSUL_OPTIONS,

@@ -167,12 +167,12 @@ function choice<const C extends string, const S extends ChoiceSettings<C>>(
     expectation: `one of ${settings.choices.join(', ')}`,
     range: settings.choices.join(', '),
     decode: asIs,
-    schema: z.preprocess((word) => chosenWord(word, settings.choices), z.enum(settings.choices)),
+    schema: z.preprocess((word) => chosenValue(word, settings.choices), z.enum(settings.choices)),
   });
 }
 
 /** The choice that a word is in another letter case; else the word itself. */
-export function chosenWord(word: unknown, choices: readonly string[]): unknown {
+export function chosenValue(word: unknown, choices: readonly string[]): unknown {
   return choices.find((choice) => choice.toLowerCase() === String(word).toLowerCase()) ?? word;
 }
 

@@ -1,8 +1,8 @@
 export { historyStoreConformance } from './history-store-conformance.js';
 export type { HistoryStoreSubject } from './history-store-conformance.js';
 export { ConsulAgent, findConsul } from './consul-agent.js';
-export { imageStoreConformance } from './image-store-conformance.js';
-export type { ImageStoreSubject } from './image-store-conformance.js';
+export { checkpointStoreConformance } from './checkpoint-store-conformance.js';
+export type { CheckpointStoreSubject } from './checkpoint-store-conformance.js';
 export { conformanceIdentity, logStoreConformance } from './log-store-conformance.js';
 export type { LogStoreSubject } from './log-store-conformance.js';
 export { nodeStoreConformance } from './node-store-conformance.js';

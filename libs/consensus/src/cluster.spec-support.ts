@@ -4,8 +4,8 @@ import { formatBallot } from './ballot.js';
 import type { DurableState, Effect, Input } from './io.js';
 import type { Message, MessageBody } from './messages.js';
 import { memberSet } from './membership.js';
-import { NO_IMAGE, TestDisk } from './disk.spec-support.js';
-import type { TestImage } from './disk.spec-support.js';
+import { NO_CHECKPOINT, TestDisk } from './disk.spec-support.js';
+import type { TestCheckpoint } from './disk.spec-support.js';
 import { TEST_OPTIONS } from './options.spec-support.js';
 import { MESSAGE_FORMAT_VERSION } from './options.js';
 import type { ReplicaOptions } from './options.js';
@@ -66,7 +66,7 @@ export class TestNode {
   /** The snapshot that it asked for, which is on its way. */
   fetching: Extract<Effect, { type: 'fetchSnapshot' }> | undefined;
   /** A snapshot that has arrived. */
-  received: TestImage | undefined;
+  received: TestCheckpoint | undefined;
   /** Asked to install `received`. */
   installing = false;
   fatal: string | undefined;
@@ -119,7 +119,7 @@ export class TestNode {
     }
     this.alive = false;
     this.disk.pending = [];
-    if (this.installing) this.disk.image = NO_IMAGE;
+    if (this.installing) this.disk.image = NO_CHECKPOINT;
     this.installing = false;
     this.fetching = undefined;
     this.received = undefined;
@@ -358,7 +358,7 @@ export class TestCluster {
     node.fetching = undefined;
     const holder = this.nodes.get(peer);
     const cut = this.cut.has(`${peer}>${nodeId}`) || this.cut.has(`${nodeId}>${peer}`);
-    const image = holder?.disk.image ?? NO_IMAGE;
+    const image = holder?.disk.image ?? NO_CHECKPOINT;
     if (holder?.alive !== true || holder.installing || cut || image.slot <= aboveSlot) {
       this.input(nodeId, { type: 'snapshotFailed', peer });
     } else {

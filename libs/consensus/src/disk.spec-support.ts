@@ -9,12 +9,12 @@ interface PendingPersist {
 }
 
 /** Applied state through a slot: the entries themselves, as the test's state machine keeps them all. */
-export interface TestImage {
+export interface TestCheckpoint {
   readonly slot: Slot;
   readonly entries: readonly Entry[];
 }
 
-export const NO_IMAGE: TestImage = { slot: 0, entries: [] };
+export const NO_CHECKPOINT: TestCheckpoint = { slot: 0, entries: [] };
 
 /** A node's disk: what was flushed, and what is under way. Log and image are two environments, flushed each for itself. */
 export class TestDisk {
@@ -24,7 +24,7 @@ export class TestDisk {
   /** Slots whose record can't be read; writing a slot again repairs it. */
   readonly unknownSlots = new Set<Slot>();
   trimmedThroughSlot: Slot = 0;
-  image: TestImage = NO_IMAGE;
+  image: TestCheckpoint = NO_CHECKPOINT;
   readonly peers = new Map<NodeId, string>();
   /** Undefined: they aren't counted, and a replica needs nobody's word that its disk is whole. */
   flushes: number | undefined;

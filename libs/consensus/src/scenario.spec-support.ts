@@ -1,6 +1,6 @@
 import { formatBallot } from './ballot.js';
 import { ballot, CLUSTER_ID, commands, TestCluster, TestNode, text } from './cluster.spec-support.js';
-import { NO_IMAGE } from './disk.spec-support.js';
+import { NO_CHECKPOINT } from './disk.spec-support.js';
 import type { Effect } from './io.js';
 import type { MessageBody } from './messages.js';
 import { memberSet } from './membership.js';
@@ -133,7 +133,7 @@ export class ScenarioRunner {
         cluster.install(cluster.node(first), false);
         return cluster.crash(first);
       case 'lose-image':
-        cluster.node(first).disk.image = NO_IMAGE;
+        cluster.node(first).disk.image = NO_CHECKPOINT;
         return;
       case 'full':
       case 'room':

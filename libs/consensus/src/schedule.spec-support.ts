@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { TestCluster } from './cluster.spec-support.js';
-import { NO_IMAGE } from './disk.spec-support.js';
+import { NO_CHECKPOINT } from './disk.spec-support.js';
 import type { ClusterOptions } from './cluster.spec-support.js';
 import type { ReplicaOptions } from './options.js';
 import { compareBallots } from './ballot.js';
@@ -247,7 +247,7 @@ export class Schedule {
         const node = cluster.node('c1');
         if (node.installing || this.isDamaged) return;
         cluster.crash('c1');
-        node.disk.image = NO_IMAGE;
+        node.disk.image = NO_CHECKPOINT;
         this.isDamaged = true;
         return;
       }

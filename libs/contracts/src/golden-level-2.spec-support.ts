@@ -141,7 +141,7 @@ export function numbered(commands: readonly GoldenCommand[]): CommandEnvelope[] 
 }
 
 /** The image after {@link GOLDEN_LEVEL_2_COMMANDS}. */
-export const GOLDEN_LEVEL_2_IMAGE: readonly { readonly key: string; readonly text: string }[] = [
+export const GOLDEN_LEVEL_2_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
   { key: 'c', text: '[8,0,1,1763800000000,2,0,2]' },
   {
     key: 'j/j0000000000030000',

@@ -129,7 +129,7 @@ export const GOLDEN_COMMANDS: readonly GoldenCommand[] = [
 ];
 
 /** The image after {@link GOLDEN_COMMANDS} but those that end something, and an assignment; generation 1, feature levels to 2. */
-export const GOLDEN_IMAGE: readonly { readonly key: string; readonly text: string }[] = [
+export const GOLDEN_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
   { key: 'c', text: '[9,0,1,1763800000000,1,2,2]' },
   {
     key: 'j/j0000000000010000',

@@ -36,8 +36,13 @@ export type { ContractFacts, RequestRefusal } from './errors.js';
 export { EVENT_TYPES, eventToWire } from './events.js';
 export { checkFenceFromWire, fenceCheckToWire } from './fence.js';
 export type { FenceQuery } from './fence.js';
-export { decodeStateRecord, encodeStateChange, encodeStateRecord, isReleasedImageRecord } from './image-codec.js';
-export type { EncodedChange, EncodedRecord } from './image-codec.js';
+export {
+  decodeStateRecord,
+  encodeStateChange,
+  encodeStateRecord,
+  isReleasedCheckpointRecord,
+} from './checkpoint-codec.js';
+export type { EncodedChange, EncodedRecord } from './checkpoint-codec.js';
 export {
   compareFencingTokens,
   fencingTokenFromString,
@@ -61,7 +66,7 @@ export {
   submitJobsFromWire,
   watchEventsFromWire,
 } from './job-requests.js';
-export type { JobLogsQuery, ListJobsQuery, WatchEventsQuery, WireSubmissionPart } from './job-requests.js';
+export type { JobLogsQuery, ListJobsQuery, WatchEventsQuery, WireSubmissionChunk } from './job-requests.js';
 export {
   backfillScheduleFromWire,
   calendarFromWire,

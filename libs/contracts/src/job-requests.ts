@@ -54,11 +54,14 @@ export function submitJobFromWire(
 }
 
 /** A submission of several jobs; also one of SubmitStream. */
-export type WireSubmissionPart = Pick<WireSubmitJobsRequest, 'specs' | 'idempotencyKey'> & {
+export type WireSubmissionChunk = Pick<WireSubmitJobsRequest, 'specs' | 'idempotencyKey'> & {
   readonly idempotencyKeyLifetimeMs?: string;
 } & GivenSource;
 
-export function submitJobsFromWire(request: WireSubmissionPart, defaults: SpecDefaults = CLUSTER_DEFAULTS): SubmitJobs {
+export function submitJobsFromWire(
+  request: WireSubmissionChunk,
+  defaults: SpecDefaults = CLUSTER_DEFAULTS,
+): SubmitJobs {
   const reader = new SubmissionReader(defaults);
   reader.add(request);
   return reader.finish();
@@ -83,7 +86,7 @@ export class SubmissionReader {
 
   constructor(private readonly defaults: SpecDefaults) {}
 
-  add({ specs, idempotencyKey, idempotencyKeyLifetimeMs = '0', submitter, file }: WireSubmissionPart): void {
+  add({ specs, idempotencyKey, idempotencyKeyLifetimeMs = '0', submitter, file }: WireSubmissionChunk): void {
     if (idempotencyKey !== '') this.idempotencyKey = idempotencyKey;
     this.submitter ||= submitter ?? '';
     this.file ||= file ?? '';

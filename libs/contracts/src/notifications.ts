@@ -1,5 +1,5 @@
-import { TROUBLES } from '@synod/jobs';
-import type { NotificationSpec, Trouble } from '@synod/jobs';
+import { ALERTS } from '@synod/jobs';
+import type { NotificationSpec, Alert } from '@synod/jobs';
 import type { WireSetNotificationRequest } from '@synod/wire';
 import { QUEUE_RULE, readLabels, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
@@ -55,18 +55,18 @@ export function notificationSpecFromWire({ spec }: WireSetNotificationRequest): 
   const labels = readLabels(violations, 'spec', 'labels', spec?.labels);
   const isForSome = queue !== '' || schedule !== '' || Object.keys(labels).length > 0;
   const given = readTroubles(spec?.on ?? [], violations);
-  const on: readonly Trouble[] = given.length > 0 ? given : isForSome ? ['failed', 'late'] : TROUBLES;
+  const on: readonly Alert[] = given.length > 0 ? given : isForSome ? ['failed', 'late'] : ALERTS;
   const signingKey = violations.text('spec', 'signing_key', spec?.signingKey, KEY_RULE);
   violations.throwIfAny();
   return { to, on, queue, schedule, labels, ...(signingKey === '' ? {} : { signingKey }) };
 }
 
-function readTroubles(given: readonly string[], violations: Violations): readonly Trouble[] {
+function readTroubles(given: readonly string[], violations: Violations): readonly Alert[] {
   for (const [index, word] of given.entries()) {
-    if (!TROUBLES.includes(word as Trouble))
-      violations.add('spec', `on[${index}]`, `must be one of ${TROUBLES.join(', ')}, not ${shown(word)}`);
+    if (!ALERTS.includes(word as Alert))
+      violations.add('spec', `on[${index}]`, `must be one of ${ALERTS.join(', ')}, not ${shown(word)}`);
   }
-  return TROUBLES.filter((trouble) => given.includes(trouble));
+  return ALERTS.filter((trouble) => given.includes(trouble));
 }
 
 function readReceivers(given: readonly string[], violations: Violations): readonly string[] {

@@ -1,20 +1,20 @@
-import { graphOf, PartStates, stagesOf } from '@synod/jobs';
-import type { PartsRecord, Step } from '@synod/jobs';
+import { graphOf, ChildStates, stagesOf } from '@synod/jobs';
+import type { ChildrenRecord, Step } from '@synod/jobs';
 import { WORDS } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 
 const MAX_RANGES = 100;
 
 /** How far the parts of a job are. `steps` is undefined unless it is a workflow. */
-export function partsToWire(parts: PartsRecord, steps: readonly Step[] | undefined): WirePartsInput {
+export function partsToWire(parts: ChildrenRecord, steps: readonly Step[] | undefined): WirePartsInput {
   const { size, failure } = parts;
-  const states = new PartStates(size, parts.states);
+  const states = new ChildStates(size, parts.states);
   const details =
     steps === undefined ? { failedIndexes: failedIndexes(states) } : { steps: stepsToWire(parts, states, steps) };
   return { size, ...states.counts, failure, ...details };
 }
 
-function stepsToWire(parts: PartsRecord, states: PartStates, steps: readonly Step[]): WireStepStatusInput[] {
+function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly Step[]): WireStepStatusInput[] {
   const stages = stagesOf(graphOf(steps));
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map(({ name, needs }, index) => {
@@ -23,7 +23,7 @@ function stepsToWire(parts: PartsRecord, states: PartStates, steps: readonly Ste
   });
 }
 
-function failedIndexes(states: PartStates): string {
+function failedIndexes(states: ChildStates): string {
   const ranges: [first: number, last: number][] = [];
   for (const { from, length, state } of states.runs()) {
     if (state !== 'failed') continue;

@@ -1,4 +1,4 @@
-import { imageOf, recordsOf } from './image-replicas.spec-support.js';
+import { checkpointOf, recordsOf } from './image-replicas.spec-support.js';
 import { aScheduleSpec, aWorker, Driver, refused, START_MS } from './machine.spec-support.js';
 import type { AttemptRecord } from './job.js';
 import { restoreJobsStateMachine } from './state-machine.js';
@@ -19,7 +19,7 @@ function restored() {
   const once = driver.submitOne({ mode: 'atMostOnce' });
   driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });
   driver.nowMs += HOUR;
-  driver.machine.beginAnew(BASE, driver.nowMs);
+  driver.machine.beginNewGroup(BASE, driver.nowMs);
   driver.machine.checkInvariants();
   return { driver, done, running, ready, once };
 }
@@ -32,7 +32,7 @@ describe('a group that begins anew', () => {
     driver.raiseLevel();
     driver.open(aWorker('w1'));
     const before = driver.assign(driver.submitOne(), 'w1');
-    driver.machine.beginAnew(BASE);
+    driver.machine.beginNewGroup(BASE);
     const after = driver.assign(driver.submitOne(), 'w1');
     expect(after.fencingToken.counter).toBeGreaterThan(BASE);
     expect(after.jobId > before.jobId).toBe(true);
@@ -83,7 +83,7 @@ describe('a group that begins anew', () => {
     const held = [{ jobId: running, attempt, fencingToken }];
     driver.command({ type: 'openAgentSession', worker: aWorker('w1'), held });
     expect(driver.machine.activeAttempts('w1')).toMatchObject(held);
-    driver.machine.beginAnew(2 * BASE);
+    driver.machine.beginNewGroup(2 * BASE);
     driver.command({ type: 'openAgentSession', worker: aWorker('w1'), held: [] });
     expect(driver.machine.activeAttempts('w1')).toEqual([]);
     driver.machine.checkInvariants();
@@ -91,7 +91,7 @@ describe('a group that begins anew', () => {
 
   it('is held after a restart, too', () => {
     const { driver } = restored();
-    const records = recordsOf(imageOf(driver.machine.records()));
+    const records = recordsOf(checkpointOf(driver.machine.records()));
     const again = restoreJobsStateMachine(driver.options, BASE, records, driver.machine.stateHash());
     expect(again.hold).toEqual(driver.machine.hold);
   });
@@ -108,10 +108,10 @@ describe('members in the state', () => {
     driver.submitOne();
     for (const version of [1, 3]) driver.machine.applyMembers(driver.machine.appliedSlot + 1, set(version));
     expect(driver.machine.members).toEqual(set(1));
-    const records = recordsOf(imageOf(driver.machine.records()));
+    const records = recordsOf(checkpointOf(driver.machine.records()));
     const again = restoreJobsStateMachine(driver.options, 3, records, driver.machine.stateHash());
     expect(again.members).toMatchObject({ version: 1 });
-    driver.machine.beginAnew(BASE);
+    driver.machine.beginNewGroup(BASE);
     expect(driver.machine.members).toBeUndefined();
   });
 });

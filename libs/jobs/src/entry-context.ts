@@ -1,5 +1,5 @@
 import type { JobEvent } from './events.js';
-import type { PartPlace } from './parts/records.js';
+import type { ChildPlace } from './parts/records.js';
 
 /** What one log entry has done so far. Handlers add events; the entry's replies and retired jobs are collected outside. */
 export interface EntryContext {
@@ -14,7 +14,7 @@ export interface EntryContext {
 }
 
 /** Adds a new event about this job. */
-export function tell(entry: EntryContext, { part }: { readonly part: PartPlace | undefined }, event: JobEvent): void {
+export function tell(entry: EntryContext, { part }: { readonly part: ChildPlace | undefined }, event: JobEvent): void {
   if (part !== undefined) event.part = part;
   entry.events.push(event);
 }

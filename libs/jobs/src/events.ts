@@ -1,5 +1,5 @@
 import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState, WaitReason } from './job.js';
-import type { PartPlace } from './parts/records.js';
+import type { ChildPlace } from './parts/records.js';
 import type { ScheduleChange } from './replies.js';
 import type { FiringDecision } from './schedule.js';
 import type { WorkerScheduling, WorkerState } from './worker.js';
@@ -7,7 +7,7 @@ import type { WorkerScheduling, WorkerState } from './worker.js';
 /** What a command changed. Every replica produces the same events at the same place: cursor = (slot, index). */
 export type JobEvent = Change & {
   /** There when it is about a part of a workflow or an array. */
-  part?: PartPlace;
+  part?: ChildPlace;
 };
 
 type Change =

@@ -1,6 +1,6 @@
 import { InvariantViolation } from '@synod/base';
 import { FEATURE_LEVELS, FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from './feature-levels.js';
-import { imageOf, recordsOf } from './image-replicas.spec-support.js';
+import { checkpointOf, recordsOf } from './image-replicas.spec-support.js';
 import { aSpec, Driver } from './machine.spec-support.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';
 
@@ -30,7 +30,7 @@ describe('feature levels', () => {
     // The second command lets go of the reply to the first: the level alone differs.
     for (const each of [driver, other]) each.submitOne();
     expect(driver.machine.stateHash()).not.toBe(other.machine.stateHash());
-    const records = recordsOf(imageOf(driver.machine.records()));
+    const records = recordsOf(checkpointOf(driver.machine.records()));
     const restored = restoreJobsStateMachine(driver.options, 2, records, driver.machine.stateHash());
     expect(restored.featureLevel).toBe(4);
   });

@@ -1,4 +1,4 @@
-import { imageOf, ImagedReplica, recordsOf, viewOf } from './image-replicas.spec-support.js';
+import { checkpointOf, ImagedReplica, recordsOf, viewOf } from './image-replicas.spec-support.js';
 import { aNode, anEnd, aSpec, aWorker, Driver, START_MS } from './machine.spec-support.js';
 import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from './options.js';
 import type { JobsOptions } from './options.js';
@@ -6,7 +6,7 @@ import { NO_QUEUE_SETTINGS } from './queue.js';
 import { readOne } from './record/shape.js';
 import type { CheckedJobsStateMachine } from './state-machine.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';
-import { imageKey } from './state/image-keys.js';
+import { checkpointKey } from './state/image-keys.js';
 import { stateCounters } from './state/jobs-state.js';
 
 /** Changes by key; those that are gone have undefined. */
@@ -16,7 +16,7 @@ function taken(machine: CheckedJobsStateMachine): Map<string, unknown> {
 
 /** A machine from the image of this one. */
 function restored(machine: CheckedJobsStateMachine, options: Partial<JobsOptions> = {}): CheckedJobsStateMachine {
-  const records = recordsOf(imageOf(machine.records()));
+  const records = recordsOf(checkpointOf(machine.records()));
   const other = restoreJobsStateMachine(options, machine.appliedSlot, records, machine.stateHash());
   other.checkInvariants();
   expect(viewOf(other)).toBe(viewOf(machine));
@@ -32,7 +32,7 @@ describe('changes of the state', () => {
     expect(driver.machine.takeChanges().filter(({ key }) => key.startsWith('j/'))).toHaveLength(32);
     driver.assign(jobIds[300] as string, 'w1');
     expect(driver.machine.changedCount).toBeLessThan(50);
-    expect([...taken(driver.machine).keys()]).toEqual([imageKey('j', 10), imageKey('s', 1), 'c']);
+    expect([...taken(driver.machine).keys()]).toEqual([checkpointKey('j', 10), checkpointKey('s', 1), 'c']);
   });
 
   it('are of the slot at which they were taken, whenever they are read', () => {
@@ -64,9 +64,9 @@ describe('changes of the state', () => {
     driver.finish('w1', driver.assign(early, 'w1'));
     driver.complete('w1');
     const changes = taken(driver.machine);
-    expect([changes.has(imageKey('j', 1)), changes.get(imageKey('j', 1))]).toEqual([true, undefined]);
+    expect([changes.has(checkpointKey('j', 1)), changes.get(checkpointKey('j', 1))]).toEqual([true, undefined]);
     driver.complete('w1');
-    expect(taken(driver.machine).has(imageKey('j', 1))).toBe(false);
+    expect(taken(driver.machine).has(checkpointKey('j', 1))).toBe(false);
   });
 
   it('say that a worker and a node that were dropped and came back are there', () => {
@@ -80,15 +80,15 @@ describe('changes of the state', () => {
     driver.command({ type: 'registerNode', node: aNode('n2') });
     driver.command({ type: 'registerNode', node: aNode('n1') });
     const changes = taken(driver.machine);
-    expect(changes.get(imageKey('w', 1))).toEqual([1, expect.anything()]);
-    expect(changes.get(imageKey('n', 1))).toEqual([1, expect.anything()]);
+    expect(changes.get(checkpointKey('w', 1))).toEqual([1, expect.anything()]);
+    expect(changes.get(checkpointKey('n', 1))).toEqual([1, expect.anything()]);
     // Twice more, so that a page is told gone once, and not again.
     driver.command(close);
     const gone = taken(driver.machine);
-    expect([gone.has(imageKey('w', 1)), gone.get(imageKey('w', 1))]).toEqual([true, undefined]);
+    expect([gone.has(checkpointKey('w', 1)), gone.get(checkpointKey('w', 1))]).toEqual([true, undefined]);
     driver.open(aWorker('w1'));
     driver.command(close);
-    expect(taken(driver.machine).has(imageKey('w', 1))).toBe(false);
+    expect(taken(driver.machine).has(checkpointKey('w', 1))).toBe(false);
     restored(driver.machine, driver.options);
   });
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { imageOf, recordsOf, viewOf } from './image-replicas.spec-support.js';
+import { checkpointOf, recordsOf, viewOf } from './image-replicas.spec-support.js';
 import { CommandMaker, TIGHT_OPTIONS } from './image-world.spec-support.js';
 import type { StateRecord } from './image.js';
 import type { AttemptRecord, ExecTask } from './job.js';
@@ -19,7 +19,7 @@ import { NO_QUEUE_SETTINGS } from './queue.js';
 import { readAll } from './record/shape.js';
 import { beginJobsRestore, restoreJobsStateMachine } from './state-machine.js';
 import { SESSION_ROWS } from './state/client-sessions.js';
-import { imageKey } from './state/image-keys.js';
+import { checkpointKey } from './state/image-keys.js';
 import { JOB_ROWS } from './state/job-entry.js';
 import type { JobRow } from './state/job-entry.js';
 
@@ -80,7 +80,7 @@ const driver = richState();
 const { machine } = driver;
 const slot = machine.appliedSlot;
 const stateHash = machine.stateHash();
-const image = imageOf(machine.records());
+const image = checkpointOf(machine.records());
 const records = () => recordsOf(image);
 
 /** The code of the error that restoring from these records ends with; undefined when it succeeds. */
@@ -200,7 +200,7 @@ describe('a damaged image', () => {
     younger.complete('w1');
     younger.start('w1', younger.attemptOf(younger.machine.activeAttempts('w1').at(-1)?.jobId as string));
     const hash = younger.machine.stateHash();
-    const mixed = imageOf(younger.machine.records());
+    const mixed = checkpointOf(younger.machine.records());
     let differences = 0;
     for (const [key, text] of image) {
       if (mixed.get(key) === text) continue;
@@ -240,7 +240,7 @@ describe('a damaged image', () => {
   });
 
   it('says which record it was', () => {
-    const key = imageKey('w', 1);
+    const key = checkpointKey('w', 1);
     const damaged = records().map((record) => (record.key === key ? { ...record, value: 7 } : record));
     expect(errorOf(damaged)).toEqual({ code: 'imageDamaged', key, problem: 'is no page, or there twice' });
   });

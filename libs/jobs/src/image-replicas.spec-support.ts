@@ -14,7 +14,7 @@ export function encoded(value: unknown): string {
   return JSON.stringify(value);
 }
 
-export function imageOf(records: Iterable<StateRecord>): Map<string, string> {
+export function checkpointOf(records: Iterable<StateRecord>): Map<string, string> {
   return new Map(Array.from(records, ({ key, value }) => [key, encoded(value)]));
 }
 

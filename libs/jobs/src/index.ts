@@ -59,7 +59,7 @@ export { checkFence } from './fence.js';
 export type { FenceCheck } from './fence.js';
 export type { StateChange, StateRecord } from './image.js';
 export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './job-id.js';
-export type { JobIdParts } from './job-id.js';
+export type { JobIdComponents } from './job-id.js';
 export { FINAL_JOB_STATES, jobRecord } from './job.js';
 export { readAll, readOne, writeOne } from './record/shape.js';
 export type { Shape, ValueOf } from './record/shape.js';
@@ -111,7 +111,7 @@ export type {
   ScheduleRecord,
   ScheduleSpec,
 } from './schedule.js';
-export { ReleasedImage } from './released/image.js';
+export { ReleasedCheckpoint } from './released/image.js';
 export { areDifferentStates } from './state-hash.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine.js';
@@ -134,7 +134,7 @@ export { matchesFilter } from './job-filter.js';
 export { NOTIFICATIONS_LEVEL } from './feature-levels.js';
 export type { ReviewIncidents, SetNotification } from './notifications/commands.js';
 export { incidentDueMs, isCalming } from './notifications/incidents.js';
-export { TROUBLES } from './notifications/records.js';
+export { ALERTS } from './notifications/records.js';
 export type {
   FailedJob,
   IncidentRecord,
@@ -142,7 +142,7 @@ export type {
   NotificationSpec,
   OutboxMessage,
   Subject,
-  Trouble,
+  Alert,
 } from './notifications/records.js';
 export { successOwedAfterMs } from './schedule.js';
 export { SECRET_COLUMN } from './record/cells.js';
@@ -170,11 +170,11 @@ export type { InnerSpec, Step, WorkflowTask } from './job.js';
 export { parseCondition, parseResultPath } from './parts/conditions.js';
 export type { PartInput } from './parts/part-input.js';
 export { indexSpec, stepSpec } from './parts/part-specs.js';
-export { hasEnded, PartStates } from './parts/part-states.js';
+export { hasEnded, ChildStates } from './parts/part-states.js';
 export type { PartState } from './parts/part-states.js';
 export { isParent } from './parts/parts-entry.js';
-export { MAX_ITEMS, partGroupOf, partName, PARTS_LABEL } from './parts/records.js';
-export type { ArraySpec, PartPlace, PartsRecord } from './parts/records.js';
+export { MAX_ITEMS, childGroupOf, partName, PARTS_LABEL } from './parts/records.js';
+export type { ArraySpec, ChildPlace, ChildrenRecord } from './parts/records.js';
 export { asJson } from './parts/result-values.js';
 export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './parts/step-graph.js';
 export type { WorkerChoice } from './placement.js';

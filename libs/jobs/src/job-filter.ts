@@ -1,5 +1,5 @@
 import type { JobRecord } from './job.js';
-import { partGroupOf } from './parts/records.js';
+import { childGroupOf } from './parts/records.js';
 import type { JobFilter } from './state-machine-port.js';
 
 /** What a filter asks of a job. */
@@ -39,5 +39,5 @@ function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
 
 function matchesParent({ part }: FilteredJob, { parent, partGroup, worker = '' }: JobFilter): boolean {
   if (parent === undefined) return part === undefined || worker !== '';
-  return part?.parent === parent && (partGroup === undefined || partGroup === partGroupOf(part.index));
+  return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
 }

@@ -19,7 +19,7 @@ export const MAX_JOB_SLOT = 2 ** 50 - 1;
 /** Four digits of twenty bits. An entry submits at most half as many jobs (`maxJobsPerEntry`), and its schedules have the rest. */
 export const MAX_JOB_INDEX = 2 ** 20 - 1;
 
-export interface JobIdParts {
+export interface JobIdComponents {
   readonly groupId: number;
   /** Slot of the log entry that submitted the job. */
   readonly slot: number;
@@ -57,7 +57,7 @@ export function mintJobId(groupId: number, slot: number, index: number): JobId {
 }
 
 /** The parts of a job id, or undefined when the text is none. Only the canonical form is one: `mintJobId` gives it back. */
-export function parseJobId(text: string): JobIdParts | undefined {
+export function parseJobId(text: string): JobIdComponents | undefined {
   if (text.length !== JOB_ID_LENGTH || text.charCodeAt(0) !== PREFIX_CODE) return undefined;
   const groupId = digits(text, 1, 3);
   const high = digits(text, 3, 8);

@@ -1,4 +1,4 @@
-import { imageOf, recordsOf } from './image-replicas.spec-support.js';
+import { checkpointOf, recordsOf } from './image-replicas.spec-support.js';
 import type { SubmitJobs } from './commands.js';
 import type { JobId } from './job.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from './machine.spec-support.js';
@@ -35,7 +35,7 @@ describe('where a job comes from', () => {
     const restored = restoreJobsStateMachine(
       {},
       machine.appliedSlot,
-      recordsOf(imageOf(machine.records())),
+      recordsOf(checkpointOf(machine.records())),
       machine.stateHash(),
     );
     restored.checkInvariants();

@@ -1,4 +1,4 @@
-import { imageOf, recordsOf, viewOf } from './image-replicas.spec-support.js';
+import { checkpointOf, recordsOf, viewOf } from './image-replicas.spec-support.js';
 import type { JobId, JobSpec } from './job.js';
 import { anHttpTask, aSpec, aWorker, Driver } from './machine.spec-support.js';
 import type { JobFilter } from './state-machine-port.js';
@@ -29,7 +29,7 @@ function mixedSpec(at: number): JobSpec {
   });
 }
 
-function writeImage({ machine }: Driver): void {
+function writeCheckpoint({ machine }: Driver): void {
   machine.prepareChanges(Infinity);
   machine.takeChanges();
 }
@@ -39,12 +39,17 @@ function imaged(specOf: (at: number) => JobSpec): { driver: Driver; specs: JobSp
   driver.raiseLevel();
   const specs = Array.from({ length: JOBS }, (_, at) => specOf(at));
   const ids = driver.submit(...specs);
-  writeImage(driver);
+  writeCheckpoint(driver);
   return { driver, specs, ids };
 }
 
 function restored(machine: CheckedJobsStateMachine): CheckedJobsStateMachine {
-  return restoreJobsStateMachine({}, machine.appliedSlot, recordsOf(imageOf(machine.records())), machine.stateHash());
+  return restoreJobsStateMachine(
+    {},
+    machine.appliedSlot,
+    recordsOf(checkpointOf(machine.records())),
+    machine.stateHash(),
+  );
 }
 
 /** A packed spec is made anew for each reader. */
@@ -103,10 +108,10 @@ describe('the specs of jobs that wait', () => {
     driver.command({ type: 'cancelJob', jobId: cancelled, reason: '' });
     for (const jobId of others.slice(0, 28)) {
       const attempt = driver.assign(jobId, 'w1');
-      writeImage(driver);
+      writeCheckpoint(driver);
       driver.finish('w1', attempt);
     }
-    writeImage(driver);
+    writeCheckpoint(driver);
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));

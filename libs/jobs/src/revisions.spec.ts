@@ -62,7 +62,7 @@ it('a revision is above all that its queue or schedule had before, whatever was 
       newer.forEach(take);
       // A backup lacks what was set after it was made.
       for (const [name, most] of highest) highest.set(name, most + 100);
-      driver.machine.beginAnew(driver.machine.appliedSlot + 1_000);
+      driver.machine.beginNewGroup(driver.machine.appliedSlot + 1_000);
       restored.forEach(take);
       expect(repeated).toEqual([]);
     }),

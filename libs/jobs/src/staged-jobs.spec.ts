@@ -146,7 +146,7 @@ describe('a submission in slices', () => {
     stage(driver, SIX, 'unclaimed');
     const once = aSpec({ mode: 'atMostOnce', lostAfterMs: 60_000 });
     const ids = idsOf(driver.command(stage(driver, [...SIX.slice(0, 3), once])));
-    driver.machine.beginAnew(1_000, driver.nowMs);
+    driver.machine.beginNewGroup(1_000, driver.nowMs);
     expect(driver.machine.hold?.lostAfterMs).toBe(60_000);
     expect(driver.command({ type: 'release', decidedAtMs: driver.nowMs + 60_000 })).toMatchObject({ failedJobs: 1 });
     expect(ids.map((id) => driver.job(id).state)).toEqual(['ready', 'ready', 'ready', 'failed']);

@@ -1,7 +1,7 @@
 import type { AccessView } from './access/access-view.js';
 import type { AttemptRef, CommandEnvelope } from './commands.js';
 import type { PartInput } from './parts/part-input.js';
-import type { PartPlace } from './parts/records.js';
+import type { ChildPlace } from './parts/records.js';
 import type { CommandReply } from './replies.js';
 import type { StateChange, StateRecord } from './image.js';
 import type { JobEvent } from './events.js';
@@ -91,7 +91,7 @@ export interface JobsView {
   /** The attempt of this job that has not ended. */
   activeAttempt(jobId: JobId): ActiveAttempt | undefined;
   /** What its worker is told of a part that has not ended. */
-  partInput(part: PartPlace): PartInput;
+  partInput(part: ChildPlace): PartInput;
   /** A part that is a job, and has not ended. */
   livePart(parent: JobId, index: number): JobRecord | undefined;
   /** Workers that have active attempts of this queue, and how many. */
@@ -167,7 +167,7 @@ export interface ActiveAttempt extends AttemptRef {
   readonly terminated?: true;
   /** Of the schedule that submitted its job. */
   readonly firing?: Firing;
-  readonly part?: PartPlace;
+  readonly part?: ChildPlace;
   readonly gpus?: readonly number[];
 }
 
@@ -192,7 +192,7 @@ export interface JobFilter {
   readonly worker?: string;
   /** Parts of this job. Without it, and without `worker`, parts are left out. */
   readonly parent?: string;
-  /** With `parent`: only indexes of this `partGroupOf`. */
+  /** With `parent`: only indexes of this `childGroupOf`. */
   readonly partGroup?: number;
   /** Submitted at this time or later. */
   readonly sinceMs?: number;
@@ -213,7 +213,7 @@ export interface JobsStateMachine extends JobsView {
    * Begins another life of the group with this state, after the slot `base`: above all that an earlier one can have used. `restoredAtMs`: from a
    * backup; then it starts nothing before it is released.
    */
-  beginAnew(base: number, restoredAtMs?: number): void;
+  beginNewGroup(base: number, restoredAtMs?: number): void;
   /** Goes on from the later state of another machine, as a snapshot brings it; that machine is of no more use. */
   become(later: JobsStateMachine): void;
   /** A version, a colon and 16 hexadecimal digits over the whole active state; equal on replicas with equal `appliedSlot` (I11). */

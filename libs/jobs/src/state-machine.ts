@@ -5,7 +5,7 @@ import type { CommandEnvelope } from './commands.js';
 import { advanceParents } from './parts/advance-parents.js';
 import { partInput } from './parts/part-input.js';
 import type { PartInput } from './parts/part-input.js';
-import type { PartPlace } from './parts/records.js';
+import type { ChildPlace } from './parts/records.js';
 import { stepsOf } from './parts/step-graph.js';
 import type { CommandReply, StoredReply } from './replies.js';
 import { COMMAND_VERSION, isCommandType } from './commands.js';
@@ -169,10 +169,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return { slot, timeMs: state.timeMs, replies: [], events: [], retired: [] };
   }
 
-  beginAnew(base: number, restoredAtMs?: number): void {
+  beginNewGroup(base: number, restoredAtMs?: number): void {
     const { state } = this;
     assert(base > state.appliedSlot, 'a group begins anew above all that it used', () => `${base}`);
-    state.beginAnew(base);
+    state.beginNewGroup(base);
     if (restoredAtMs === undefined) return;
     let lostAfterMs = 0;
     const mayRun = (spec: JobSpec): void => {
@@ -254,7 +254,7 @@ class StateMachine implements CheckedJobsStateMachine {
     return job?.activeAttempt?.toActive(job);
   }
 
-  partInput(part: PartPlace): PartInput {
+  partInput(part: ChildPlace): PartInput {
     return partInput(this.state.parents, part);
   }
 

@@ -31,7 +31,7 @@ export { decodeStatus, encodeStatus, toRpcError } from './status-details.js';
 export { certificatesIn, refreshTlsFiles } from './tls-files.js';
 export type { OwnCertificate } from './tls-files.js';
 export { closed, messagesOf, tryWrite, writeWithBackpressure } from './streams.js';
-export { Turnstile } from './turnstile.js';
+export { ConcurrencyLimiter } from './concurrency-limiter.js';
 export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';
 export type { Followed } from './worker/followed-cluster.js';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeBallastIfRoom, releaseBallastIfFull } from './ballast.js';
+import { createBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 import { diskHealth } from './disk-health.js';
 import { openLogStore } from './lmdb-log-store.js';
 import { accept, identityOf, newDirectory, removeDirectories } from './storage.spec-support.js';
@@ -18,7 +18,7 @@ if (!mounted) process.stderr.write('skipped: no right to mount a small tmpfs, so
     try {
       const identityIfNew = (): ReturnType<typeof identityOf> => identityOf('c1');
       const onFatal = (): undefined => undefined;
-      expect(await makeBallastIfRoom(full)).toBe('held');
+      expect(await createBallastIfRoom(full)).toBe('held');
       const first = await openLogStore({ directory: full, identityIfNew, onFatal });
       for (let slot = 1; slot <= 50; slot++) await first.append([accept(slot, 'x'.repeat(4_000))]);
       await first.close();
@@ -30,9 +30,9 @@ if (!mounted) process.stderr.write('skipped: no right to mount a small tmpfs, so
       const second = await openLogStore({ directory: full, identityIfNew, onFatal });
       expect(second.recover().lastSlot).toBe(50);
       await second.append([{ kind: 'trimmed', throughSlot: 40 }]);
-      expect(await makeBallastIfRoom(full)).toBe('absent');
+      expect(await createBallastIfRoom(full)).toBe('absent');
       rmSync(filler);
-      expect(await makeBallastIfRoom(full)).toBe('held');
+      expect(await createBallastIfRoom(full)).toBe('held');
       expect(existsSync(join(full, 'ballast'))).toBe(true);
       await second.close();
     } finally {

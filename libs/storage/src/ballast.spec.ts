@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeBallastIfRoom, releaseBallastIfFull } from './ballast.js';
+import { createBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 import { diskHealth, levelOf, watermarksOf } from './disk-health.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';
 
@@ -48,9 +48,9 @@ test('the ballast takes real room, is made once, and made again when it is short
     () => writeFileSync(`${file}.new`, 'half'),
   ]) {
     spoil();
-    expect([await makeBallastIfRoom(directory, options), isWhole()]).toEqual(['held', true]);
+    expect([await createBallastIfRoom(directory, options), isWhole()]).toEqual(['held', true]);
     const { ino } = statSync(file);
-    expect(await makeBallastIfRoom(directory, options)).toBe('held');
+    expect(await createBallastIfRoom(directory, options)).toBe('held');
     expect(statSync(file).ino).toBe(ino);
     expect(await releaseBallastIfFull(directory, options)).toBe('held');
   }
@@ -62,7 +62,7 @@ if (!canReserve) process.stderr.write('skipped: fallocate does not work here, so
 
 (canReserve ? test : test.skip)('nothing is written to a ballast that can be reserved', async () => {
   const directory = newDirectory();
-  expect(await makeBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
+  expect(await createBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
   expect(readFileSync(join(directory, 'ballast')).equals(Buffer.alloc(MEBIBYTE))).toBe(true);
 });
 
@@ -78,7 +78,7 @@ test.each([
     writeFileSync(join(programs, 'fallocate'), `#!/bin/sh\nPATH='${path}'\n${script}\n`, { mode: 0o755 });
   process.env['PATH'] = programs;
   try {
-    expect(await makeBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
+    expect(await createBallastIfRoom(directory, { ballastBytes: MEBIBYTE })).toBe('held');
   } finally {
     process.env['PATH'] = path;
   }
@@ -90,6 +90,6 @@ test('no ballast where the disk would be low with it', async () => {
   const directory = newDirectory();
   const { freeBytes } = await diskHealth(directory);
   const options = { ballastBytes: 2 ** 40, lowBytes: freeBytes / 2 };
-  expect(await makeBallastIfRoom(directory, options)).toBe('absent');
+  expect(await createBallastIfRoom(directory, options)).toBe('absent');
   expect(readdirSync(directory)).toEqual([]);
 });

@@ -38,7 +38,7 @@ export async function releaseBallastIfFull(directory: string, options: BallastOp
  * Makes the ballast when it isn't there and the disk would not be low with it: when a directory is formatted, and again when there
  * is room. Call now and then; one call at a time. Rejects with what the file system says, and leaves nothing then.
  */
-export async function makeBallastIfRoom(directory: string, options: BallastOptions = {}): Promise<BallastState> {
+export async function createBallastIfRoom(directory: string, options: BallastOptions = {}): Promise<BallastState> {
   const file = join(directory, BALLAST_FILE);
   const { freeBytes, totalBytes } = await diskHealth(directory, options);
   const ballastBytes = Math.floor(options.ballastBytes ?? Math.min(64 * 2 ** 20, totalBytes * 0.03));

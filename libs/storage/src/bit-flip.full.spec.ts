@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { writeSubject } from './bit-flip.spec-support.js';
 import { chooseBits, countsOf, FLIPS, outcomesOf } from './bit-flip-runner.spec-support.js';
 import { buildChild } from './child-process.spec-support.js';
-import { writeImageSubject } from './image-flip.spec-support.js';
-import { imageBatchOf } from './image-model.spec-support.js';
-import { openImage } from './image.spec-support.js';
+import { writeCheckpointSubject } from './checkpoint-flip.spec-support.js';
+import { checkpointBatchOf } from './checkpoint-model.spec-support.js';
+import { openCheckpoint } from './checkpoint.spec-support.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';
 
 afterAll(removeDirectories);
@@ -34,7 +34,7 @@ test(
     const directory = newDirectory();
     const program = buildChild(directory);
     const subject = join(directory, 'subject');
-    await writeImageSubject(subject);
+    await writeCheckpointSubject(subject);
     const bits = chooseBits(statSync(join(subject, 'image', 'data.mdb')).size, FLIPS);
     const outcomes = await outcomesOf(program, 'flipImage', subject, bits);
     expect([...outcomes].filter(([, outcome]) => outcome.startsWith('wrong'))).toEqual([]);
@@ -49,13 +49,13 @@ test('an image that crashes who reads it does so once: at the next start it is p
   const directory = newDirectory();
   const program = buildChild(directory);
   const subject = join(directory, 'subject');
-  await writeImageSubject(subject);
+  await writeCheckpointSubject(subject);
   let crashes = 0;
   // Headers and pointers of pages. Which of them crash it depends on where LMDB put what.
   for (const bit of [2_621_742, 2_654_969, 1_114_589, 2_654_757, 1_638_543, 2_883_848, 33_971, 321]) {
     const outcome = (await outcomesOf(program, 'flipImage', subject, [bit])).get(bit);
     if (outcome?.startsWith('refused crash') !== true) continue;
-    const image = await openImage(`${subject}.flipped`);
+    const image = await openCheckpoint(`${subject}.flipped`);
     // What lies behind a damaged pointer differs from process to process: this one may have read it well.
     if (image.state !== undefined) {
       await image.close();
@@ -63,9 +63,9 @@ test('an image that crashes who reads it does so once: at the next start it is p
     }
     crashes += 1;
     expect(image.absence).toBe('damaged');
-    await image.write(imageBatchOf(1, 1));
+    await image.write(checkpointBatchOf(1, 1));
     await image.close();
-    const again = await openImage(`${subject}.flipped`);
+    const again = await openCheckpoint(`${subject}.flipped`);
     expect(again.state?.slot).toBe(1);
     await again.close();
   }

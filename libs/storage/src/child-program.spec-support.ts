@@ -7,11 +7,11 @@ import { openLogStore } from './lmdb-log-store.js';
 import { accept, identityOf } from './storage.spec-support.js';
 import { batchOf } from './crash-model.spec-support.js';
 import { flipAndCheck } from './bit-flip.spec-support.js';
-import { flipImageAndCheck } from './image-flip.spec-support.js';
-import { imageBatchOf } from './image-model.spec-support.js';
-import { inChunks, openImage, OWNER, recordsOf } from './image.spec-support.js';
-import { openImageStore } from './lmdb-image-store.js';
-import type { ImageRecord } from './image-store.js';
+import { flipImageAndCheck } from './checkpoint-flip.spec-support.js';
+import { checkpointBatchOf } from './checkpoint-model.spec-support.js';
+import { inChunks, openCheckpoint, OWNER, recordsOf } from './checkpoint.spec-support.js';
+import { openCheckpointStore } from './lmdb-checkpoint-store.js';
+import type { CheckpointRecord } from './checkpoint-store.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -43,30 +43,30 @@ async function trimForever(directory: string): Promise<void> {
 }
 
 /** Writes batch after batch, a few at a time, until it's killed. */
-async function writeImage(directory: string, seed: number, from: number): Promise<void> {
-  const image = await openImage(directory);
+async function writeCheckpoint(directory: string, seed: number, from: number): Promise<void> {
+  const image = await openCheckpoint(directory);
   for (let number = from; ; number += 3) {
     const calls = [0, 1, 2].map((offset) =>
-      image.write(imageBatchOf(seed, number + offset)).then(() => say(`acknowledged ${String(number + offset)}`)),
+      image.write(checkpointBatchOf(seed, number + offset)).then(() => say(`acknowledged ${String(number + offset)}`)),
     );
     await Promise.all(calls);
   }
 }
 
-async function writeImageOnce(directory: string): Promise<void> {
-  const image = await openImageStore({ directory, owner: OWNER });
+async function writeCheckpointOnce(directory: string): Promise<void> {
+  const image = await openCheckpointStore({ directory, owner: OWNER });
   say('opened');
   await heardLine();
-  await image.write(imageBatchOf(1, 1));
+  await image.write(checkpointBatchOf(1, 1));
   say('acknowledged');
 }
 
 /** Replaces the image time after time, and says when some of it is on the disk, and when all is. */
 async function replaceImage(directory: string): Promise<void> {
-  const image = await openImage(directory);
+  const image = await openCheckpoint(directory);
   for (let round = 1; ; round++) {
     const records = recordsOf(7_000 + round, `round ${String(round)}`);
-    const source = async function* (): AsyncGenerator<readonly ImageRecord[]> {
+    const source = async function* (): AsyncGenerator<readonly CheckpointRecord[]> {
       yield* inChunks(records.slice(0, 5_000));
       say(`amid ${String(round)}`);
       yield* inChunks(records.slice(5_000));
@@ -111,8 +111,8 @@ function hold(directory: string, flockProgram: string): void {
 
 async function main([mode = '', directory = '', first = '', second = '']: readonly string[]): Promise<void> {
   if (mode === 'appendForever') await appendForever(directory, Number(first), Number(second));
-  else if (mode === 'writeImage') await writeImage(directory, Number(first), Number(second));
-  else if (mode === 'writeImageOnce') await writeImageOnce(directory);
+  else if (mode === 'writeCheckpoint') await writeCheckpoint(directory, Number(first), Number(second));
+  else if (mode === 'writeCheckpointOnce') await writeCheckpointOnce(directory);
   else if (mode === 'replaceImage') await replaceImage(directory);
   else if (mode === 'flipImage') await flipImageAndCheck(directory, first.split(',').map(Number), say);
   else if (mode === 'trimForever') await trimForever(directory);

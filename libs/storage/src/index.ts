@@ -1,4 +1,4 @@
-export { makeBallastIfRoom, releaseBallastIfFull } from './ballast.js';
+export { createBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 export type { BallastOptions, BallastState } from './ballast.js';
 export { lockDirectory, lockToRead } from './directory-lock.js';
 export type { DirectoryLock, LockDirectoryOptions } from './directory-lock.js';
@@ -19,26 +19,30 @@ export type {
 } from './history-store.js';
 export { killOwnProcess } from './group-commit.js';
 export type {
-  ImageAbsence,
-  ImageBatch,
-  ImageChange,
-  ImageReading,
-  ImageRecord,
-  ImageState,
-  ImageStore,
-  ImageStoreStats,
+  CheckpointAbsence,
+  CheckpointBatch,
+  CheckpointChange,
+  CheckpointReading,
+  CheckpointRecord,
+  CheckpointState,
+  CheckpointStore,
+  CheckpointStoreStats,
   ReadingOptions,
-} from './image-store.js';
+} from './checkpoint-store.js';
 export { IncomingSnapshot } from './incoming-snapshot.js';
 export { openHistoryStore } from './lmdb-history-store.js';
-export { openImageStore } from './lmdb-image-store.js';
-export type { OpenImageStoreOptions } from './lmdb-image-store.js';
+export { openCheckpointStore } from './lmdb-checkpoint-store.js';
+export type { OpenCheckpointStoreOptions } from './lmdb-checkpoint-store.js';
 export { openLogStore } from './lmdb-log-store.js';
 export type { OpenLogStoreOptions } from './lmdb-log-store.js';
 export type { LogIdentity, LogStore, LogStoreStats, RecoveredLog } from './log-store.js';
 export { MemoryHistoryStore } from './memory-history-store.js';
-export { MemoryImageStore, newMemoryImageDisk, openMemoryImageStore } from './memory-image-store.js';
-export type { MemoryImageDisk, MemoryImageStoreOptions } from './memory-image-store.js';
+export {
+  MemoryCheckpointStore,
+  newMemoryCheckpointDisk,
+  openMemoryCheckpointStore,
+} from './memory-checkpoint-store.js';
+export type { MemoryCheckpointDisk, MemoryCheckpointStoreOptions } from './memory-checkpoint-store.js';
 export { damageSlot, MemoryLogStore, newMemoryDisk, openMemoryLogStore } from './memory-log-store.js';
 export type { MemoryDisk, MemoryLogStoreOptions } from './memory-log-store.js';
 export { deleteFinishedRecords, readFinishedRecords } from './released/finished-records.js';

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ImageStore } from './image-store.js';
-import { batchAt, contentOf, openImage, recordsOf } from './image.spec-support.js';
+import type { CheckpointStore } from './checkpoint-store.js';
+import { batchAt, contentOf, openCheckpoint, recordsOf } from './checkpoint.spec-support.js';
 import type { IncomingSnapshot } from './incoming-snapshot.js';
 import { SnapshotDirectory } from './snapshot-directory.js';
 import type { SnapshotDirectoryOptions } from './snapshot-directory.js';
@@ -23,7 +23,7 @@ afterEach(async () => {
 
 interface Node {
   readonly directory: string;
-  readonly image: ImageStore;
+  readonly image: CheckpointStore;
   readonly snapshots: SnapshotDirectory;
   reopen(more?: Partial<SnapshotDirectoryOptions>): Promise<SnapshotDirectory>;
 }
@@ -31,7 +31,7 @@ interface Node {
 /** A node with an image of `slot`, or with none. */
 async function nodeAt(slot: number, records = 200): Promise<Node> {
   const directory = newDirectory();
-  const image = await openImage(directory);
+  const image = await openCheckpoint(directory);
   opened.push(image);
   if (slot > 0) await image.write(batchAt(slot, recordsOf(records, 'first')));
   const options = { directory, image, clusterId: 'cluster', groupId: 1, chunkBytes: 1_000, wallMs: () => nowMs };

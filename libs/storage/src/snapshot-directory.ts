@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Slot } from '@synod/consensus';
-import type { ImageStore } from './image-store.js';
+import type { CheckpointStore } from './checkpoint-store.js';
 import { IncomingSnapshot } from './incoming-snapshot.js';
 import { isSoundOffer } from './snapshot-format.js';
 import type { SnapshotInfo, SnapshotOffer } from './snapshot-format.js';
@@ -14,7 +14,7 @@ export interface SnapshotDirectoryOptions {
   readonly directory: string;
   readonly clusterId: string;
   readonly groupId: number;
-  readonly image: ImageStore;
+  readonly image: CheckpointStore;
   /**
    * How old a snapshot may be to be handed out again. Longer saves work when several peers lag; but the log has to go back to its
    * slot, or who gets it needs another. Default 5 minutes.

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import type { Slot } from '@synod/consensus';
 import { checksum, readUint64, seal, unseal, writeUint64 } from './bytes.js';
-import type { ImageRecord } from './image-store.js';
+import type { CheckpointRecord } from './checkpoint-store.js';
 
 /** What a snapshot is of. Equal for every replica that makes one at the same slot. */
 export interface SnapshotState {
@@ -141,7 +141,7 @@ export class ChunkBuilder {
   constructor(private readonly chunkBytes: number) {}
 
   /** The chunk that is full with this record, if it is. */
-  add({ key, bytes }: ImageRecord): Buffer | undefined {
+  add({ key, bytes }: CheckpointRecord): Buffer | undefined {
     const keyBytes = Buffer.from(key);
     const head = Buffer.alloc(6 + keyBytes.length);
     head.writeUInt16BE(keyBytes.length, 0);
@@ -163,8 +163,8 @@ export class ChunkBuilder {
 }
 
 /** The records of a chunk, whose bytes are views into it; undefined when it doesn't come out even. */
-export function decodeChunk(chunk: Buffer): ImageRecord[] | undefined {
-  const records: ImageRecord[] = [];
+export function decodeChunk(chunk: Buffer): CheckpointRecord[] | undefined {
+  const records: CheckpointRecord[] = [];
   let offset = 0;
   while (offset < chunk.length) {
     if (offset + 2 > chunk.length) return undefined;

@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { checksum } from './bytes.js';
 import { readAt } from './durable-file.js';
-import type { ImageRecord, ImageState } from './image-store.js';
+import type { CheckpointRecord, CheckpointState } from './checkpoint-store.js';
 import {
   decodeChunk,
   decodeFrameHead,
@@ -74,7 +74,7 @@ export class SnapshotReader {
   }
 
   /** What the image is of once these records are in it. */
-  get state(): ImageState {
+  get state(): CheckpointState {
     const { slot, stateHash, records } = this.info;
     return { slot, stateHash, records };
   }
@@ -88,7 +88,7 @@ export class SnapshotReader {
   }
 
   /** All records, a chunk at a time. Rejects with `snapshotDamaged`. */
-  async *records(): AsyncGenerator<readonly ImageRecord[]> {
+  async *records(): AsyncGenerator<readonly CheckpointRecord[]> {
     for (const frame of this.frames) {
       const records = decodeChunk(await this.#data(frame));
       if (records === undefined) throw snapshotDamaged(this.path, `chunk ${String(frame.index)}`);

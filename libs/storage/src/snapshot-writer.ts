@@ -2,7 +2,7 @@ import { open, rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { renameDurably, writeAll } from './durable-file.js';
-import type { ImageReading, ImageStore } from './image-store.js';
+import type { CheckpointReading, CheckpointStore } from './checkpoint-store.js';
 import {
   ChunkBuilder,
   DEFAULT_CHUNK_BYTES,
@@ -40,7 +40,7 @@ const LONGEST_TURN_MS = 5;
  * Undefined when there is no image. Rejects with `imageDamaged`, `readingTooLong` or `snapshotFailed`; then `path` is as before.
  */
 export async function writeSnapshot(
-  image: ImageStore,
+  image: CheckpointStore,
   path: string,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo | undefined> {
@@ -69,7 +69,7 @@ export async function writeSnapshot(
 
 async function writeFile(
   file: FileHandle,
-  reading: ImageReading,
+  reading: CheckpointReading,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo> {
   const { clusterId, groupId } = options;

@@ -1,8 +1,8 @@
 import { copyFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ImageStore } from './image-store.js';
-import { batchAt, contentOf, openImage, recordsOf } from './image.spec-support.js';
-import { newMemoryImageDisk, openMemoryImageStore } from './memory-image-store.js';
+import type { CheckpointStore } from './checkpoint-store.js';
+import { batchAt, contentOf, openCheckpoint, recordsOf } from './checkpoint.spec-support.js';
+import { newMemoryCheckpointDisk, openMemoryCheckpointStore } from './memory-checkpoint-store.js';
 import { SnapshotReader } from './snapshot-reader.js';
 import { writeSnapshot } from './snapshot-writer.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';
@@ -22,8 +22,8 @@ afterEach(async () => {
   removeDirectories();
 });
 
-async function imageOf(count: number): Promise<ImageStore> {
-  const image = await openImage(directory);
+async function checkpointOf(count: number): Promise<CheckpointStore> {
+  const image = await openCheckpoint(directory);
   opened.push(image);
   await image.write(batchAt(10, recordsOf(count, 'ten')));
   return image;
@@ -36,7 +36,7 @@ async function read(from = path): Promise<SnapshotReader> {
 }
 
 test('a snapshot holds what the image held, in chunks of about the size asked for', async () => {
-  const info = await writeSnapshot(await imageOf(1_000), path, OPTIONS);
+  const info = await writeSnapshot(await checkpointOf(1_000), path, OPTIONS);
   const reader = await read();
   expect(reader.info).toEqual(info);
   expect(info).toMatchObject({ clusterId: 'cluster', groupId: 1, slot: 10, stateHash: 'hash-10', records: 1_000 });
@@ -49,12 +49,14 @@ test('a snapshot holds what the image held, in chunks of about the size asked fo
   expect(Math.max(...sizes)).toBeLessThan(4_200);
   expect(sizes.reduce((total, size) => total + size)).toBe(info?.bytes);
   await reader.verify();
-  expect([...(await contentOf(reader.records()))]).toEqual([...(await contentOf((opened[0] as ImageStore).records()))]);
+  expect([...(await contentOf(reader.records()))]).toEqual([
+    ...(await contentOf((opened[0] as CheckpointStore).records())),
+  ]);
 });
 
 test('two images of one state make the same bytes, whatever their adapter; another hash or chunk size makes others', async () => {
-  const first = await writeSnapshot(await imageOf(300), path, OPTIONS);
-  const memory = openMemoryImageStore({ disk: newMemoryImageDisk() });
+  const first = await writeSnapshot(await checkpointOf(300), path, OPTIONS);
+  const memory = openMemoryCheckpointStore({ disk: newMemoryCheckpointDisk() });
   await memory.write(batchAt(10, recordsOf(300, 'ten').reverse()));
   const second = await writeSnapshot(memory, `${path}2`, OPTIONS);
   expect(second).toEqual(first);
@@ -67,7 +69,7 @@ test('two images of one state make the same bytes, whatever their adapter; anoth
 });
 
 test('an image without records has a snapshot without chunks; no image has none', async () => {
-  const image = await openImage(directory);
+  const image = await openCheckpoint(directory);
   opened.push(image);
   expect(await writeSnapshot(image, path, OPTIONS)).toBeUndefined();
   expect(existsSync(path)).toBe(false);
@@ -79,7 +81,7 @@ test('an image without records has a snapshot without chunks; no image has none'
 });
 
 test('a snapshot is of one slot, though batches become durable while it is written', async () => {
-  const image = await imageOf(5_000);
+  const image = await checkpointOf(5_000);
   const before = await contentOf(image.records());
   let slot = 10;
   let isDone = false;
@@ -93,11 +95,11 @@ test('a snapshot is of one slot, though batches become durable while it is writt
 });
 
 test('one that takes too long is given up, leaves nothing, and does not touch the one before', async () => {
-  const image = await imageOf(3_000);
+  const image = await checkpointOf(3_000);
   await writeSnapshot(image, path, OPTIONS);
   const kept = readFileSync(path);
   let nowMs = 0;
-  const slow = openMemoryImageStore({ disk: newMemoryImageDisk(), monotonicMs: () => (nowMs += 100_000) });
+  const slow = openMemoryCheckpointStore({ disk: newMemoryCheckpointDisk(), monotonicMs: () => (nowMs += 100_000) });
   await slow.write(batchAt(11, recordsOf(3_000, 'eleven')));
   for (const [source, options] of [
     [image, { ...OPTIONS, maxDurationMs: 1 }],
@@ -110,8 +112,8 @@ test('one that takes too long is given up, leaves nothing, and does not touch th
 });
 
 test('a damaged image makes no snapshot', async () => {
-  const disk = newMemoryImageDisk();
-  const image = openMemoryImageStore({ disk });
+  const disk = newMemoryCheckpointDisk();
+  const image = openMemoryCheckpointStore({ disk });
   await image.write(batchAt(1, recordsOf(10, 'x')));
   disk.damagedKeys.add('j/000004');
   await expect(writeSnapshot(image, path, OPTIONS)).rejects.toMatchObject({ code: 'imageDamaged' });
@@ -119,7 +121,7 @@ test('a damaged image makes no snapshot', async () => {
 });
 
 test('where the file system refuses, its code is told', async () => {
-  const image = await imageOf(10);
+  const image = await checkpointOf(10);
   const there = join(directory, 'nowhere', 'snapshot');
   const refused = { facts: { code: 'snapshotFailed', path: there, reason: 'ENOENT' } };
   await expect(writeSnapshot(image, there, OPTIONS)).rejects.toMatchObject(refused);
@@ -147,7 +149,7 @@ async function whereItShows(file: string): Promise<string> {
 }
 
 test('every flipped bit in a snapshot shows, when it is opened or when it is read', async () => {
-  await writeSnapshot(await imageOf(60), path, { ...OPTIONS, chunkBytes: 500 });
+  await writeSnapshot(await checkpointOf(60), path, { ...OPTIONS, chunkBytes: 500 });
   const right = readFileSync(path);
   const counts = new Map<string, number>();
   const step = Number(process.env['SYNOD_SNAPSHOT_FLIP_STEP'] ?? 13);
@@ -162,7 +164,7 @@ test('every flipped bit in a snapshot shows, when it is opened or when it is rea
 });
 
 test('a snapshot that is cut short anywhere is refused', async () => {
-  await writeSnapshot(await imageOf(60), path, { ...OPTIONS, chunkBytes: 500 });
+  await writeSnapshot(await checkpointOf(60), path, { ...OPTIONS, chunkBytes: 500 });
   for (let length = statSync(path).size - 1; length >= 0; length -= 17) {
     copyFileSync(path, `${path}.cut`);
     truncateSync(`${path}.cut`, length);

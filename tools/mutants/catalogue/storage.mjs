@@ -16,7 +16,7 @@ const QUIET_GROUP = [
   testsNamed('apps/coordinator', 'a job submitted anywhere reaches a worker anywhere', 'group.spec'),
 ];
 const IN_STORAGE = [
-  tests('libs/storage', 'group-commit.spec', 'lmdb-log-store.spec', 'recovery.spec', '(?<!image-)damage.spec'),
+  tests('libs/storage', 'group-commit.spec', 'lmdb-log-store.spec', 'recovery.spec', '(?<!checkpoint-)damage.spec'),
 ];
 const IN_HEALTH = [tests('apps/coordinator', 'replica/')];
 

@@ -1,4 +1,4 @@
-import { MAX_JOIN_WORD_USES, PROCESS_ROLES } from '@synod/base';
+import { MAX_JOIN_TOKEN_USES, PROCESS_ROLES } from '@synod/base';
 import type { CertificateGrant, Invitation, MemberRemoval } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
@@ -7,7 +7,7 @@ import type { CliSession } from '../session.js';
 
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: 7 * 24 * 3_600_000 });
 const roles = option.choice({ summary: '', choices: PROCESS_ROLES });
-const count = option.integer({ summary: '', unit: 'certificates', min: 1, max: MAX_JOIN_WORD_USES });
+const count = option.integer({ summary: '', unit: 'certificates', min: 1, max: MAX_JOIN_TOKEN_USES });
 /** The others may have to catch up first. */
 const REMOVAL_DEADLINE_MS = 30_000;
 

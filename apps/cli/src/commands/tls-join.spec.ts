@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { formatJoinWord, type CertificateOrder, type ProcessRole } from '@synod/base';
+import { formatJoinToken, type CertificateOrder, type ProcessRole } from '@synod/base';
 import { runCli } from '../bootstrap.js';
 import { FakeIo } from '../fake-io.spec-support.js';
 
@@ -50,7 +50,7 @@ describe('synod tls join', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const fingerprint = createHash('sha256').update(new X509Certificate(right.cert).raw).digest('hex');
-    return formatJoinWord({ role: 'registry', uses: 2, address, fingerprint, secret: 's'.repeat(43), invitation: '' });
+    return formatJoinToken({ role: 'registry', uses: 2, address, fingerprint, secret: 's'.repeat(43), invitation: '' });
   }
 
   const tlsJoin = (word: string, ...flags: string[]): Promise<number> => {

@@ -1,4 +1,4 @@
-import { parseJoinWord, type JoinWord } from '@synod/base';
+import { parseJoinToken, type JoinToken } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { readAll, type CliIo } from '../io.js';
 
@@ -8,9 +8,9 @@ export const WORD_HELP =
   'of `synod cluster invite --role`; - reads it from standard input, where no other user sees it';
 
 /** The word of a command line. It is a secret: no message repeats it. */
-export async function givenWord(text: string, io: CliIo): Promise<JoinWord> {
+export async function givenWord(text: string, io: CliIo): Promise<JoinToken> {
   const given = text === '-' ? await readAll(io.stdin, MAX_WORD_BYTES).then(String, () => '') : text;
-  const word = parseJoinWord(given);
+  const word = parseJoinToken(given);
   if (word !== undefined) return word;
   throw new UsageError(
     { code: 'invalidValue', option: 'word' },

@@ -2,7 +2,7 @@ import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { request, type RequestOptions } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { identityIn, JOIN_PATHS, type CertificateDelivery, type CertificateOrder, type JoinWord } from '@synod/base';
+import { identityIn, JOIN_PATHS, type CertificateDelivery, type CertificateOrder, type JoinToken } from '@synod/base';
 import { CliError, EXIT } from '../failure.js';
 import { readAll } from '../io.js';
 
@@ -11,7 +11,7 @@ const MAX_ANSWER_BYTES = 1_048_576;
 
 /** Makes a key, and has the coordinator of the word sign a certificate for it. Only a coordinator of the word's authority is told the secret. */
 export async function orderCertificate(
-  word: JoinWord,
+  word: JoinToken,
   { name, hosts }: Pick<CertificateOrder, 'name' | 'hosts'>,
 ): Promise<CertificateDelivery & { readonly key: string }> {
   const ca = await authorityOf(word);
@@ -30,7 +30,7 @@ export async function orderCertificate(
 }
 
 /** Nothing is trusted yet, and nothing is told: the answer counts by its fingerprint. */
-async function authorityOf({ address, fingerprint }: JoinWord): Promise<string> {
+async function authorityOf({ address, fingerprint }: JoinToken): Promise<string> {
   const { body } = await ask(address, { path: JOIN_PATHS.authority, rejectUnauthorized: false });
   const shown = certificateIn(body);
   if (shown !== undefined && createHash('sha256').update(shown.raw).digest('hex') === fingerprint)

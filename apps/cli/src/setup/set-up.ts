@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, MEMBER_ID, type JoinWord } from '@synod/base';
+import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, MEMBER_ID, type JoinToken } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { stringify } from 'yaml';
 import { CliError } from '../failure.js';
@@ -63,7 +63,7 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
 }
 
 /** The service that the word is for, in the cluster that gave it. */
-export async function setUpJoining(word: JoinWord, flags: SetupFlags): Promise<SetupOutcome> {
+export async function setUpJoining(word: JoinToken, flags: SetupFlags): Promise<SetupOutcome> {
   const { role, invitation } = word;
   const { replaces, consul } = flags;
   if (role === 'client') throw unfit('word', 'this word is for a client, which is no service: use synod tls join');

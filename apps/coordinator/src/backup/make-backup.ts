@@ -35,7 +35,7 @@ export async function* makeBackup(modules: BackupModules, passphrase: string): A
   await modules.imageReaches(slot);
   const snapshot = await modules.snapshots.latest({ aboveSlot: slot - 1 });
   if (snapshot === undefined)
-    throw unavailable('NO_IMAGE', 'This coordinator has no image of its state yet: try again in a moment.');
+    throw unavailable('NO_CHECKPOINT', 'This coordinator has no image of its state yet: try again in a moment.');
   try {
     const encoder = await BackupEncoder.create(passphrase);
     const encode = (part: BackupPart) => encoder.part(passphrase === '' ? plainPart(part) : part);

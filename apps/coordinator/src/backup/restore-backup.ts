@@ -4,7 +4,7 @@ import { UsageError } from '@synod/config';
 import { encodeStateRecord } from '@synod/contracts';
 import type { JobsStateMachine } from '@synod/jobs';
 import { decodeSnapshotChunk } from '@synod/storage';
-import type { ImageRecord } from '@synod/storage';
+import type { CheckpointRecord } from '@synod/storage';
 import type { Durable } from '../wiring/durable.js';
 import { restoreState } from '../state/restore-state.js';
 import type { RestoreModules } from '../state/restore-state.js';
@@ -69,7 +69,7 @@ export class BackupReader {
   ): Promise<JobsStateMachine> {
     const { header, parts } = this;
     const finished = new FinishedJobs(history);
-    async function* records(): AsyncGenerator<readonly ImageRecord[]> {
+    async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
       for await (const part of parts) {
         if (part.kind === 'state') yield decodeSnapshotChunk(Buffer.from(part.data)) ?? [];
         else if (part.kind === 'history') await finished.add(part);
@@ -104,18 +104,18 @@ export async function beginWith(
   restoredAtMs?: number,
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
-  machine.beginAnew(slot, restoredAtMs);
-  await writeImage(image, machine);
+  machine.beginNewGroup(slot, restoredAtMs);
+  await writeCheckpoint(image, machine);
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }
 
 /** The whole state. Its changes so far are in it, and are taken: the image writer goes on from here. */
-async function writeImage(image: Durable['image'], machine: JobsStateMachine): Promise<void> {
+async function writeCheckpoint(image: Durable['image'], machine: JobsStateMachine): Promise<void> {
   machine.takeChanges();
-  const records: ImageRecord[] = [];
+  const records: CheckpointRecord[] = [];
   for (const record of machine.records()) records.push(encodeStateRecord(record));
-  async function* inBatches(): AsyncGenerator<readonly ImageRecord[]> {
+  async function* inBatches(): AsyncGenerator<readonly CheckpointRecord[]> {
     for (let from = 0; from < records.length; from += RECORDS_PER_WRITE)
       yield records.slice(from, from + RECORDS_PER_WRITE);
   }

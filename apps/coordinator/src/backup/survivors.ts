@@ -5,7 +5,7 @@ import type { Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { survivingEntries } from '@synod/consensus';
 import type { Slot } from '@synod/consensus';
-import { lockToRead, openImageStore, openLogStore, StorageError } from '@synod/storage';
+import { lockToRead, openCheckpointStore, openLogStore, StorageError } from '@synod/storage';
 import type { LogIdentity, LogStore, RecoveredLog } from '@synod/storage';
 import { replay } from '../replica/replay.js';
 import type { ReplicatedState } from '../state/replicated-state.js';
@@ -64,7 +64,7 @@ async function openCopy(
       throw new Error('it has no identity');
     };
     const log = await openLogStore({ directory: logOf(copy), identityIfNew });
-    const image = await openImageStore({ directory: copy, owner: ownerOf(log.identity) });
+    const image = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
     const imageSlot = image.state?.slot ?? 0;
     await image.close();
     return { log, imageSlot };

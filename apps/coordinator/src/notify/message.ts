@@ -1,12 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Trouble } from '@synod/jobs';
+import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
 
 /** What a receiver is told. A webhook gets it as it is, in JSON. */
 export interface Message {
   /** The same when it is sent again. */
   readonly id: string;
   readonly incidentKey: string;
-  readonly type: Trouble | 'test';
+  readonly type: Alert | 'test';
   readonly status: OutboxMessage['phase'];
   readonly notification: string;
   readonly title: string;

@@ -1,7 +1,7 @@
 import { summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
-import type { JobRecord, JobState, PartStates } from '@synod/jobs';
+import type { JobRecord, JobState, ChildStates } from '@synod/jobs';
 import { fitting } from '../services/list-jobs.js';
 import type { JobsPage } from '../services/list-jobs.js';
 import { JOB_STATES, PartReader } from './part-reader.js';
@@ -33,7 +33,7 @@ export async function listParts(modules: PartModules, parent: JobRecord, query: 
   return { jobs: found.slice(0, count), nextPageToken: String(found[count]?.part?.index ?? next ?? '') };
 }
 
-function* indexesIn(states: PartStates, wanted: readonly JobState[], first: number): Generator<number> {
+function* indexesIn(states: ChildStates, wanted: readonly JobState[], first: number): Generator<number> {
   for (const { from, length, state } of states.runs()) {
     if (wanted.length > 0 && !JOB_STATES[state].some((it) => wanted.includes(it))) continue;
     for (let index = Math.max(from, first); index < from + length; index += 1) yield index;

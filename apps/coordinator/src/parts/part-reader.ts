@@ -3,13 +3,13 @@ import {
   graphOf,
   hasEnded,
   indexSpec,
-  partGroupOf,
+  childGroupOf,
   partName,
-  PartStates,
+  ChildStates,
   stepsOf,
   stepSpec,
 } from '@synod/jobs';
-import type { JobId, JobRecord, JobState, JobsView, PartsRecord, PartState } from '@synod/jobs';
+import type { JobId, JobRecord, JobState, JobsView, ChildrenRecord, PartState } from '@synod/jobs';
 import { listJobs } from '../services/list-jobs.js';
 import type { ListJobsModules } from '../services/list-jobs.js';
 
@@ -50,16 +50,16 @@ export function findingParts(modules: PartModules): FindJob {
 
 /** The parts of one parent as jobs. One that never became a job, or left no record, is shown as its parent knows it, with its name for an id. */
 export class PartReader {
-  readonly states: PartStates;
-  private readonly notes: ReadonlyMap<number, PartsRecord['notes'][number]>;
+  readonly states: ChildStates;
+  private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
   private group: { readonly number: number; readonly ended: readonly JobRecord[] } | undefined;
 
   constructor(
     private readonly modules: PartModules,
     private readonly parent: JobRecord,
-    { size, states, notes }: PartsRecord,
+    { size, states, notes }: ChildrenRecord,
   ) {
-    this.states = new PartStates(size, states);
+    this.states = new ChildStates(size, states);
     this.notes = new Map(notes.map((note) => [note.index, note]));
   }
 
@@ -78,7 +78,7 @@ export class PartReader {
     const jobId = this.notes.get(index)?.jobId;
     if (jobId) return this.modules.findJob(jobId);
     if (state === 'waiting' || this.parent.spec.task.kind === 'workflow') return undefined;
-    const number = partGroupOf(index);
+    const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
     const newest = this.group.ended.find(({ part }) => part?.index === index);
     // One that says otherwise than its parent is from before a retry.

@@ -20,7 +20,7 @@ const FILES = {
   'image/data.mdb': 'image.mdb.gz',
   'history/data.mdb': 'history.mdb.gz',
 };
-const NO_IMAGE = { state: undefined, absence: 'new' } as never;
+const NO_CHECKPOINT = { state: undefined, absence: 'new' } as never;
 
 describe('a data directory of version 0.1', () => {
   let directory: string;
@@ -73,7 +73,7 @@ describe('a data directory of version 0.1', () => {
     const again = await recovered(durable.image);
     await close();
     await open();
-    const fromLog = await recovered(NO_IMAGE);
+    const fromLog = await recovered(NO_CHECKPOINT);
     expect(fromImage.appliedSlot).toBeGreaterThan(50);
     expect([fromImage.stateHash(), again.stateHash()]).toEqual([fromLog.stateHash(), fromLog.stateHash()]);
   });

@@ -1,13 +1,13 @@
-import { decodeStateRecord, encodeStateRecord, isReleasedImageRecord } from '@synod/contracts';
-import { ReleasedImage } from '@synod/jobs';
+import { decodeStateRecord, encodeStateRecord, isReleasedCheckpointRecord } from '@synod/contracts';
+import { ReleasedCheckpoint } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
-import type { ImageRecord, ImageStore } from '@synod/storage';
+import type { CheckpointRecord, CheckpointStore } from '@synod/storage';
 import { restoreState } from '../state/restore-state.js';
 import type { RestoreModules } from '../state/restore-state.js';
 
 /** Whether the first release wrote this image. All of its records are of one format. */
-export async function isReleasedImage(image: Pick<ImageStore, 'records'>): Promise<boolean> {
-  for await (const chunk of image.records()) return chunk.some(isReleasedImageRecord);
+export async function isReleasedCheckpoint(image: Pick<CheckpointStore, 'records'>): Promise<boolean> {
+  for await (const chunk of image.records()) return chunk.some(isReleasedCheckpointRecord);
   return false;
 }
 
@@ -15,8 +15,8 @@ export async function isReleasedImage(image: Pick<ImageStore, 'records'>): Promi
  * The state of an image that the first release wrote. The image is written anew before anything else happens, beside the old one, which stays until
  * that is durable. Its state hash is of another kind and can't be compared; what the store's checksums say has held.
  */
-export async function takeOverImage(
-  image: Pick<ImageStore, 'records' | 'replace'>,
+export async function takeOverCheckpoint(
+  image: Pick<CheckpointStore, 'records' | 'replace'>,
   slot: number,
   modules: RestoreModules,
 ): Promise<JobsStateMachine> {
@@ -30,8 +30,8 @@ export async function takeOverImage(
   return machine;
 }
 
-async function* converted(chunks: AsyncIterable<readonly ImageRecord[]>) {
-  const released = new ReleasedImage();
+async function* converted(chunks: AsyncIterable<readonly CheckpointRecord[]>) {
+  const released = new ReleasedCheckpoint();
   for await (const chunk of chunks) yield chunk.flatMap((record) => released.add(decodeStateRecord(record)));
   yield released.finish();
 }

@@ -3,7 +3,7 @@ import type { CancelTimer, Logger, Timers } from '@synod/base';
 import type { NodeId, Slot } from '@synod/consensus';
 import { unsignedFromWire } from '@synod/contracts';
 import type { JobsStateMachine } from '@synod/jobs';
-import type { ImageRecord, ImageState, SnapshotOffer } from '@synod/storage';
+import type { CheckpointRecord, CheckpointState, SnapshotOffer } from '@synod/storage';
 import type { WireFetchSnapshotResponse } from '@synod/wire';
 import type { SnapshotProgress } from '../services/member-status.js';
 import { isDamage } from '../state/load-state.js';
@@ -31,13 +31,13 @@ export interface SnapshotFetcherModules {
   /** The state that these records make; rejects when they are damaged or not those of the hash. */
   readonly restore: (
     of: { readonly slot: Slot; readonly stateHash: string },
-    records: AsyncIterable<readonly ImageRecord[]>,
+    records: AsyncIterable<readonly CheckpointRecord[]>,
   ) => Promise<JobsStateMachine>;
   /** Puts the restored state in place of the present one, and its records in place of the image. */
   readonly install: (
     machine: JobsStateMachine,
-    image: ImageState,
-    records: () => AsyncIterable<readonly ImageRecord[]>,
+    image: CheckpointState,
+    records: () => AsyncIterable<readonly CheckpointRecord[]>,
     from: NodeId,
   ) => Promise<void>;
   /** There is room for a snapshot on the disk. */

@@ -1,5 +1,5 @@
 import type { Slot } from '@synod/consensus';
-import type { ImageRecord, SnapshotOffer } from '@synod/storage';
+import type { CheckpointRecord, SnapshotOffer } from '@synod/storage';
 
 // What fetching and serving need of `SnapshotDirectory`; a memory takes its place in tests and in the simulator.
 
@@ -45,7 +45,7 @@ export interface IncomingSnapshot {
 /** A snapshot that is here and whole. */
 export interface CompleteSnapshot {
   /** All records, in order of keys; may be read more than once. */
-  records(): AsyncIterable<readonly ImageRecord[]>;
+  records(): AsyncIterable<readonly CheckpointRecord[]>;
   close(): Promise<void>;
 }
 

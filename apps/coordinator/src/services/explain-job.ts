@@ -2,8 +2,8 @@ import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts'
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { Handlers } from '@synod/rpc';
-import { explainJob, hindranceOfTurn, searchWorkers } from '@synod/scheduling';
-import type { Hindrance } from '@synod/scheduling';
+import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
+import type { PendingReason } from '@synod/scheduling';
 import { LOST_AFTER_DEFAULT_MS, type services, WORDS } from '@synod/wire';
 import { findJobFor } from '../access/caller.js';
 import type { HeardWorkers } from '../agents/heard-workers.js';
@@ -36,8 +36,12 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
     const job = await findJobFor(call, findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     if (job.part !== undefined && job.state === 'waiting' && isPartName(job.jobId)) {
-      const hindrance = hindranceOfTurn(view, job.part);
-      return { state: jobStates.toWire.waiting, summary: hindrance.message, hindrances: [hindranceToWire(hindrance)] };
+      const hindrance = pendingReasonOfTurn(view, job.part);
+      return {
+        state: jobStates.toWire.waiting,
+        summary: hindrance.message,
+        hindrances: [pendingReasonToWire(hindrance)],
+      };
     }
     const heard = await heardWorkers.ask();
     const explained = explainJob(view, job.jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
@@ -47,7 +51,7 @@ export function explainJobHandler(modules: ExplainModules): Handlers<(typeof ser
         state: jobStates.toWire[state],
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
         summary,
-        hindrances: hindrances.map(hindranceToWire),
+        hindrances: hindrances.map(pendingReasonToWire),
         ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
         ...choiceToWire(job),
       };
@@ -67,6 +71,6 @@ function choiceToWire({ attempts }: JobRecord) {
   return choice && { choice: { ...choice, policy: WORDS.PlacementPolicy[choice.policy] } };
 }
 
-function hindranceToWire({ code, message, remedy, untilMs }: Hindrance) {
+function pendingReasonToWire({ code, message, remedy, untilMs }: PendingReason) {
   return { code, message, remedy, ...(untilMs === undefined ? {} : { untilMs }) };
 }

@@ -1,9 +1,9 @@
-import { formatJoinWord } from '@synod/base';
+import { formatJoinToken } from '@synod/base';
 import { failedPrecondition, unavailable } from '@synod/rpc';
 import { joining } from '../options.js';
 import { inviteWithCertificate } from './invite.js';
 
-const WORD = formatJoinWord({
+const WORD = formatJoinToken({
   role: 'coordinator',
   uses: 1,
   address: '[::1]:7601',

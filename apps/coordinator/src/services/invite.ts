@@ -1,4 +1,4 @@
-import { isIdentityName, MAX_JOIN_WORD_USES, parseJoinWord, PROCESS_ROLES } from '@synod/base';
+import { isIdentityName, MAX_JOIN_TOKEN_USES, parseJoinToken, PROCESS_ROLES } from '@synod/base';
 import type { Clock } from '@synod/base';
 import { failedPrecondition, invalidArgument, isUnanswered, RpcError } from '@synod/rpc';
 import type { WireInviteMemberRequest } from '@synod/wire';
@@ -53,8 +53,8 @@ function grantOf(request: WireInviteMemberRequest, nowMs: number): Grant {
   if (role === undefined) throw invalidArgument([{ field: 'role', description: `one of ${PROCESS_ROLES.join(', ')}` }]);
   if (name !== '' && !isIdentityName({ role, name }))
     throw invalidArgument([{ field: 'name', description: 'up to 128 letters, digits, dots, dashes and underscores' }]);
-  if (uses > MAX_JOIN_WORD_USES)
-    throw invalidArgument([{ field: 'uses', description: `${MAX_JOIN_WORD_USES} at most` }]);
+  if (uses > MAX_JOIN_TOKEN_USES)
+    throw invalidArgument([{ field: 'uses', description: `${MAX_JOIN_TOKEN_USES} at most` }]);
   return { role, name, uses: uses || 1, expiresAtMs: endOfWord(request, nowMs) };
 }
 
@@ -64,7 +64,7 @@ async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
     try {
       const invitation = await ask(other);
       // An earlier version takes no notice of the role.
-      if (parseJoinWord(invitation.token) !== undefined) return invitation;
+      if (parseJoinToken(invitation.token) !== undefined) return invitation;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       if (error.reason === NO_KEY || error.reason === 'NOT_LEADER' || error.status === 'UNIMPLEMENTED') continue;

@@ -1,5 +1,5 @@
 import { readStepsAhead, SubmissionReader } from '@synod/contracts';
-import type { SpecDefaults, WireSubmissionPart } from '@synod/contracts';
+import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
 import { loadWire, messageFields, messageIn, STEPS_MAX } from '@synod/wire';
 import type { WireJobSpec, WireStep } from '@synod/wire';
@@ -52,7 +52,7 @@ export async function readEncodedSubmission(
 
 /** A submission that came decoded, checked in slices. Rejects with `invalidRequest`. */
 export async function readSubmission(
-  submission: WireSubmissionPart,
+  submission: WireSubmissionChunk,
   defaults: SpecDefaults,
   pacer: Pacer,
 ): Promise<SubmitJobs> {

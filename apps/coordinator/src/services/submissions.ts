@@ -3,7 +3,7 @@ import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import { SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
-import { Turnstile } from '@synod/rpc';
+import { ConcurrencyLimiter } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../access/caller.js';
 import { overloaded } from '../commands/command-gateway.js';
@@ -33,7 +33,7 @@ const STAGING_LIMIT_MS = 30_000;
 
 /** Brings submissions into the log: small ones as one command, large ones in slices between which others get their turn (ADR 0023). */
 export class Submissions {
-  private readonly turns = new Turnstile(MAX_STAGING);
+  private readonly turns = new ConcurrencyLimiter(MAX_STAGING);
 
   constructor(private readonly modules: SubmissionsModules) {}
 

@@ -5,8 +5,8 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { JOIN_PATHS, parseJoinWord } from '@synod/base';
-import type { JoinWord } from '@synod/base';
+import { JOIN_PATHS, parseJoinToken } from '@synod/base';
+import type { JoinToken } from '@synod/base';
 import { createLogger } from '@synod/observability';
 import { Signer } from './signer.js';
 import { signingPlan } from './signing-options.js';
@@ -44,9 +44,9 @@ describe('a coordinator with the key of the authority', () => {
     ({ address } = await invite());
   }
 
-  async function invite(grant: Partial<Grant> = {}): Promise<JoinWord> {
+  async function invite(grant: Partial<Grant> = {}): Promise<JoinToken> {
     const text = await signer.invite({ role: 'agent', name: '', uses: 1, expiresAtMs: 1_000, ...grant }, '');
-    return parseJoinWord(text) as JoinWord;
+    return parseJoinToken(text) as JoinToken;
   }
 
   async function post(body: string, path: string = JOIN_PATHS.certificate, headers = {}) {
@@ -57,7 +57,7 @@ describe('a coordinator with the key of the authority', () => {
     return { status: response.statusCode, ...((await json(response)) as { cert: string; reason?: string }) };
   }
 
-  const order = ({ secret }: JoinWord, fields: object = {}) =>
+  const order = ({ secret }: JoinToken, fields: object = {}) =>
     post(JSON.stringify({ secret, name: 'w1', hosts: [], publicKey: keys.publicKey.export(PEM), ...fields }));
 
   beforeEach(async () => {

@@ -1,4 +1,4 @@
-import { CERTIFICATE_LIFETIME_MS, formatAddress, formatJoinWord } from '@synod/base';
+import { CERTIFICATE_LIFETIME_MS, formatAddress, formatJoinToken } from '@synod/base';
 import type { CertificateDelivery, CertificateOrder, Clock, Logger } from '@synod/base';
 import { failedPrecondition, parseAddress } from '@synod/rpc';
 import { readAuthority } from './authority-files.js';
@@ -52,7 +52,7 @@ export class Signer {
     const secret = await this.book.add(grant, fingerprint);
     logger.info({ grant }, 'a join word was given');
     const address = formatAddress({ host: parseAddress(this.modules.address).host, port: this.port });
-    return formatJoinWord({ ...grant, address, fingerprint, secret, invitation });
+    return formatJoinToken({ ...grant, address, fingerprint, secret, invitation });
   }
 
   /** The port gets a certificate of the authority that signs: while that is replaced, the coordinator's own is still of the old one. */

@@ -1,5 +1,5 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
-import { partGroupOf } from '@synod/jobs';
+import { childGroupOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // By what finished jobs are looked for. A term is the hash of a field and its value, so some share one: who searches looks at what is found. Few
@@ -26,7 +26,7 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     };
     add('state', state);
     add('queue', spec.queue);
-    if (part !== undefined) add('partGroup', `${part.parent} ${partGroupOf(part.index)}`);
+    if (part !== undefined) add('partGroup', `${part.parent} ${childGroupOf(part.index)}`);
     if (firing !== undefined) add('schedule', firing.scheduleId);
     for (const { workerId } of attempts) add('worker', workerId);
     for (const label in spec.labels) add('label', labelText(label, spec.labels[label]));

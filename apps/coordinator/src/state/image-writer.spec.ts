@@ -1,13 +1,13 @@
 import type { StateChange } from '@synod/jobs';
-import type { ImageBatch } from '@synod/storage';
+import type { CheckpointBatch } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { advance, quiet, settled } from '../testing/basics.spec-support.js';
-import { ImageWriter } from './image-writer.js';
+import { CheckpointWriter } from './image-writer.js';
 
 /** A state of numbered records, and a store whose writes end when told. */
 class Harness {
   readonly clock = new VirtualClock();
-  readonly written: ImageBatch[] = [];
+  readonly written: CheckpointBatch[] = [];
   readonly flushed: number[] = [];
   readonly failures: unknown[] = [];
   readonly changed = new Map<string, number>();
@@ -17,10 +17,10 @@ class Harness {
   held: { resolve: () => void; reject: (error: Error) => void }[] = [];
   holds = false;
   mayWrite = true;
-  readonly writer: ImageWriter;
+  readonly writer: CheckpointWriter;
 
   constructor() {
-    this.writer = new ImageWriter(
+    this.writer = new CheckpointWriter(
       { maxChanges: 5, maxDelayMs: 1_000, encodeSlice: 2, hashSlice: 10 },
       {
         source: () => ({
@@ -69,7 +69,7 @@ class Harness {
   }
 }
 
-const keysOf = (batch: ImageBatch | undefined) => batch?.changes.map(({ key }) => key);
+const keysOf = (batch: CheckpointBatch | undefined) => batch?.changes.map(({ key }) => key);
 
 describe('image writer', () => {
   it('a batch is of one applied slot, with its hash and all that changed until then', async () => {

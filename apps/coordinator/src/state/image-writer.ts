@@ -1,10 +1,10 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import type { StateChange } from '@synod/jobs';
-import type { ImageChange, ImageStore } from '@synod/storage';
+import type { CheckpointChange, CheckpointStore } from '@synod/storage';
 import type { Pacer } from '../pacing.js';
 
-export interface ImageWriterOptions {
+export interface CheckpointWriterOptions {
   /**
    * Rows to write that make a batch at once: the changed ones, and those that share a record with them. More write less:
    * most jobs that have ended by then are never written.
@@ -18,7 +18,7 @@ export interface ImageWriterOptions {
   readonly hashSlice: number;
 }
 
-export const DEFAULT_IMAGE_WRITER_OPTIONS: ImageWriterOptions = {
+export const DEFAULT_CHECKPOINT_WRITER_OPTIONS: CheckpointWriterOptions = {
   maxChanges: 10_000,
   maxDelayMs: 10_000,
   encodeSlice: 10,
@@ -26,7 +26,7 @@ export const DEFAULT_IMAGE_WRITER_OPTIONS: ImageWriterOptions = {
 };
 
 /** The part of the state machine that an image is made of. */
-export interface ImageSource {
+export interface CheckpointSource {
   readonly appliedSlot: Slot;
   /** Records that changed since changes were last taken. */
   readonly changedCount: number;
@@ -36,10 +36,10 @@ export interface ImageSource {
   stateHash(): string;
 }
 
-export interface ImageWriterModules {
-  readonly source: () => ImageSource;
-  readonly store: Pick<ImageStore, 'write'>;
-  readonly encode: (change: StateChange) => ImageChange;
+export interface CheckpointWriterModules {
+  readonly source: () => CheckpointSource;
+  readonly store: Pick<CheckpointStore, 'write'>;
+  readonly encode: (change: StateChange) => CheckpointChange;
   /**
    * Resolves when what an image of this slot builds on is on the disk: the records of jobs that left the state, and the log's own
    * word that its slots through this one are chosen, without which a restart takes the image for a snapshot that the log doesn't
@@ -60,7 +60,7 @@ export interface ImageWriterModules {
 }
 
 /** How the writer does, for metrics. */
-export interface ImageWriterStats {
+export interface CheckpointWriterStats {
   readonly batches: number;
   readonly records: number;
   readonly lastBatchRecords: number;
@@ -76,7 +76,7 @@ type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
  * The write-behind image: what changed in the state goes to the disk in batches, each of one applied slot. One batch is under way
  * at a time; meanwhile changes gather, and what changes twice is written once, so a slow disk costs lag and no memory.
  */
-export class ImageWriter {
+export class CheckpointWriter {
   private phase: Phase = 'idle';
   private due = false;
   private scheduled = false;
@@ -88,11 +88,11 @@ export class ImageWriter {
   private longestCutMs = 0;
 
   constructor(
-    private readonly options: ImageWriterOptions,
-    private readonly modules: ImageWriterModules,
+    private readonly options: CheckpointWriterOptions,
+    private readonly modules: CheckpointWriterModules,
   ) {}
 
-  get stats(): ImageWriterStats {
+  get stats(): CheckpointWriterStats {
     const { batches, records, lastBatchRecords, longestCutMs } = this;
     return { batches, records, lastBatchRecords, longestCutMs };
   }
@@ -218,9 +218,9 @@ export class ImageWriter {
     }
   }
 
-  private async encodeAll(taken: readonly StateChange[], pacer: Pacer): Promise<ImageChange[]> {
+  private async encodeAll(taken: readonly StateChange[], pacer: Pacer): Promise<CheckpointChange[]> {
     const { encodeSlice } = this.options;
-    const changes: ImageChange[] = [];
+    const changes: CheckpointChange[] = [];
     for (let from = 0; from < taken.length; from += encodeSlice) {
       if (from > 0) await pacer.rest();
       for (const change of taken.slice(from, from + encodeSlice)) changes.push(this.modules.encode(change));

@@ -1,9 +1,9 @@
 import type { Logger } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import type { JobsStateMachine } from '@synod/jobs';
-import type { ImageStore, LogStore, RecoveredLog } from '@synod/storage';
+import type { CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { replay } from '../replica/replay.js';
-import { isReleasedImage, takeOverImage } from '../released/image.js';
+import { isReleasedCheckpoint, takeOverCheckpoint } from '../released/image.js';
 import { restoreState } from './restore-state.js';
 import type { ReplicatedState } from './replicated-state.js';
 import type { RestoreModules } from './restore-state.js';
@@ -20,7 +20,7 @@ export interface LoadedState {
  * snapshot of another member takes its place.
  */
 export async function loadState(
-  image: Pick<ImageStore, 'state' | 'absence' | 'records' | 'discard' | 'replace'>,
+  image: Pick<CheckpointStore, 'state' | 'absence' | 'records' | 'discard' | 'replace'>,
   modules: RestoreModules & { readonly logger: Logger },
 ): Promise<LoadedState> {
   const { logger, clock } = modules;
@@ -36,9 +36,9 @@ export async function loadState(
   }
   const startedMs = clock.monotonicMs();
   try {
-    const isReleased = await isReleasedImage(image);
+    const isReleased = await isReleasedCheckpoint(image);
     const machine = isReleased
-      ? await takeOverImage(image, state.slot, modules)
+      ? await takeOverCheckpoint(image, state.slot, modules)
       : await restoreState(state, image.records(), modules);
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
     logger.info({ slot: state.slot, records: state.records, tookMs }, 'image of the state loaded');

@@ -1,8 +1,8 @@
 import type { Clock } from '@synod/base';
 import type { JobsRestore, JobsStateMachine, StateRecord } from '@synod/jobs';
-import type { ImageRecord } from '@synod/storage';
+import type { CheckpointRecord } from '@synod/storage';
 
-export interface RestoreModules<Record = ImageRecord> {
+export interface RestoreModules<Record = CheckpointRecord> {
   readonly clock: Clock;
   readonly begin: (slot: number) => JobsRestore;
   readonly decode: (record: Record) => StateRecord;

@@ -7,11 +7,17 @@ import type { AppliedEntry, Command, CommandReply, JobRecord } from '@synod/jobs
 import {
   MemoryHistoryStore,
   newMemoryDisk,
-  newMemoryImageDisk,
-  openMemoryImageStore,
+  newMemoryCheckpointDisk,
+  openMemoryCheckpointStore,
   openMemoryLogStore,
 } from '@synod/storage';
-import type { DiskLevel, MemoryDisk, MemoryImageDisk, MemoryImageStore, MemoryLogStore } from '@synod/storage';
+import type {
+  DiskLevel,
+  MemoryDisk,
+  MemoryCheckpointDisk,
+  MemoryCheckpointStore,
+  MemoryLogStore,
+} from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { services } from '@synod/wire';
 import type {
@@ -44,7 +50,7 @@ const LATENCY_MS = 1;
 /** What of a node survives a crash. */
 interface NodeDisk {
   readonly log: MemoryDisk;
-  readonly image: MemoryImageDisk;
+  readonly image: MemoryCheckpointDisk;
   readonly snapshots: MemorySnapshotDisk;
   readonly history: MemoryHistoryStore;
 }
@@ -55,7 +61,7 @@ export class TestNode {
   readonly replication: Replication;
   readonly agents: Agents;
   readonly catchUp: CatchUp;
-  readonly image: MemoryImageStore;
+  readonly image: MemoryCheckpointStore;
   readonly snapshots: MemorySnapshots;
   readonly history: History;
   readonly events = new EventLog();
@@ -71,7 +77,7 @@ export class TestNode {
     const { clock } = group;
     const time = { clock, timers: clock, logger: quiet };
     const roster = new Roster(id, membersOf(log.identity));
-    this.image = openMemoryImageStore({ disk: disk.image, flush: () => group.imageFlush() });
+    this.image = openMemoryCheckpointStore({ disk: disk.image, flush: () => group.imageFlush() });
     this.snapshots = new MemorySnapshots(disk.snapshots, this.image, log.identity.clusterId);
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
     this.history = new History(disk.history, { ...time, groupId: 0, limits });
@@ -150,11 +156,11 @@ export class TestNode {
   }
 
   async start(): Promise<void> {
-    const { state, imageWriter } = this.replication;
+    const { state, checkpointWriter } = this.replication;
     const { log, image } = this;
     const restoring = restoreModules(this.group.clock, this.group.featureLevel);
     const written = async (): Promise<void> => {
-      await imageWriter.written();
+      await checkpointWriter.written();
     };
     this.catchUp.gap.begin();
     const recovered = await recoverState({ ...restoring, log, image, state, written, logger: quiet });
@@ -173,7 +179,7 @@ export class TestNode {
     link.stop();
     this.catchUp.fetcher.stop();
     this.catchUp.gap.stop();
-    void this.replication.imageWriter.pause();
+    void this.replication.checkpointWriter.pause();
     host.stop();
   }
 
@@ -209,7 +215,7 @@ export class TestNode {
 function newDisk(): NodeDisk {
   return {
     log: newMemoryDisk(),
-    image: newMemoryImageDisk(),
+    image: newMemoryCheckpointDisk(),
     snapshots: { outgoing: undefined, incoming: undefined },
     history: new MemoryHistoryStore(),
   };

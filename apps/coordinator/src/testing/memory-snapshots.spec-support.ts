@@ -1,4 +1,4 @@
-import type { ImageRecord, ImageStore, SnapshotOffer } from '@synod/storage';
+import type { CheckpointRecord, CheckpointStore, SnapshotOffer } from '@synod/storage';
 import { StorageError } from '@synod/storage';
 import type {
   CompleteSnapshot,
@@ -21,10 +21,10 @@ export interface MemorySnapshotDisk {
   incoming: Part | undefined;
 }
 
-const pack = (records: readonly ImageRecord[]): Uint8Array =>
+const pack = (records: readonly CheckpointRecord[]): Uint8Array =>
   Buffer.from(JSON.stringify(records.map(({ key, bytes }) => [key, Buffer.from(bytes).toString('base64')])));
 
-const unpack = (chunk: Uint8Array): ImageRecord[] =>
+const unpack = (chunk: Uint8Array): CheckpointRecord[] =>
   (JSON.parse(Buffer.from(chunk).toString()) as [string, string][]).map(([key, text]) => ({
     key,
     bytes: Buffer.from(text, 'base64'),
@@ -39,7 +39,7 @@ export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
 
   constructor(
     private readonly disk: MemorySnapshotDisk,
-    private readonly image: ImageStore,
+    private readonly image: CheckpointStore,
     private readonly clusterId: string,
   ) {}
 
@@ -48,7 +48,7 @@ export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
     if (kept === undefined || kept.offer.slot <= wanted.aboveSlot || kept.offer.snapshotId !== wanted.resumeId) {
       const reading = this.image.openReading();
       if (reading === undefined || reading.state.slot <= wanted.aboveSlot) return undefined;
-      const records: ImageRecord[] = [];
+      const records: CheckpointRecord[] = [];
       for await (const chunk of reading.records()) records.push(...chunk);
       reading.close();
       const chunks: Uint8Array[] = [];

@@ -63,7 +63,7 @@ export function backupSource(modules: BackupSourceModules): (passphrase: string)
       await replication.reads.pass(READ_PATIENCE_MS);
       return replication.state.view.appliedSlot;
     },
-    imageReaches: () => replication.imageWriter.flush(),
+    imageReaches: () => replication.checkpointWriter.flush(),
     history: catchUp.serveHistory,
   };
   return (passphrase) => makeBackup(source, passphrase);

@@ -3,7 +3,7 @@ import type { NodeId } from '@synod/consensus';
 import { decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore } from '@synod/jobs';
 import type { JobId, JobRecord, JobsStateMachine } from '@synod/jobs';
-import type { ImageRecord, ImageState } from '@synod/storage';
+import type { CheckpointRecord, CheckpointState } from '@synod/storage';
 import type { WireFetchHistoryResponseInput } from '@synod/wire';
 import { SnapshotFetcher } from '../replica/snapshot-fetcher.js';
 import { SnapshotServer } from '../replica/snapshot-server.js';
@@ -23,7 +23,7 @@ export interface CatchUpModules {
   readonly durable: Pick<Durable, 'log' | 'image' | 'history' | 'roster'> & {
     readonly snapshots: SnapshotSource & SnapshotInbox;
   };
-  readonly replication: Pick<Replication, 'host' | 'state' | 'imageWriter'>;
+  readonly replication: Pick<Replication, 'host' | 'state' | 'checkpointWriter'>;
   readonly transport: Pick<Transport, 'fetchSnapshot' | 'fetchHistory'>;
   readonly featureLevel: number;
   readonly diskHasRoom: () => boolean;
@@ -119,7 +119,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
 function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
   return {
     latest: async (wanted) => {
-      await replication.imageWriter.flush();
+      await replication.checkpointWriter.flush();
       return snapshots.latest(wanted);
     },
     forgetOutgoing: (snapshotId) => snapshots.forgetOutgoing(snapshotId),
@@ -128,19 +128,19 @@ function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules)
 
 interface Installation {
   readonly machine: JobsStateMachine;
-  readonly image: ImageState;
-  readonly records: () => AsyncIterable<readonly ImageRecord[]>;
+  readonly image: CheckpointState;
+  readonly records: () => AsyncIterable<readonly CheckpointRecord[]>;
   readonly from: NodeId;
 }
 
 /** Until the new state is in its place the old one answers reads; nothing is applied meanwhile. */
 async function install(modules: CatchUpModules, gap: HistoryGap, given: Installation): Promise<void> {
-  const { state, imageWriter } = modules.replication;
+  const { state, checkpointWriter } = modules.replication;
   const { image } = modules.durable;
-  await imageWriter.pause();
+  await checkpointWriter.pause();
   await gap.open(given.image.slot, given.from);
   await image.replace(given.image, given.records());
   state.replace(given.machine);
-  imageWriter.resume();
+  checkpointWriter.resume();
   gap.begin();
 }

@@ -4,7 +4,7 @@ import type { NodeStore } from '@synod/discovery';
 import { createMetrics } from '@synod/observability';
 import { callUnary } from '@synod/rpc';
 import type { RpcSecurity, RpcServer } from '@synod/rpc';
-import { diskHealth, makeBallastIfRoom } from '@synod/storage';
+import { diskHealth, createBallastIfRoom } from '@synod/storage';
 import { EventLog } from '../events/event-log.js';
 import { MemberOrigins } from '../http/member-origins.js';
 import type { HttpServer } from '../http/server.js';
@@ -141,7 +141,7 @@ export class Coordinator {
       state: replication.state,
       ...restoreModules(clock, featureLevel),
       written: async () => {
-        await Promise.all([history.written(), replication.imageWriter.written()]);
+        await Promise.all([history.written(), replication.checkpointWriter.written()]);
       },
     });
     await this.signer?.start();
@@ -210,7 +210,7 @@ export class Coordinator {
       disk.stop();
       // What it still proposes is refused by now.
       await this.closeAll([...stores.map((store) => store.close()), outside.stop(), this.parts.access.stop()]);
-      await this.closeAll([replication.imageWriter.stop()]);
+      await this.closeAll([replication.checkpointWriter.stop()]);
       await this.closeAll([snapshots.close()]);
       await this.closeAll([image.close(), history.stop(), ...(logArchive ? [logArchive.stop()] : []), log.close()]);
     }
@@ -262,7 +262,7 @@ function buildParts(modules: CoordinatorModules & Pick<ServerModules, 'signer' |
   const { nodeId } = log.identity;
   const transport = buildTransport(roster, modules.address, { ...time, security });
   const metrics = createMetrics();
-  const disk = new DiskWatch(directory, { timers, logger, diskHealth, makeBallast: makeBallastIfRoom });
+  const disk = new DiskWatch(directory, { timers, logger, diskHealth, makeBallast: createBallastIfRoom });
   const replication = buildReplication({
     ...time,
     log,

@@ -7,12 +7,12 @@ import type { JobsStateMachine } from '@synod/jobs';
 import {
   isFormatted,
   openHistoryStore,
-  openImageStore,
+  openCheckpointStore,
   openLogStore,
   releaseBallastIfFull,
   SnapshotDirectory,
 } from '@synod/storage';
-import type { ImageStore, LogIdentity, LogStore } from '@synod/storage';
+import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
 import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
 import { LogArchive } from '../logs/log-archive.js';
 import type { LogArchiveLimits } from '../logs/log-archive.js';
@@ -43,7 +43,7 @@ export interface DurableOptions {
 export interface Durable {
   readonly log: LogStore;
   /** The write-behind image of the state. */
-  readonly image: ImageStore;
+  readonly image: CheckpointStore;
   /** Snapshots of the image for other members, and one of another member while it comes. */
   readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
   readonly history: History;
@@ -98,7 +98,7 @@ export async function openDurable(
     opened.push(log);
     checkIdentity(log.identity, options);
     const { clusterId, groupId } = log.identity;
-    const image = await openImageStore({ directory: options.directory, owner: ownerOf(log.identity) });
+    const image = await openCheckpointStore({ directory: options.directory, owner: ownerOf(log.identity) });
     opened.push(image);
     const snapshots = await SnapshotDirectory.open({
       directory: options.directory,

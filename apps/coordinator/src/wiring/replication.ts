@@ -4,7 +4,7 @@ import type { Message, NodeId, Slot } from '@synod/consensus';
 import { decodeCommand, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
 import { createJobsStateMachine, neededFeatureLevel } from '@synod/jobs';
 import type { Command, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
-import type { DiskLevel, ImageStore, LogStore, RecoveredLog } from '@synod/storage';
+import type { DiskLevel, CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { CommandGateway } from '../commands/command-gateway.js';
 import { DEFAULT_GATEWAY_LIMITS } from '../commands/gateway-options.js';
 import type { ProposeOptions } from '../commands/gateway-options.js';
@@ -29,13 +29,13 @@ import { StateComparison } from '../replica/state-comparison.js';
 import type { StateAt } from '../replica/state-comparison.js';
 import { DEFAULT_TRIM_OPTIONS } from '../replica/trim-policy.js';
 import type { TrimOptions } from '../replica/trim-policy.js';
-import { DEFAULT_IMAGE_WRITER_OPTIONS, ImageWriter } from '../state/image-writer.js';
+import { DEFAULT_CHECKPOINT_WRITER_OPTIONS, CheckpointWriter } from '../state/image-writer.js';
 import { ReplicatedState, repliesTo } from '../state/replicated-state.js';
 import { GROUP_ID } from './durable.js';
 
 export interface ReplicationModules {
   readonly log: LogStore;
-  readonly image: ImageStore;
+  readonly image: CheckpointStore;
   readonly roster: Roster;
   /** The highest feature level that this member supports. */
   readonly featureLevel: number;
@@ -66,7 +66,7 @@ export interface Replication {
   readonly reads: ReadGate;
   readonly gateway: CommandGateway;
   readonly pacing: Pacing;
-  readonly imageWriter: ImageWriter;
+  readonly checkpointWriter: CheckpointWriter;
   readonly comparison: StateComparison;
   readonly featureLevels: FeatureLevels;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
@@ -132,7 +132,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
       gateway.settled(sequence, reply);
     behind.comparison.applied(applied.slot, () => state.stateHash());
-    behind.imageWriter.applied();
+    behind.checkpointWriter.applied();
     // Who is in the log that a start replays does not wait here.
     if (host.leadership !== undefined) behind.pacing.applied(envelopes);
   });
@@ -237,7 +237,9 @@ function buildHost(
 function buildBehind(
   modules: ReplicationModules,
   parts: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
-): Pick<Replication, 'pacing' | 'imageWriter' | 'comparison' | 'featureLevels'> & { readonly trimmer: LogTrimmer } {
+): Pick<Replication, 'pacing' | 'checkpointWriter' | 'comparison' | 'featureLevels'> & {
+  readonly trimmer: LogTrimmer;
+} {
   const { clock, timers, logger, image, roster } = modules;
   const { state, host, link } = parts;
   const { nodeId } = modules.log.identity;
@@ -252,7 +254,7 @@ function buildBehind(
     },
   });
   const pacing = new Pacing({ clock, timers });
-  const imageWriter = new ImageWriter(DEFAULT_IMAGE_WRITER_OPTIONS, {
+  const checkpointWriter = new CheckpointWriter(DEFAULT_CHECKPOINT_WRITER_OPTIONS, {
     clock,
     timers,
     logger,
@@ -281,10 +283,10 @@ function buildBehind(
     leading: () => host.serving,
     prepareHash: () => {
       if (state.machine.changedCount > MAX_HASHED_AT_ONCE)
-        state.machine.prepareChanges(DEFAULT_IMAGE_WRITER_OPTIONS.hashSlice);
+        state.machine.prepareChanges(DEFAULT_CHECKPOINT_WRITER_OPTIONS.hashSlice);
     },
     askLeader: (hashes) => link.compareStates(nodeId, hashes),
-    differs: (own, agreed) => void stopDiffering(modules, { host, imageWriter }, own, agreed),
+    differs: (own, agreed) => void stopDiffering(modules, { host, checkpointWriter }, own, agreed),
   });
   const featureLevels = new FeatureLevels({
     clock,
@@ -295,14 +297,14 @@ function buildBehind(
     peers: () => host.status()?.peers ?? [],
     propose: (command) => parts.propose(command, { sheddable: false, once: true }),
   });
-  return { pacing, imageWriter, comparison, featureLevels, trimmer };
+  return { pacing, checkpointWriter, comparison, featureLevels, trimmer };
 }
 
 /** An image is in no hurry, and all members write theirs at the same moment, maybe on one host. But one that has fallen behind must catch up. */
 function imagePacer(pacing: Pacing, state: ReplicatedState): Pacer {
   let isBehind = false;
   return pacing.begin(() => {
-    isBehind ||= state.machine.changedCount > 3 * DEFAULT_IMAGE_WRITER_OPTIONS.maxChanges;
+    isBehind ||= state.machine.changedCount > 3 * DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxChanges;
     return isBehind ? 1 : 1 / 8;
   });
 }
@@ -318,14 +320,14 @@ async function noteChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise
 /** A majority has another state: this one is wrong, and its image with it (I11). Started again it makes a new one. */
 async function stopDiffering(
   { image, logger, die }: ReplicationModules,
-  { host, imageWriter }: Pick<Replication, 'host' | 'imageWriter'>,
+  { host, checkpointWriter }: Pick<Replication, 'host' | 'checkpointWriter'>,
   own: StateAt,
   agreed: StateAt,
 ): Promise<void> {
   host.stop();
   logger.error({ own, agreed }, 'this member has another state than the majority at the same slot: it stops');
   try {
-    await imageWriter.pause();
+    await checkpointWriter.pause();
     await image.discard();
   } finally {
     die(`state ${own.hash} instead of ${agreed.hash} at slot ${String(own.slot)}`, 'stateDiffers');

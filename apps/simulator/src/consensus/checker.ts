@@ -12,7 +12,7 @@ import type {
 } from '@synod/consensus';
 import { Digest } from '../digest.js';
 import { GoverningSets } from './governing-sets.js';
-import type { LogImage } from './log-image.js';
+import type { LogCheckpoint } from './log-image.js';
 import { Violation } from './violation.js';
 
 /** The one value of a ballot at some slot (I3). */
@@ -105,7 +105,7 @@ export class Checker {
   }
 
   /** A node starts from its disk: what it replays must be chosen, and so must be all that its image holds. */
-  onStart(node: NodeId, log: LogImage, imageSlot: Slot, replay: readonly SlotEntry[]): void {
+  onStart(node: NodeId, log: LogCheckpoint, imageSlot: Slot, replay: readonly SlotEntry[]): void {
     this.promisedInOrder.set(node, log.promised);
     this.expectTrulyChosen(node, Math.max(imageSlot, log.trimmedThroughSlot, log.chosenThroughSlot));
     for (const { slot, entry } of replay) this.expectChosen(node, slot, entry);
@@ -141,7 +141,7 @@ export class Checker {
   }
 
   /** A message leaves: what it reveals must be on the sender's disk (I6, P1), and a ballot has one user ever (P2). */
-  onSend(node: NodeId, incarnation: number, image: LogImage, { body }: Message): void {
+  onSend(node: NodeId, incarnation: number, image: LogCheckpoint, { body }: Message): void {
     switch (body.type) {
       case 'prepare':
         this.expectPromised(node, image, body.ballot, 'prepare');
@@ -176,7 +176,7 @@ export class Checker {
   }
 
   /** A node applies the slot after the one it applied before (I5); it must be chosen, with that value, and flushed here. */
-  onApply(node: NodeId, image: LogImage, applied: Slot, slot: Slot, entry: Entry): void {
+  onApply(node: NodeId, image: LogCheckpoint, applied: Slot, slot: Slot, entry: Entry): void {
     this.expect(slot === applied + 1, 'I5', `${node} applies ${slot} after ${applied}`);
     this.expectChosen(node, slot, entry);
     const held = image.accepted.get(slot);
@@ -283,12 +283,12 @@ export class Checker {
     );
   }
 
-  private expectPromised(node: NodeId, image: LogImage, ballot: Ballot, what: string): void {
+  private expectPromised(node: NodeId, image: LogCheckpoint, ballot: Ballot, what: string): void {
     const flushed = compareBallots(image.promised, ballot) >= 0;
     this.expect(flushed, 'I6', `${node} sends ${what} ${formatBallot(ballot)} before its promise is flushed`);
   }
 
-  private expectFlushed(node: NodeId, image: LogImage, slot: Slot, ballot: Ballot): void {
+  private expectFlushed(node: NodeId, image: LogCheckpoint, slot: Slot, ballot: Ballot): void {
     const held = image.accepted.get(slot);
     const flushed =
       slot <= image.trimmedThroughSlot || (held !== undefined && compareBallots(held.ballot, ballot) >= 0);

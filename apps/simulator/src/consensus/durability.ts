@@ -2,13 +2,13 @@ import type { NodeId, Slot } from '@synod/consensus';
 import type { Checker } from './checker.js';
 import { digestOf } from './checker.js';
 import type { GoverningSet } from './governing-sets.js';
-import type { LogImage } from './log-image.js';
+import type { LogCheckpoint } from './log-image.js';
 import { expectThat } from './violation.js';
 
 /** A member's durable state as the all-seeing checker looks at it. */
 export interface DurableView {
   readonly nodeId: NodeId;
-  readonly log: LogImage;
+  readonly log: LogCheckpoint;
   /** Slot of the durable image that can be read; 0 when there is none. */
   readonly goodImageSlot: Slot;
   /**

@@ -4,7 +4,7 @@ import { Checker } from './checker.js';
 import { DurabilityChecker } from './durability.js';
 import type { DurableView } from './durability.js';
 import { GoverningSets } from './governing-sets.js';
-import { LogImage } from './log-image.js';
+import { LogCheckpoint } from './log-image.js';
 
 const FIRST = memberSet(['a', 'b', 'c']);
 const SECOND = memberSet(['a', 'd', 'e'], [], 1);
@@ -31,7 +31,12 @@ describe('sets of members', () => {
 
   it('that may still be chosen count in the fault budget, until another one of their version is chosen', () => {
     const sets = new GoverningSets(FIRST);
-    const view = (nodeId: NodeId): DurableView => ({ nodeId, log: new LogImage(), goodImageSlot: 0, impaired: false });
+    const view = (nodeId: NodeId): DurableView => ({
+      nodeId,
+      log: new LogCheckpoint(),
+      goodImageSlot: 0,
+      impaired: false,
+    });
     const checker = new Checker(FIRST, 10);
     const durability = new DurabilityChecker(checker, () => ['a', 'b', 'c'].map(view));
     expect(durability.mayImpair('a')).toBe(true);

@@ -7,7 +7,7 @@ import { Fleet } from './fleet.js';
 import type { FleetModules } from './fleet.js';
 import type { SimulatedHost } from './host.js';
 import { hashOf } from './image-store.js';
-import type { StoredImage } from './image-store.js';
+import type { StoredCheckpoint } from './image-store.js';
 import { CLUSTER_ID, diskOf, firstMembers } from './identity.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { MemberOperator } from './member-operator.js';
@@ -22,7 +22,7 @@ export interface Beginning {
   readonly base: Slot;
   readonly members: MemberSet;
   /** What its one member has on the disk, as the slot after the base. */
-  readonly inherited: StoredImage | undefined;
+  readonly inherited: StoredCheckpoint | undefined;
   /** The group whose state it is. */
   readonly parent: Beginning | undefined;
   /** What a copy without any fault has done by then. */
@@ -42,7 +42,7 @@ export function succeeded(
   nodeId: NodeId,
   { machine, truth }: { readonly machine: SimulatedStateMachine; readonly truth: KeyValueMachine },
 ): Beginning {
-  for (const copy of [machine, truth]) copy.beginAnew();
+  for (const copy of [machine, truth]) copy.beginNewGroup();
   const storageId = diskOf(nodeId, succession.clusterId);
   const { version, members } = memberSet([nodeId]);
   const content = machine.snapshot();

@@ -1,15 +1,15 @@
 import type { Entry, Input, MemberSet, NodeId, Slot, SlotEntry } from '@synod/consensus';
 import type { HostModules } from './host-modules.js';
-import { SimulatedImageStore } from './image-store.js';
-import type { StoredImage } from './image-store.js';
+import { SimulatedCheckpointStore } from './image-store.js';
+import type { StoredCheckpoint } from './image-store.js';
 import type { SimulatedStateMachine } from './key-value.js';
-import type { LogImage } from './log-image.js';
+import type { LogCheckpoint } from './log-image.js';
 import { expectThat } from './violation.js';
 
 /** The process whose state it is. */
 export interface StateOwner {
   readonly nodeId: NodeId;
-  readonly log: LogImage;
+  readonly log: LogCheckpoint;
   input(input: Input): void;
   /** Now, or later if the process is paused; never once it has ended. */
   whenRunning(work: () => void): void;
@@ -17,7 +17,7 @@ export interface StateOwner {
 
 /** What a node has applied: the state machine, and its image on the disk, which follows a while later. */
 export class HostState {
-  readonly image: SimulatedImageStore;
+  readonly image: SimulatedCheckpointStore;
   /** A snapshot is about to take the place of the state. */
   isInstalling = false;
   private machine: SimulatedStateMachine;
@@ -29,7 +29,7 @@ export class HostState {
     private readonly modules: HostModules,
   ) {
     const { clock, random, plan, createMachine, beginning } = modules;
-    this.image = new SimulatedImageStore(clock, random.fork(), plan.image.maxFlushMs, beginning.base);
+    this.image = new SimulatedCheckpointStore(clock, random.fork(), plan.image.maxFlushMs, beginning.base);
     this.machine = createMachine();
   }
 
@@ -46,7 +46,7 @@ export class HostState {
   }
 
   /** A process starts: with the image, and what it replays on top of it. */
-  load(image: StoredImage | undefined, replay: readonly SlotEntry[], chosenThroughSlot: Slot): void {
+  load(image: StoredCheckpoint | undefined, replay: readonly SlotEntry[], chosenThroughSlot: Slot): void {
     const { checker, events } = this.modules;
     this.imageWasLost = this.owner.log.trimmedThroughSlot > this.image.slot;
     if (this.imageWasLost) events.add('imagesLost');
@@ -61,7 +61,7 @@ export class HostState {
     return machine;
   }
 
-  rebuild(image: StoredImage | undefined, replay: readonly SlotEntry[]): SimulatedStateMachine {
+  rebuild(image: StoredCheckpoint | undefined, replay: readonly SlotEntry[]): SimulatedStateMachine {
     const machine = this.modules.createMachine();
     if (image !== undefined) machine.restore(image.content);
     for (const { slot, entry } of replay) machine.apply(slot, entry);
@@ -87,7 +87,7 @@ export class HostState {
   }
 
   /** The applied state as it is now becomes durable in a while. */
-  writeImage(): void {
+  writeCheckpoint(): void {
     if (this.isInstalling || this.applied <= this.image.newestSlot) return;
     const { durability, events } = this.modules;
     const slot = this.applied;
@@ -100,14 +100,14 @@ export class HostState {
   }
 
   /** The snapshot replaces image and state; until that is durable the image is the one before, and nothing is applied. */
-  install(slot: Slot, snapshot: StoredImage | undefined): void {
+  install(slot: Slot, snapshot: StoredCheckpoint | undefined): void {
     const { nodeId } = this.owner;
     expectThat(snapshot !== undefined, 'I5', `${nodeId} installs a snapshot at ${slot} that it doesn't have`);
     this.isInstalling = true;
     this.image.replace(slot, snapshot.content, () => this.owner.whenRunning(() => this.installed(snapshot)));
   }
 
-  private installed({ slot, content, hash }: StoredImage): void {
+  private installed({ slot, content, hash }: StoredCheckpoint): void {
     const { checker, durability, events, createMachine } = this.modules;
     const { nodeId } = this.owner;
     const before = this.applied;

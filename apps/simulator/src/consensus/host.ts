@@ -22,9 +22,9 @@ import type { DurableView } from './durability.js';
 import { HostHealthMonitor } from './host-health.js';
 import type { HostModules } from './host-modules.js';
 import { HostState } from './host-state.js';
-import type { SimulatedImageStore, StoredImage } from './image-store.js';
+import type { SimulatedCheckpointStore, StoredCheckpoint } from './image-store.js';
 import type { SimulatedStateMachine } from './key-value.js';
-import { LogImage } from './log-image.js';
+import { LogCheckpoint } from './log-image.js';
 import type { Packet, SnapshotBody } from './packet.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
 import { expectThat } from './violation.js';
@@ -37,7 +37,7 @@ export interface Remains {
 
 /** One machine: a replica, its log, its image and its state machine; it can crash, restart, pause, be unwell and lose its disk. */
 export class SimulatedHost implements DurableView {
-  readonly log: LogImage;
+  readonly log: LogCheckpoint;
   readonly disk: SimulatedDisk<LogWrite>;
   readonly health: HostHealthMonitor;
   readonly transfer: SnapshotTransfer;
@@ -65,7 +65,7 @@ export class SimulatedHost implements DurableView {
     private readonly modules: HostModules,
   ) {
     const { clock, random, plan, events } = modules;
-    this.log = new LogImage(modules.beginning.base);
+    this.log = new LogCheckpoint(modules.beginning.base);
     this.ownClock = modules.ownClock;
     this.health = new HostHealthMonitor(clock);
     this.disk = new SimulatedDisk<LogWrite>(
@@ -88,7 +88,7 @@ export class SimulatedHost implements DurableView {
     return this.state.appliedSlot;
   }
 
-  get image(): SimulatedImageStore {
+  get image(): SimulatedCheckpointStore {
     return this.state.image;
   }
 
@@ -170,12 +170,12 @@ export class SimulatedHost implements DurableView {
     this.tick();
     this.stopTimers = [clock.every(plan.tickMs, () => this.tick())];
     if (plan.image.intervalMs !== undefined) {
-      this.stopTimers.push(clock.every(plan.image.intervalMs, () => this.writeImage()));
+      this.stopTimers.push(clock.every(plan.image.intervalMs, () => this.writeCheckpoint()));
     }
   }
 
   /** The disk comes with the state of another group, and the log begins behind it. */
-  inherit(image: StoredImage): void {
+  inherit(image: StoredCheckpoint): void {
     this.image.begin(image);
     this.log.store({ kind: 'trimmed', throughSlot: image.slot });
     this.log.store({ kind: 'chosenThrough', slot: image.slot });
@@ -455,13 +455,13 @@ export class SimulatedHost implements DurableView {
   }
 
   /** A coordinator always has an image before long; in a run without them one comes when a peer asks, as the last copy may be in memory. */
-  private imageToSend(): StoredImage | undefined {
+  private imageToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;
-    if (this.modules.plan.image.intervalMs === undefined) this.writeImage();
+    if (this.modules.plan.image.intervalMs === undefined) this.writeCheckpoint();
     return this.image.read();
   }
 
-  private writeImage(): void {
-    if (this.alive && !this.paused && !this.health.toldFull) this.state.writeImage();
+  private writeCheckpoint(): void {
+    if (this.alive && !this.paused && !this.health.toldFull) this.state.writeCheckpoint();
   }
 }

@@ -3,7 +3,7 @@ import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import { Digest } from '../digest.js';
 
 /** A durable image of applied state. */
-export interface StoredImage {
+export interface StoredCheckpoint {
   readonly slot: Slot;
   readonly content: Uint8Array;
   readonly hash: string;
@@ -14,10 +14,10 @@ export function hashOf(content: Uint8Array): string {
 }
 
 /** The write-behind image of one node, in an environment of its own beside the log: it lags, and is lost on its own. */
-export class SimulatedImageStore {
-  private stored: StoredImage | undefined;
+export class SimulatedCheckpointStore {
+  private stored: StoredCheckpoint | undefined;
   private damagedNow = false;
-  private queue: { readonly image: StoredImage; readonly done: () => void }[] = [];
+  private queue: { readonly image: StoredCheckpoint; readonly done: () => void }[] = [];
   private busy = false;
   private life = 0;
 
@@ -44,7 +44,7 @@ export class SimulatedImageStore {
   }
 
   /** Reads it whole, which finds damage by the hash: a damaged image is dropped. */
-  read(): StoredImage | undefined {
+  read(): StoredCheckpoint | undefined {
     if (this.damagedNow) this.drop();
     return this.stored;
   }
@@ -55,7 +55,7 @@ export class SimulatedImageStore {
   }
 
   /** The disk comes with this image. */
-  begin(image: StoredImage): void {
+  begin(image: StoredCheckpoint): void {
     this.stored = image;
   }
 

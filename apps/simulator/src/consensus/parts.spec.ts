@@ -2,12 +2,12 @@ import { MESSAGE_FORMAT_VERSION } from '@synod/consensus';
 import { SeededRandom, VirtualClock } from '@synod/testkit';
 import { Counts } from '../events.js';
 import { mustBeRepaired } from './durability.js';
-import { SimulatedImageStore } from './image-store.js';
-import type { StoredImage } from './image-store.js';
+import { SimulatedCheckpointStore } from './image-store.js';
+import type { StoredCheckpoint } from './image-store.js';
 import { hashOf } from './image-store.js';
 import { decodeCommand, encodeCommand, KeyValueMachine } from './key-value.js';
 import type { KvInput } from './key-value.js';
-import { LogImage } from './log-image.js';
+import { LogCheckpoint } from './log-image.js';
 import { jsonCodec, packetCodec } from './packet.js';
 import type { SnapshotBody } from './packet.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
@@ -19,8 +19,8 @@ const entryOf = (input: KvInput, sequence: number, lowest = 0) => ({
 });
 const append = (value: string): KvInput => ({ kind: 'append', key: 'k', value });
 
-function logWith(slots: number): LogImage {
-  const log = new LogImage();
+function logWith(slots: number): LogCheckpoint {
+  const log = new LogCheckpoint();
   for (let slot = 1; slot <= slots; slot += 1) {
     log.store({ kind: 'accepted', accepted: { slot, ballot, entry: { kind: 'noop' } } });
   }
@@ -156,7 +156,7 @@ describe('packets', () => {
 describe('an image', () => {
   const setUp = () => {
     const clock = new VirtualClock();
-    return { clock, store: new SimulatedImageStore(clock, new SeededRandom(1), 10) };
+    return { clock, store: new SimulatedCheckpointStore(clock, new SeededRandom(1), 10) };
   };
 
   it('is durable after a while, is lost with damage that is found by its hash, and stays while it is replaced', () => {
@@ -192,7 +192,7 @@ describe('an image', () => {
 function transfers(content: string) {
   const clock = new VirtualClock();
   const events = new Counts();
-  const image: StoredImage = { slot: 7, content: Buffer.from(content), hash: hashOf(Buffer.from(content)) };
+  const image: StoredCheckpoint = { slot: 7, content: Buffer.from(content), hash: hashOf(Buffer.from(content)) };
   const received: number[] = [];
   const failed: string[] = [];
   const lost = { from: '', after: Infinity };

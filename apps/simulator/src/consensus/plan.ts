@@ -24,7 +24,7 @@ const TIME_TO_JOIN_MS = 800;
 const DISASTER_SEEDS = 2 ** 40;
 
 /** How a node keeps its image, cuts its log and carries snapshots. */
-export interface ImagePlan {
+export interface CheckpointPlan {
   /** Time between two images; undefined for none before a peer needs it, and so no trim. */
   readonly intervalMs: number | undefined;
   readonly maxFlushMs: number;
@@ -53,7 +53,7 @@ export interface RunPlan extends BasePlan {
   readonly options: ReplicaOptions;
   readonly link: LinkFaults;
   readonly disk: DiskFaults;
-  readonly image: ImagePlan;
+  readonly image: CheckpointPlan;
   readonly tickMs: number;
   /** Share of crashes and cuts that peers notice as a broken connection. */
   readonly noticedRate: number;
@@ -140,7 +140,7 @@ function planLink(random: SeededRandom): LinkFaults {
   };
 }
 
-function planImage(random: SeededRandom): ImagePlan {
+function planImage(random: SeededRandom): CheckpointPlan {
   return {
     intervalMs: random.pick([undefined, 60, 150, 150, 400, 1_500]),
     maxFlushMs: random.pick([2, 20, 100, 400]),

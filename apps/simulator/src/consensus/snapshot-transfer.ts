@@ -1,7 +1,7 @@
 import type { NodeId, Slot } from '@synod/consensus';
 import type { VirtualClock } from '@synod/testkit';
 import type { Counts } from '../events.js';
-import type { StoredImage } from './image-store.js';
+import type { StoredCheckpoint } from './image-store.js';
 import { hashOf } from './image-store.js';
 import { latin1 } from './key-value.js';
 import type { SnapshotBody } from './packet.js';
@@ -12,7 +12,7 @@ export interface TransferModules {
   readonly chunkBytes: number;
   readonly send: (to: NodeId, body: SnapshotBody) => void;
   /** The durable image, unless it is damaged or there is none. */
-  readonly image: () => StoredImage | undefined;
+  readonly image: () => StoredCheckpoint | undefined;
   readonly received: (slot: Slot) => void;
   readonly failed: (peer: NodeId) => void;
 }
@@ -44,9 +44,9 @@ const MAX_PINNED = 3;
 export class SnapshotTransfer {
   private asking: Asking | undefined;
   private partial: Partial | undefined;
-  private whole: StoredImage | undefined;
+  private whole: StoredCheckpoint | undefined;
   private transfers = 0;
-  private pinned: StoredImage[] = [];
+  private pinned: StoredCheckpoint[] = [];
 
   constructor(private readonly modules: TransferModules) {}
 
@@ -64,7 +64,7 @@ export class SnapshotTransfer {
   }
 
   /** What was received, when the core says what becomes of it. */
-  take(slot: Slot): StoredImage | undefined {
+  take(slot: Slot): StoredCheckpoint | undefined {
     const { whole } = this;
     if (whole?.slot !== slot) return undefined;
     this.whole = undefined;
@@ -169,7 +169,7 @@ export class SnapshotTransfer {
     });
   }
 
-  private pin(image: StoredImage): void {
+  private pin(image: StoredCheckpoint): void {
     if (this.pinned.some(({ slot }) => slot === image.slot)) return;
     this.pinned.push(image);
     if (this.pinned.length > MAX_PINNED) this.pinned.shift();

@@ -185,7 +185,7 @@ export class SimulatedCoordinator {
     const log = await disk.openLog(process, () => ({ ...identity, initialMembers: members }), onFatal);
     if (!process.alive) return;
     this.incarnation = log.incarnation;
-    const image = disk.openImage(process, onFatal);
+    const image = disk.openCheckpoint(process, onFatal);
     const die = (reason: string): void => this.die(process, reason, failing.flush);
     const roster = new Roster(nodeId, membersOf(log.identity));
     const parts = this.build(process, { log, image, roster, die });
@@ -194,7 +194,7 @@ export class SimulatedCoordinator {
     this.parts = parts;
     modules.observer.booted(this);
     catchUp.gap.begin();
-    const written = async (): Promise<void> => replication.imageWriter.written();
+    const written = async (): Promise<void> => replication.checkpointWriter.written();
     const restoring = restoreModules(process.clock, FEATURE_LEVEL);
     const { state } = replication;
     const recovered = await recoverState({ ...restoring, log, image, state, written, logger: modules.logger });

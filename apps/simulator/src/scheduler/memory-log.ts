@@ -1,11 +1,11 @@
 import {
   MemoryHistoryStore,
   newMemoryDisk,
-  newMemoryImageDisk,
-  openMemoryImageStore,
+  newMemoryCheckpointDisk,
+  openMemoryCheckpointStore,
   openMemoryLogStore,
 } from '@synod/storage';
-import type { DiskLevel, LogIdentity, LogStore, MemoryImageStore, MemoryLogStore } from '@synod/storage';
+import type { DiskLevel, LogIdentity, LogStore, MemoryCheckpointStore, MemoryLogStore } from '@synod/storage';
 import type { SnapshotFiles } from './snapshots.js';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { SimulatedProcess } from './process.js';
@@ -23,8 +23,8 @@ export class CoordinatorDisk {
   private hung = false;
   private failNext = false;
   private parked: (() => void)[] = [];
-  private readonly imageContent = newMemoryImageDisk();
-  private image: MemoryImageStore | undefined;
+  private readonly imageContent = newMemoryCheckpointDisk();
+  private image: MemoryCheckpointStore | undefined;
   private open: { store: MemoryLogStore; oldestSinceMs: number | undefined } | undefined;
 
   constructor(
@@ -68,8 +68,8 @@ export class CoordinatorDisk {
     };
   }
 
-  openImage(process: SimulatedProcess, onFatal: (error: Error) => void): MemoryImageStore {
-    this.image = openMemoryImageStore({
+  openCheckpoint(process: SimulatedProcess, onFatal: (error: Error) => void): MemoryCheckpointStore {
+    this.image = openMemoryCheckpointStore({
       disk: this.imageContent,
       onFatal,
       flush: () => this.flush(process),

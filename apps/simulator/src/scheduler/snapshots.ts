@@ -1,4 +1,4 @@
-import type { ImageRecord, ImageStore, SnapshotOffer } from '@synod/storage';
+import type { CheckpointRecord, CheckpointStore, SnapshotOffer } from '@synod/storage';
 import type { SnapshotInbox, SnapshotSource } from '@synod/coordinator';
 
 type Outgoing = NonNullable<Awaited<ReturnType<SnapshotSource['latest']>>>;
@@ -18,11 +18,11 @@ export interface SnapshotFiles {
   incoming: Part | undefined;
 }
 
-function pack(records: readonly ImageRecord[]): Uint8Array {
+function pack(records: readonly CheckpointRecord[]): Uint8Array {
   return Buffer.from(JSON.stringify(records.map(({ key, bytes }) => [key, Buffer.from(bytes).toString('base64')])));
 }
 
-function unpack(chunk: Uint8Array): ImageRecord[] {
+function unpack(chunk: Uint8Array): CheckpointRecord[] {
   const rows = JSON.parse(Buffer.from(chunk).toString()) as [key: string, base64: string][];
   return rows.map(([key, base64]) => ({ key, bytes: Buffer.from(base64, 'base64') }));
 }
@@ -35,7 +35,7 @@ function sumOf(data: Uint8Array): number {
 export class SimulatedSnapshots implements SnapshotSource, SnapshotInbox {
   constructor(
     private readonly files: SnapshotFiles,
-    private readonly image: ImageStore,
+    private readonly image: CheckpointStore,
     private readonly clusterId: string,
   ) {}
 
@@ -97,7 +97,7 @@ export class SimulatedSnapshots implements SnapshotSource, SnapshotInbox {
   private async make(aboveSlot: number): Promise<Part | undefined> {
     const reading = this.image.openReading();
     if (reading === undefined || reading.state.slot <= aboveSlot) return undefined;
-    const records: ImageRecord[] = [];
+    const records: CheckpointRecord[] = [];
     for await (const chunk of reading.records()) records.push(...chunk);
     reading.close();
     const chunks: Uint8Array[] = [];

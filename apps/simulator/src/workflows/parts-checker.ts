@@ -1,5 +1,5 @@
 import { isParent, partName } from '@synod/jobs';
-import type { JobEvent, JobSpec, PartPlace } from '@synod/jobs';
+import type { JobEvent, JobSpec, ChildPlace } from '@synod/jobs';
 import type { JobProcess } from '../scheduler/process-table.js';
 import type { QueueCheckerModules } from '../scheduler/queue-checker.js';
 import { isBad, ParentModel } from './parent-model.js';
@@ -66,7 +66,7 @@ export class PartsChecker {
     if (spec !== undefined && isParent(spec)) this.parents.set(jobId, new ParentModel(spec, spec.array?.size));
   }
 
-  private partMade(jobId: string, part: PartPlace): JobSpec {
+  private partMade(jobId: string, part: ChildPlace): JobSpec {
     const { expect, event } = this.modules;
     const parent = this.parents.get(part.parent) as ParentModel;
     const name = partName(part);
@@ -86,7 +86,7 @@ export class PartsChecker {
     return job;
   }
 
-  private finished(jobId: string, state: string, part: PartPlace | undefined): void {
+  private finished(jobId: string, state: string, part: ChildPlace | undefined): void {
     const own = this.parents.get(jobId);
     if (own !== undefined) this.parentFinished(jobId, own, state);
     const parent = part && this.parents.get(part.parent);

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { types } from 'node:util';
-import { Turnstile } from '@synod/rpc';
+import { ConcurrencyLimiter } from '@synod/rpc';
 import Consul from 'consul';
 import { DiscoveryError, storeUnavailable } from '../node-store.js';
 import { connectionsTo } from './connections.js';
@@ -82,7 +82,7 @@ export class ConsulClient {
   private readonly watching: Consul;
   private readonly host: string;
   private readonly timeoutMs: number;
-  private readonly turnstile = new Turnstile(MAX_CONNECTIONS);
+  private readonly turnstile = new ConcurrencyLimiter(MAX_CONNECTIONS);
   /** All that is on this Consul agent: a registry has thousands there, and asks for each of them. */
   private readonly localChecks = shareRuns(() => this.ask((common) => this.consul.agent.check.list(common)));
   /** Requests under way, to be cancelled at close. */

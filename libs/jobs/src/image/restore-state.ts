@@ -11,7 +11,7 @@ import { MAX_KEPT_DECISIONS } from '../schedule.js';
 import { damaged, readOne } from '../record/shape.js';
 import { areDifferentStates } from '../state-hash.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
-import { COUNTERS_KEY, parseImageKey } from '../state/image-keys.js';
+import { COUNTERS_KEY, parseCheckpointKey } from '../state/image-keys.js';
 import type { JobEntry, JobRow } from '../state/job-entry.js';
 import { JobsState, stateCounters } from '../state/jobs-state.js';
 import type { StateCounters } from '../state/jobs-state.js';
@@ -82,7 +82,7 @@ export class StateRestore {
 
   private addPage(key: string, value: unknown): void {
     const { rows, keys, nodes, queues, sessions, schedules } = this.state;
-    const { letter, number } = parseImageKey(key) ?? { letter: '', number: 0 };
+    const { letter, number } = parseCheckpointKey(key) ?? { letter: '', number: 0 };
     const isNew = ((): boolean => {
       switch (letter) {
         case 'j':

@@ -1,14 +1,14 @@
-import { imageOf, recordsOf } from '../image-replicas.spec-support.js';
+import { checkpointOf, recordsOf } from '../image-replicas.spec-support.js';
 import type { JobSpec } from '../job.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, refused } from '../machine.spec-support.js';
 import { restoreJobsStateMachine } from '../state-machine.js';
 import type { ReviewIncidents } from './commands.js';
 import { MAX_OUTBOX_MESSAGES, MAX_TRIES } from './outbox.js';
 import type { NotificationSpec } from './records.js';
-import { TROUBLES } from './records.js';
+import { ALERTS } from './records.js';
 
 const MINUTE_MS = 60_000;
-const SPEC: NotificationSpec = { to: ['mailto:a'], on: TROUBLES, queue: '', schedule: '', labels: {} };
+const SPEC: NotificationSpec = { to: ['mailto:a'], on: ALERTS, queue: '', schedule: '', labels: {} };
 let driver: Driver;
 
 const outbox = () => driver.machine.notifications.outbox();
@@ -47,7 +47,7 @@ afterEach(() => {
   const restored = restoreJobsStateMachine(
     {},
     machine.appliedSlot,
-    recordsOf(imageOf(machine.records())).reverse(),
+    recordsOf(checkpointOf(machine.records())).reverse(),
     machine.stateHash(),
   );
   expect(restored.notifications.outbox()).toEqual(outbox());

@@ -3,9 +3,9 @@ import { count, flag, integer, labels, optional, orUndefined, secretMark, text, 
 import { list, record } from '../record/records.js';
 import type { ValueOf } from '../record/shape.js';
 
-export const TROUBLES = ['failed', 'late', 'workerLost', 'cluster'] as const;
-const trouble = word(...TROUBLES);
-export type Trouble = ValueOf<typeof trouble>;
+export const ALERTS = ['failed', 'late', 'workerLost', 'cluster'] as const;
+const trouble = word(...ALERTS);
+export type Alert = ValueOf<typeof trouble>;
 
 export const notificationSpec = record({
   to: texts,

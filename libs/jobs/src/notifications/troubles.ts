@@ -5,7 +5,7 @@ import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../state/jobs-state.js';
 import type { ReviewIncidents } from './commands.js';
 import { end, happened, isCalming, openIncident, QUIET_MS, recovered, settleDueIncidents } from './incidents.js';
-import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Trouble } from './records.js';
+import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert } from './records.js';
 
 // What counts as trouble, and as its end. It is noted by the same log entry that causes it, so no change of leader can come between.
 
@@ -15,7 +15,7 @@ const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
 const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 
-const ofSchedule = (trouble: Trouble, id: string): Subject => ({ trouble, kind: 'schedule', id });
+const ofSchedule = (trouble: Alert, id: string): Subject => ({ trouble, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
 
 /** The job has reached its final state. */
@@ -39,7 +39,7 @@ export function noteJobEnd(state: JobsState, job: JobEntry): void {
 }
 
 /** The schedule was deleted, or is measured anew. */
-export function forgetTrouble(state: JobsState, trouble: Trouble, scheduleId: string): void {
+export function forgetTrouble(state: JobsState, trouble: Alert, scheduleId: string): void {
   for (const incident of openOn(state, ofSchedule(trouble, scheduleId))) end(state, incident, 'changed');
 }
 
@@ -104,7 +104,7 @@ function openOn(state: JobsState, subject: Subject): readonly IncidentRecord[] {
 }
 
 /** Names of the notifications that want to hear of it. */
-function listeners(state: JobsState, trouble: Trouble, job?: JobSpec, scheduleId?: string): readonly string[] {
+function listeners(state: JobsState, trouble: Alert, job?: JobSpec, scheduleId?: string): readonly string[] {
   return state.notifications
     .all()
     .filter(({ spec }) => spec.on.includes(trouble) && (job === undefined || covers(spec, job, scheduleId)))

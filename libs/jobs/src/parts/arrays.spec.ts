@@ -1,5 +1,5 @@
 import { aWorker } from '../machine.spec-support.js';
-import { PartStates } from './part-states.js';
+import { ChildStates } from './part-states.js';
 import { anArray, PartsDriver, partsWorker } from './parts.spec-support.js';
 
 describe('an array', () => {
@@ -21,7 +21,7 @@ describe('an array', () => {
     expect(driver.machine.listJobs({ states: ['cancelled'], queue: '', parent: id }, undefined, 9)).toMatchObject([
       { jobId: lost.jobId },
     ]);
-    expect(new PartStates(1_000_000, driver.job(id).parts?.states).counts).toMatchObject({
+    expect(new ChildStates(1_000_000, driver.job(id).parts?.states).counts).toMatchObject({
       succeeded: 2,
       failed: 1,
       cancelled: 999_997,

@@ -9,8 +9,8 @@ import { workerFits } from '../worker-fit.js';
 import { judgeStep, readUnitsOf } from './judge-step.js';
 import type { ParentEntry } from './parents.js';
 import { indexSpec, pinnedSpec, stepSpec } from './part-specs.js';
-import type { PartStates } from './part-states.js';
-import type { PartPlace } from './records.js';
+import type { ChildStates } from './part-states.js';
+import type { ChildPlace } from './records.js';
 import { MAX_ITEMS } from './records.js';
 
 // These numbers decide what commands do: a change needs a feature level.
@@ -79,7 +79,7 @@ export function makeIndexes(state: JobsState, entry: EntryContext, parent: Paren
     parts.indexSpec ??= state.specs.share(forThisRun(parent, indexSpec(spec)));
     const shared =
       workerId === undefined ? parts.indexSpec : state.specs.share(pinnedSpec(parts.indexSpec.spec, workerId));
-    const place: PartPlace =
+    const place: ChildPlace =
       parts.states.size > MAX_ITEMS ? { parent: jobId, index, quiet: true } : { parent: jobId, index };
     const job = makePart(state, entry, parent, shared, place);
     beginJob(state, entry, job);
@@ -88,7 +88,7 @@ export function makeIndexes(state: JobsState, entry: EntryContext, parent: Paren
   }
 }
 
-function wantedReady({ size, counts: { waiting, ready, running } }: PartStates): number {
+function wantedReady({ size, counts: { waiting, ready, running } }: ChildStates): number {
   if (waiting + ready === size) return FIRST_INDEXES;
   return Math.min(MAX_READY_INDEXES, Math.max(MIN_READY_INDEXES, running));
 }
@@ -130,7 +130,7 @@ function makePart(
   entry: EntryContext,
   { parts, submittedBy }: ParentEntry,
   spec: SharedSpec,
-  part: PartPlace,
+  part: ChildPlace,
 ): JobEntry {
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });

@@ -4,7 +4,7 @@ import type { JobEntry } from '../state/job-entry.js';
 import type { PartState } from './part-states.js';
 import type { PartsEntry } from './parts-entry.js';
 import { MAX_ITEMS, MAX_RESULT_UNITS } from './records.js';
-import type { PartPlace } from './records.js';
+import type { ChildPlace } from './records.js';
 import { asJson, resultText } from './result-values.js';
 import { graphOf } from './step-graph.js';
 
@@ -23,7 +23,7 @@ export class Parents {
   readonly changed = new Set<ParentEntry>();
 
   /** Of a part that has not ended. */
-  of({ parent }: PartPlace): ParentEntry {
+  of({ parent }: ChildPlace): ParentEntry {
     const found = this.running.get(parent);
     assert(found !== undefined, 'W1 a parent outlives its parts', () => parent);
     return found;
@@ -38,7 +38,7 @@ export class Parents {
   }
 
   /** A part is about to end. Gives the state in which it does: it fails when later steps can't be given its result. */
-  partEnds(job: JobEntry, part: PartPlace, wanted: JobState): JobState {
+  partEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
     const problem =
       wanted === 'succeeded' && this.isResultRead(parent, part) ? keepResult(parent.parts, part, job) : '';
@@ -50,14 +50,14 @@ export class Parents {
     return final;
   }
 
-  private isResultRead({ parts, part: outer }: ParentEntry, { index }: PartPlace): boolean {
+  private isResultRead({ parts, part: outer }: ParentEntry, { index }: ChildPlace): boolean {
     if (parts.steps.length > 0) return graphOf(parts.steps).behind[index]?.length !== 0;
     return outer !== undefined && parts.states.size <= MAX_ITEMS && this.isResultRead(this.of(outer), outer);
   }
 }
 
 /** Gives what is wrong; empty when it is kept. */
-function keepResult(parts: PartsEntry, { index }: PartPlace, job: JobEntry): string {
+function keepResult(parts: PartsEntry, { index }: ChildPlace, job: JobEntry): string {
   const result = job.parts === undefined ? resultText(job.attempts.at(-1)?.end?.result ?? '') : joined(job.parts);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   if (parts.resultUnits + result.length > MAX_RESULT_UNITS) {

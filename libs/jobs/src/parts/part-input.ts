@@ -1,7 +1,7 @@
 import type { Firing, Step } from '../job.js';
 import type { Parents } from './parents.js';
 import type { PartsEntry } from './parts-entry.js';
-import type { PartPlace } from './records.js';
+import type { ChildPlace } from './records.js';
 import { graphOf, reachable } from './step-graph.js';
 
 /** What a part is told beside its spec. */
@@ -22,7 +22,7 @@ export interface PartInput {
 const MAX_EARLIER_STEPS = 100;
 
 /** Of a part that has not ended. */
-export function partInput(parents: Parents, place: PartPlace): PartInput {
+export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const { parts, part: outer, firing } = parents.of(place);
   const { parent, index, step } = place;
   if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), firing };

@@ -23,7 +23,7 @@ export function hasEnded(state: PartState): boolean {
  * The state of each part. A chunk of 4,096 is a text of runs, such as `4000sf95s`, and has a byte for each part only while it changes. A million
  * parts take about a kilobyte when they end alike, and a megabyte at the worst.
  */
-export class PartStates {
+export class ChildStates {
   readonly counts: Record<PartState, number> = {
     waiting: 0,
     ready: 0,

@@ -2,9 +2,9 @@ import { Heap } from '@synod/base';
 import type { JobSpec, Step } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { SharedSpec } from '../state/shared-specs.js';
-import { hasEnded, PartStates } from './part-states.js';
+import { hasEnded, ChildStates } from './part-states.js';
 import type { PartState } from './part-states.js';
-import type { PartNote, PartsRecord } from './records.js';
+import type { PartNote, ChildrenRecord } from './records.js';
 import { graphOf, reachable, stepsOf } from './step-graph.js';
 
 /** Whether parts run in its place. */
@@ -19,10 +19,10 @@ interface StepOrder {
   readonly due: Heap<number>;
 }
 
-/** The parts of one parent, as the state machine changes them. Fields are those of {@link PartsRecord}, or follow from the state. */
+/** The parts of one parent, as the state machine changes them. Fields are those of {@link ChildrenRecord}, or follow from the state. */
 export class PartsEntry {
   readonly steps: readonly Step[];
-  states: PartStates;
+  states: ChildStates;
   items: readonly string[];
   failure: string;
   resumeAtMs: number;
@@ -36,9 +36,9 @@ export class PartsEntry {
   private readonly notes = new Map<number, PartNote>();
   private order: StepOrder | undefined = undefined;
 
-  constructor(spec: JobSpec, record?: PartsRecord) {
+  constructor(spec: JobSpec, record?: ChildrenRecord) {
     this.steps = stepsOf(spec);
-    this.states = new PartStates(record?.size ?? spec.array?.size ?? this.steps.length, record?.states);
+    this.states = new ChildStates(record?.size ?? spec.array?.size ?? this.steps.length, record?.states);
     this.items = record?.items ?? [];
     this.failure = record?.failure ?? '';
     this.resumeAtMs = record?.resumeAtMs ?? 0;
@@ -55,7 +55,7 @@ export class PartsEntry {
   /** One part for each. */
   setItems(items: readonly string[]): void {
     this.items = items;
-    this.states = new PartStates(items.length);
+    this.states = new ChildStates(items.length);
   }
 
   noteOf(index: number): PartNote {
@@ -111,7 +111,7 @@ export class PartsEntry {
     this.failedBefore = states.counts.failed;
   }
 
-  toRecord(): PartsRecord {
+  toRecord(): ChildrenRecord {
     const { states, items, failure, resumeAtMs, deadlineMs, failedBefore } = this;
     const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
     return { size: states.size, states: states.write(), notes, items, failure, resumeAtMs, deadlineMs, failedBefore };

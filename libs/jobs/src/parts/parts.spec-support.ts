@@ -3,7 +3,7 @@ import type { InnerSpec, JobId, JobSpec, Step } from '../job.js';
 import { anEnd, aSpec, aWorker, Driver } from '../machine.spec-support.js';
 import type { JobsOptions } from '../options.js';
 import { restoreJobsStateMachine } from '../state-machine.js';
-import { PartStates } from './part-states.js';
+import { ChildStates } from './part-states.js';
 import { PARTS_LABEL } from './records.js';
 
 export const partsWorker = (workerId: string) => aWorker(workerId, { labels: { [PARTS_LABEL]: '' } });
@@ -52,7 +52,7 @@ export class PartsDriver extends Driver {
   /** `running: succeeded ready waiting`. */
   states(parent: JobId): string {
     const { state, parts } = this.job(parent);
-    const states = new PartStates(parts?.size ?? 0, parts?.states);
+    const states = new ChildStates(parts?.size ?? 0, parts?.states);
     return `${state}: ${Array.from({ length: states.size }, (_, index) => states.get(index)).join(' ')}`;
   }
 }

@@ -36,7 +36,7 @@ export const partPlace = record({
   quiet: optional(only(true)),
 });
 /** Which part of which parent a job is. */
-export type PartPlace = ValueOf<typeof partPlace>;
+export type ChildPlace = ValueOf<typeof partPlace>;
 
 const partNote = record({
   index: count,
@@ -51,7 +51,7 @@ export type PartNote = ValueOf<typeof partNote>;
 
 export const partsRecord = record({
   size: count,
-  /** As `PartStates` writes them. */
+  /** As `ChildStates` writes them. */
   states: texts,
   /** By rising index. */
   notes: list(partNote),
@@ -67,14 +67,14 @@ export const partsRecord = record({
   failedBefore: count,
 });
 /** How far the parts of a parent are. */
-export type PartsRecord = ValueOf<typeof partsRecord>;
+export type ChildrenRecord = ValueOf<typeof partsRecord>;
 
 /** Indexes are looked for in groups, so that a block of history has few terms. */
-export function partGroupOf(index: number): number {
+export function childGroupOf(index: number): number {
   return index >> 6;
 }
 
 /** What follows the dot in `ID.load` and `ID.17`. */
-export function partName({ step, index }: PartPlace): string {
+export function partName({ step, index }: ChildPlace): string {
   return step ?? String(index);
 }

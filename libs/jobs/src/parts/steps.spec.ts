@@ -190,7 +190,7 @@ describe('a workflow', () => {
     const id = driver.submitOne(
       aWorkflow(aStep('a'), aStep('b', AFTER_A, { job: aSpec({ mode: 'atMostOnce' }) as InnerSpec })),
     );
-    driver.machine.beginAnew(1_000, driver.nowMs);
+    driver.machine.beginNewGroup(1_000, driver.nowMs);
     expect(driver.command({ type: 'release', decidedAtMs: driver.nowMs + 10_000 })).toMatchObject({ failedJobs: 1 });
     expect(driver.states(id)).toBe('running: ready failed');
   });

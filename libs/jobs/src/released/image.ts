@@ -3,7 +3,7 @@ import { writeOne } from '../record/shape.js';
 import { SESSION_ROWS } from '../state/client-sessions.js';
 import type { SessionRow } from '../state/client-sessions.js';
 import { KEY_ROWS } from '../state/idempotency-keys.js';
-import { COUNTERS_KEY, imageKey } from '../state/image-keys.js';
+import { COUNTERS_KEY, checkpointKey } from '../state/image-keys.js';
 import { JOB_ROWS } from '../state/job-entry.js';
 import { stateCounters } from '../state/jobs-state.js';
 import type { StateCounters } from '../state/jobs-state.js';
@@ -21,7 +21,7 @@ import type { Parts } from './positions.js';
  * Turns the image of the first release into one of today: there each job, worker and so on was a record of its own, with its fields by position.
  * Its records may come in any order, and are of one slot. Nothing is checked here: the restored state is.
  */
-export class ReleasedImage {
+export class ReleasedCheckpoint {
   private readonly pages = new Pages();
   private readonly sessions = new Map<string, SessionRow>();
   private readonly replies: { readonly nodeId: string; readonly sequence: number; readonly parts: Parts }[] = [];
@@ -95,7 +95,7 @@ class Pages {
   private close(kind: RowKind<Row, unknown>, rows: readonly unknown[]): StateRecord {
     this.open.delete(kind);
     this.number += 1;
-    return { key: imageKey(kind.letter, this.number), value: [rows.length, kind.shape.write(rows)] };
+    return { key: checkpointKey(kind.letter, this.number), value: [rows.length, kind.shape.write(rows)] };
   }
 }
 

@@ -6,14 +6,14 @@ const ORDER_DIGITS = 11;
 export const COUNTERS_KEY = 'c';
 
 /** The key of one page of an image: a letter for the kind of its rows, and a number that sorts as the number does. */
-export function imageKey(letter: string, number: number): string {
+export function checkpointKey(letter: string, number: number): string {
   return `${letter}/${number.toString(ORDER_RADIX).padStart(ORDER_DIGITS, '0')}`;
 }
 
-/** The parts of an {@link imageKey}; undefined for any other text. */
-export function parseImageKey(key: string): { readonly letter: string; readonly number: number } | undefined {
+/** The parts of an {@link checkpointKey}; undefined for any other text. */
+export function parseCheckpointKey(key: string): { readonly letter: string; readonly number: number } | undefined {
   const number = Number.parseInt(key.slice(2), ORDER_RADIX);
   const letter = key.slice(0, 1);
-  const isKey = Number.isSafeInteger(number) && number > 0 && imageKey(letter, number) === key;
+  const isKey = Number.isSafeInteger(number) && number > 0 && checkpointKey(letter, number) === key;
   return isKey ? { letter, number } : undefined;
 }

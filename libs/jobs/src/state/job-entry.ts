@@ -3,7 +3,7 @@ import type { Firing, JobId, JobRecord, JobSpec, JobState, WaitReason } from '..
 import { mintJobId } from '../job-id.js';
 import { expiryMs } from '../job-times.js';
 import { PartsEntry } from '../parts/parts-entry.js';
-import type { PartPlace } from '../parts/records.js';
+import type { ChildPlace } from '../parts/records.js';
 import { HashLanes } from '../record/hash-lanes.js';
 import { count, optional } from '../record/cells.js';
 import { record } from '../record/records.js';
@@ -174,7 +174,7 @@ export class JobEntry extends Row implements Timed {
     return this.origin;
   }
 
-  get part(): PartPlace | undefined {
+  get part(): ChildPlace | undefined {
     return this.origin.part;
   }
 

@@ -1,5 +1,5 @@
 import type { Firing, JobSource } from '../job.js';
-import type { PartPlace } from '../parts/records.js';
+import type { ChildPlace } from '../parts/records.js';
 
 /** Where a job comes from. Jobs of which the same is true share it. */
 export interface JobOrigin {
@@ -10,7 +10,7 @@ export interface JobOrigin {
   /** Of the schedule that submitted it. */
   readonly firing: Firing | undefined;
   /** Of the workflow or array that made it. */
-  readonly part?: PartPlace;
+  readonly part?: ChildPlace;
 }
 
 const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, firing: undefined });

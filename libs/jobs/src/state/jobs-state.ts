@@ -143,14 +143,14 @@ export class JobsState {
   }
 
   /** Another life of the group begins after `base`, with other coordinators. */
-  beginAnew(base: number): void {
+  beginNewGroup(base: number): void {
     // The group before may have given out revisions that are unknown here: room for as many as it may have written entries.
     this.orderCounter += base - this.appliedSlot;
     this.appliedSlot = base;
     this.tokenCounter = Math.max(this.tokenCounter, base);
     this.members.clear();
     this.sessions.clear();
-    for (const job of this.workers.beginAnew()) this.jobs.touch(job);
+    for (const job of this.workers.beginNewGroup()) this.jobs.touch(job);
   }
 
   get lastTokenCounter(): number {

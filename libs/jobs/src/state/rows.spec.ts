@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { StateChange } from '../image.js';
 import { count, text } from '../record/cells.js';
 import { record } from '../record/records.js';
-import { imageKey } from './image-keys.js';
+import { checkpointKey } from './image-keys.js';
 import { HashSum } from './hash-sum.js';
 import { Row, RowTable } from './rows.js';
 import type { RowKind } from './rows.js';
@@ -58,7 +58,7 @@ class Table {
   }
 }
 
-const page = (number: number): string => imageKey('x', number);
+const page = (number: number): string => checkpointKey('x', number);
 
 describe('rows', () => {
   it('lie in pages in the order in which they came, and only pages with a change are written', () => {

@@ -3,7 +3,7 @@ import type { StateChange, StateRecord } from '../image.js';
 import { readAll } from '../record/shape.js';
 import type { Shape } from '../record/shape.js';
 import type { HashSum } from './hash-sum.js';
-import { imageKey } from './image-keys.js';
+import { checkpointKey } from './image-keys.js';
 
 /** Rows of one kind lie together in pages of at most so many: the place in a page has eight bits. */
 const MAX_ROWS_PER_PAGE = 256;
@@ -202,7 +202,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     for (const page of this.changed) {
       page.isChanged = false;
       if (page.rows.length > 0) changes.push(this.recordOf(page));
-      else if (page.isImaged) changes.push({ key: imageKey(this.kind.letter, page.number), value: undefined });
+      else if (page.isImaged) changes.push({ key: checkpointKey(this.kind.letter, page.number), value: undefined });
       page.isImaged = page.rows.length > 0;
       page.prepared = undefined;
     }
@@ -224,7 +224,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
 
   /** The rows as they are now, written when the record is read: ten thousand at once would hold up everything else. */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
-    const key = imageKey(this.kind.letter, number);
+    const key = checkpointKey(this.kind.letter, number);
     if (prepared !== undefined) return { key, value: prepared };
     const values = (rows as Entry[]).map(this.kind.valueOf);
     const columns = () => this.columnsOf(values);

@@ -60,7 +60,7 @@ export class WorkerTable {
    * What runs on the workers now counts as later incarnations, each of which says what it still holds when it opens its session. Else an attempt that
    * has ended since the group was last heard of would be sent to its worker again. Gives the jobs that this changes.
    */
-  *beginAnew(): Generator<JobEntry> {
+  *beginNewGroup(): Generator<JobEntry> {
     for (const worker of this.byId.values()) {
       const incarnation = Math.max(0, worker.incarnation - 1);
       worker.describe({ ...worker.description, incarnation });

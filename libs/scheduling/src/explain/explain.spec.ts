@@ -2,7 +2,7 @@ import type { JobSpec, RetryPolicy, ScheduleSpec } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 import { Scene } from './scene.spec-support.js';
 
 const RETRY: RetryPolicy = {
@@ -22,7 +22,7 @@ function trigger(scene: Scene, overlap: ScheduleSpec['overlap']): string {
 
 interface Case {
   /** What holds the job, all of it. */
-  readonly codes: readonly Hindrance['code'][];
+  readonly codes: readonly PendingReason['code'][];
   /** Brings it about, and returns the job. */
   readonly arrange: (scene: Scene) => string;
   /** What the explanation names as the changes; the test does what they say. */
@@ -205,7 +205,7 @@ const CASES: readonly Case[] = [
 ];
 
 /** Those of parts and resources are taken away on a real cluster, in e2e/src/parts-of-handlers.spec.ts. */
-const CODES: Readonly<Record<Exclude<Hindrance['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
+const CODES: Readonly<Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
   delay: true,
   backOff: true,
   overlap: true,

@@ -4,7 +4,7 @@ import { hindrancesOfOrder } from './of-order.js';
 import { progressText, tellingPart } from './of-parts.js';
 import { hindrancesOfLimits, pauseOf } from './of-queue.js';
 import { workerStanding } from './of-workers.js';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 
 export interface Explanation {
   readonly state: JobState;
@@ -16,7 +16,7 @@ export interface Explanation {
    * All that holds it, in the order in which to take it away: first what puts it before others, then what makes room. Once
    * all are taken away as they say, the job starts with the next plan, unless others took the room meanwhile. Empty: nothing holds it.
    */
-  readonly hindrances: readonly Hindrance[];
+  readonly hindrances: readonly PendingReason[];
 }
 
 /**
@@ -42,7 +42,11 @@ export function explainJob(
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
 }
 
-function hindrancesOf(view: JobsView, job: JobRecord, isHeard: (workerId: string) => boolean): readonly Hindrance[] {
+function hindrancesOf(
+  view: JobsView,
+  job: JobRecord,
+  isHeard: (workerId: string) => boolean,
+): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
   const wait = job.state === 'waiting' ? [waiting(view, job)] : [];
@@ -55,7 +59,7 @@ function hindrancesOf(view: JobsView, job: JobRecord, isHeard: (workerId: string
   return [...wait, ...hindrancesOfOrder(view, job, place, standing, isAlone), ...limits, ...workers, ...pause];
 }
 
-function waiting(view: JobsView, job: JobRecord): Hindrance {
+function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts, firing } = job;
   if (waitReason === 'overlap') return overlapping(view, jobId, firing?.scheduleId ?? '');
   const code = waitReason ?? 'delay';
@@ -68,7 +72,7 @@ function waiting(view: JobsView, job: JobRecord): Hindrance {
   return { code, message, remedy: `synod job retry ${jobId}`, untilMs: waitsUntilMs };
 }
 
-function overlapping(view: JobsView, jobId: string, scheduleId: string): Hindrance {
+function overlapping(view: JobsView, jobId: string, scheduleId: string): PendingReason {
   const { active } = view.scheduleJobs(scheduleId);
   const [first = ''] = active;
   const others = active.length > 1 ? ` and ${active.length - 1} more` : '';
@@ -81,16 +85,16 @@ function overlapping(view: JobsView, jobId: string, scheduleId: string): Hindran
 }
 
 /** The one that says most. */
-function headline(hindrances: readonly Hindrance[]): Hindrance | undefined {
+function headline(hindrances: readonly PendingReason[]): PendingReason | undefined {
   const [first] = hindrances;
   if (first !== undefined && WAITS.has(first.code)) return first;
   const paused = hindrances.find(({ code }) => code === 'queuePaused');
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
-const WAITS: ReadonlySet<Hindrance['code']> = new Set(['delay', 'backOff', 'overlap']);
+const WAITS: ReadonlySet<PendingReason['code']> = new Set(['delay', 'backOff', 'overlap']);
 
-function summaryOf({ state, attempts }: JobRecord, hindrances: readonly Hindrance[]): string {
+function summaryOf({ state, attempts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);
   if (first !== undefined) {
     const more = hindrances.length - 1;

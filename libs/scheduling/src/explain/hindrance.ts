@@ -1,5 +1,5 @@
 /** One thing that keeps a job from starting. */
-export interface Hindrance {
+export interface PendingReason {
   readonly code:
     | 'delay'
     | 'backOff'

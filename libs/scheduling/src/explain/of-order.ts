@@ -1,6 +1,6 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 import type { Taker, WorkerStanding } from './of-workers.js';
 
 /** The highest priority that there is. */
@@ -22,7 +22,7 @@ export function hindrancesOfOrder(
   place: ReadyPlace,
   standing: Pick<WorkerStanding, 'takers' | 'room'>,
   isAlone: boolean,
-): Hindrance[] {
+): PendingReason[] {
   const opened = openedByRemedy(place);
   const before = place.jobsBefore + opened;
   const isScarce = isAlone || before >= queueRoom(view, job.spec.queue, true);

@@ -1,13 +1,13 @@
-import { graphOf, hasEnded, PartStates, stepsOf } from '@synod/jobs';
-import type { JobRecord, JobsView, PartPlace, PartsRecord } from '@synod/jobs';
-import type { Hindrance } from './hindrance.js';
+import { graphOf, hasEnded, ChildStates, stepsOf } from '@synod/jobs';
+import type { JobRecord, JobsView, ChildPlace, ChildrenRecord } from '@synod/jobs';
+import type { PendingReason } from './hindrance.js';
 
 const MAX_NAMED = 5;
 
 /** `3 of 10 succeeded, 2 running, 5 waiting`. */
-export function progressText({ size, states }: PartsRecord): string {
+export function progressText({ size, states }: ChildrenRecord): string {
   if (size === 0) return 'it waits for a worker that matches';
-  const { succeeded, ...others } = new PartStates(size, states).counts;
+  const { succeeded, ...others } = new ChildStates(size, states).counts;
   const counted = Object.entries(others)
     .filter(([, count]) => count > 0)
     .map(([state, count]) => `${count} ${state}`);
@@ -15,9 +15,9 @@ export function progressText({ size, states }: PartsRecord): string {
 }
 
 /** The first part that no worker has, or else the first that runs: it may have parts itself. */
-export function tellingPart(view: JobsView, jobId: string, { size, states }: PartsRecord): JobRecord | undefined {
+export function tellingPart(view: JobsView, jobId: string, { size, states }: ChildrenRecord): JobRecord | undefined {
   let running: number | undefined;
-  for (const { from, state } of new PartStates(size, states).runs()) {
+  for (const { from, state } of new ChildStates(size, states).runs()) {
     if (state === 'ready') return view.livePart(jobId, from);
     if (state === 'running') running ??= from;
   }
@@ -25,8 +25,8 @@ export function tellingPart(view: JobsView, jobId: string, { size, states }: Par
 }
 
 /** Why a part is no job yet. */
-export function hindranceOfTurn(view: JobsView, { parent, index }: PartPlace): Hindrance {
-  const because = (code: Hindrance['code'], message: string, blocker = parent): Hindrance => ({
+export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlace): PendingReason {
+  const because = (code: PendingReason['code'], message: string, blocker = parent): PendingReason => ({
     code,
     message,
     remedy: `wait, or see what holds that: synod job explain ${blocker}`,
@@ -35,7 +35,7 @@ export function hindranceOfTurn(view: JobsView, { parent, index }: PartPlace): H
   const { spec, parts, state } = view.job(parent) ?? {};
   if (spec === undefined || parts === undefined || state !== 'running')
     return because('needs', `${parent} has not begun`);
-  const states = new PartStates(parts.size, parts.states);
+  const states = new ChildStates(parts.size, parts.states);
   const steps = stepsOf(spec);
   const open = (graphOf(steps).before[index] ?? []).filter((at) => !hasEnded(states.get(at)));
   const names = open.slice(0, MAX_NAMED).map((at) => steps[at]?.name);

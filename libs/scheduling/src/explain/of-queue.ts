@@ -1,5 +1,5 @@
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, ReadyPlace } from '@synod/jobs';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 
 /** The most that may be set: a remedy names nothing that would be refused. */
 const MAX_RUNNING = 1_000_000;
@@ -7,23 +7,23 @@ const MAX_RUNNING_PER_KEY = 10_000;
 const MAX_BURST = 1_000_000;
 
 /** A limit key that is full, and a queue that is, or is out of tokens. */
-export function hindrancesOfLimits(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): Hindrance[] {
+export function hindrancesOfLimits(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
   const record = view.queue(spec.queue);
   const ofKey = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
   return record === undefined ? ofKey : [...ofKey, ...ofQueue(view, record)];
 }
 
-export function pauseOf(view: JobsView, { spec: { queue } }: JobRecord): Hindrance[] {
+export function pauseOf(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
   const { paused = false, pauseReason = '' } = view.queue(queue) ?? {};
   if (!paused) return [];
   const message = `queue ${queue} is paused${pauseReason === '' ? '' : `: ${pauseReason}`}`;
   return [{ code: 'queuePaused', message, remedy: `synod queue resume ${queue}`, untilMs: undefined }];
 }
 
-function ofQueue(view: JobsView, record: QueueRecord): Hindrance[] {
+function ofQueue(view: JobsView, record: QueueRecord): PendingReason[] {
   const { queue, settings, counts, tokens, nextTokenMs } = record;
   const running = counts.assigned + counts.running;
-  const found: Hindrance[] = [];
+  const found: PendingReason[] = [];
   if (settings.maxRunning > 0 && running >= settings.maxRunning) {
     const raise = running < MAX_RUNNING ? `synod queue set ${queue} --max-running ${running + 1}` : undefined;
     found.push({
@@ -46,7 +46,7 @@ function ofQueue(view: JobsView, record: QueueRecord): Hindrance[] {
   return found;
 }
 
-function keyFull(view: JobsView, queue: string, { limitKey, limit, active }: KeyPlace): Hindrance {
+function keyFull(view: JobsView, queue: string, { limitKey, limit, active }: KeyPlace): PendingReason {
   const raise = `synod queue set ${queue} --max-running-per-key ${active + 1}`;
   return {
     code: 'keyFull',

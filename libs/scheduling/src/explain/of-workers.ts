@@ -1,6 +1,6 @@
 import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
 import { freeAmount, workerFits } from '@synod/jobs';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
 import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 
@@ -9,7 +9,7 @@ export type Taker = Parameters<typeof workerFits>[0];
 
 /** How it stands with the workers of a job. */
 export interface WorkerStanding {
-  readonly hindrance: Hindrance | undefined;
+  readonly hindrance: PendingReason | undefined;
   /** Who takes it, or would once the hindrance is gone as it says. */
   readonly takers: readonly Taker[];
   /** How many jobs they have room for; 0: a worker has to come, and nobody knows how large. */
@@ -24,7 +24,7 @@ export function workerStanding(
 ): WorkerStanding {
   const online = view.workers().filter(({ state }) => state === 'online');
   const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
-  const because = (code: Hindrance['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
+  const because = (code: PendingReason['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
     return { hindrance: { code, message, remedy, untilMs: undefined }, ...takersOf(after, spec) };
   };
   if (online.length === 0) return because('noWorkers', 'no worker is online', missingNeeds([], spec).remedy, []);

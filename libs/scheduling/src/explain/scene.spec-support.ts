@@ -4,7 +4,7 @@ import { Planner } from '../planner.js';
 import { Cluster } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
 import type { Explanation } from './explain.js';
-import type { Hindrance } from './hindrance.js';
+import type { PendingReason } from './hindrance.js';
 
 /** A cluster at the level of time and queues, with one worker of two attempts at a time. */
 export class Scene extends Cluster {
@@ -53,7 +53,7 @@ export class Scene extends Cluster {
   }
 
   /** Does what the remedy says, word for word; throws where it says nothing that can be done here. */
-  apply({ remedy }: Hindrance): void {
+  apply({ remedy }: PendingReason): void {
     const command = /synod (?<command>.+)$/.exec(remedy)?.groups?.['command'];
     if (remedy.startsWith('look at the hosts')) return this.silent.clear();
     if (/start (a|another) worker/.test(remedy) && command?.startsWith('worker undrain') !== true) {

@@ -22,7 +22,7 @@ const { outputFiles } = buildSync({
 const require = createRequire(import.meta.url);
 const module = { exports: {} };
 new Function('module', 'exports', 'require', outputFiles[0].text)(module, module.exports, require);
-const { openImageStore, writeSnapshot } = module.exports;
+const { openCheckpointStore, writeSnapshot } = module.exports;
 
 const bytes = new Uint8Array(300).fill(7);
 const keyOf = (index) => `j/${String(index).padStart(12, '0')}`;
@@ -54,7 +54,7 @@ async function measure(scenario, run) {
   );
 }
 
-const image = await openImageStore({ directory, owner: 'bench' });
+const image = await openCheckpointStore({ directory, owner: 'bench' });
 let slot = 0;
 
 async function batches(size, keyAt) {

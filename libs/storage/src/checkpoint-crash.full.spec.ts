@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { buildChild, startChild } from './child-process.spec-support.js';
-import { imageAfter } from './image-model.spec-support.js';
-import { contentOf, openImage, recordsOf } from './image.spec-support.js';
+import { imageAfter } from './checkpoint-model.spec-support.js';
+import { contentOf, openCheckpoint, recordsOf } from './checkpoint.spec-support.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';
 
 let program: string;
@@ -35,9 +35,9 @@ test('kill -9 amid batches: the image is that of one batch, no earlier than the 
       const directory = newDirectory();
       let slot = 0;
       for (const count of batches) {
-        const args = ['writeImage', directory, String(seed), String(slot + 1)];
+        const args = ['writeCheckpoint', directory, String(seed), String(slot + 1)];
         const lines = await killAt(args, `acknowledged ${String(slot + count)}`);
-        const image = await openImage(directory);
+        const image = await openCheckpoint(directory);
         slot = image.state?.slot ?? 0;
         expect(slot).toBeGreaterThanOrEqual(Math.max(...lines.map(numberOf)));
         const expected = imageAfter(seed, slot);
@@ -54,7 +54,7 @@ test('kill -9 amid a replacement: the whole of one image, the one before at the 
   for (let run = 0; run < Math.max(4, RUNS); run++) {
     const directory = newDirectory();
     const lines = await killAt(['replaceImage', directory], run % 2 === 0 ? 'amid 2' : 'done 1');
-    const image = await openImage(directory);
+    const image = await openCheckpoint(directory);
     if (image.state === undefined)
       expect([image.absence, lines.some((line) => line.startsWith('done'))]).toEqual(['new', false]);
     else {

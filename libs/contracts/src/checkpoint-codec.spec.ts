@@ -1,9 +1,9 @@
 import type { CommandEnvelope, JobsOptions } from '@synod/jobs';
-import { createJobsStateMachine, ReleasedImage, restoreJobsStateMachine } from '@synod/jobs';
+import { createJobsStateMachine, ReleasedCheckpoint, restoreJobsStateMachine } from '@synod/jobs';
 import { contractError } from './contracts.spec-support.js';
-import { GOLDEN_COMMANDS, GOLDEN_IMAGE } from './golden.spec-support.js';
-import { GOLDEN_LEVEL_2_COMMANDS, GOLDEN_LEVEL_2_IMAGE, numbered } from './golden-level-2.spec-support.js';
-import { decodeStateRecord, encodeStateChange, encodeStateRecord, isReleasedImageRecord } from './index.js';
+import { GOLDEN_COMMANDS, GOLDEN_CHECKPOINT } from './golden.spec-support.js';
+import { GOLDEN_LEVEL_2_COMMANDS, GOLDEN_LEVEL_2_CHECKPOINT, numbered } from './golden-level-2.spec-support.js';
+import { decodeStateRecord, encodeStateChange, encodeStateRecord, isReleasedCheckpointRecord } from './index.js';
 
 const OPTIONS: Partial<JobsOptions> = { generation: 1 };
 const ALL = { states: [], queue: '' };
@@ -46,12 +46,12 @@ describe('a record of the image', () => {
     const levelTwo = createJobsStateMachine(OPTIONS);
     for (const [at, envelope] of numbered(GOLDEN_LEVEL_2_COMMANDS).entries()) levelTwo.apply(at + 1, [envelope]);
     for (const [image, machine] of [
-      [GOLDEN_IMAGE, goldenMachine()],
-      [GOLDEN_LEVEL_2_IMAGE, levelTwo],
+      [GOLDEN_CHECKPOINT, goldenMachine()],
+      [GOLDEN_LEVEL_2_CHECKPOINT, levelTwo],
     ] as const) {
       const records = image.map(({ key, text }) => ({ key, bytes: bytesOf(`\u0001${text}`) }));
-      expect(records.every(isReleasedImageRecord)).toBe(true);
-      const released = new ReleasedImage();
+      expect(records.every(isReleasedCheckpointRecord)).toBe(true);
+      const released = new ReleasedCheckpoint();
       const converted = records.flatMap((record) => released.add(decodeStateRecord(record))).concat(released.finish());
       const restored = restoreJobsStateMachine(OPTIONS, machine.appliedSlot, converted);
       restored.checkInvariants();

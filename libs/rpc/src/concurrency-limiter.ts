@@ -10,7 +10,7 @@ export interface Patience {
 type Leave = () => void;
 
 /** Lets so many through at a time; the others wait in the order in which they came. */
-export class Turnstile {
+export class ConcurrencyLimiter {
   private readonly waiting = new Set<() => void>();
 
   constructor(private free: number) {}

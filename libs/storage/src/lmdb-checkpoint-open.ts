@@ -1,25 +1,25 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeImageManifest } from './image-manifest.js';
-import type { ImageManifest, ImageSide } from './image-manifest.js';
-import type { ImageAbsence } from './image-store.js';
+import { decodeCheckpointManifest } from './checkpoint-manifest.js';
+import type { CheckpointManifest, CheckpointSide } from './checkpoint-manifest.js';
+import type { CheckpointAbsence } from './checkpoint-store.js';
 import { getBytes, openEnvironment } from './lmdb-environment.js';
 import type { Environment, Tree } from './lmdb-environment.js';
 import { hasMetaPages } from './snapshot-check.js';
 
 /** `head` the manifest · `records0` or `records1`, whichever it says, the records by key. */
-export type ImageTreeName = 'head' | 'records0' | 'records1';
-export type ImageEnvironment = Environment<ImageTreeName>;
+export type CheckpointTreeName = 'head' | 'records0' | 'records1';
+export type CheckpointEnvironment = Environment<CheckpointTreeName>;
 
-export const IMAGE_TREES: readonly ImageTreeName[] = ['head', 'records0', 'records1'];
+export const CHECKPOINT_TREES: readonly CheckpointTreeName[] = ['head', 'records0', 'records1'];
 
-export const IMAGE_MANIFEST_KEY = Buffer.from('manifest');
+export const CHECKPOINT_MANIFEST_KEY = Buffer.from('manifest');
 
-export interface OpenedImage {
-  readonly environment: ImageEnvironment;
+export interface OpenedCheckpoint {
+  readonly environment: CheckpointEnvironment;
   /** Undefined when there is no whole image. */
-  readonly manifest: ImageManifest | undefined;
-  readonly absence: ImageAbsence | undefined;
+  readonly manifest: CheckpointManifest | undefined;
+  readonly absence: CheckpointAbsence | undefined;
 }
 
 /**
@@ -30,15 +30,15 @@ export interface OpenedImage {
  * LMDB may open the older of its two snapshots in silence, when a bit of a meta page flipped (see snapshot-check.ts). Here that
  * is of no harm: it's an older image, and what it lacks is replayed; or, where the log is trimmed beyond it, as good as none.
  */
-export async function openImageEnvironment(
+export async function openCheckpointEnvironment(
   path: string,
   options: { readonly owner: string; readonly mapSizeBytes: number; readonly mayRead: boolean },
-): Promise<OpenedImage> {
+): Promise<OpenedCheckpoint> {
   mkdirSync(path, { recursive: true });
-  const open = (): ImageEnvironment =>
-    openEnvironment({ path, treeNames: IMAGE_TREES, mapSizeBytes: options.mapSizeBytes });
+  const open = (): CheckpointEnvironment =>
+    openEnvironment({ path, treeNames: CHECKPOINT_TREES, mapSizeBytes: options.mapSizeBytes });
   const file = join(path, 'data.mdb');
-  let environment: ImageEnvironment | undefined;
+  let environment: CheckpointEnvironment | undefined;
   if (!existsSync(file) || (options.mayRead && hasMetaPages(file))) {
     try {
       environment = open();
@@ -53,21 +53,21 @@ export async function openImageEnvironment(
   return { environment: open(), manifest: undefined, absence: 'damaged' };
 }
 
-function look(environment: ImageEnvironment, owner: string): Omit<OpenedImage, 'environment'> {
+function look(environment: CheckpointEnvironment, owner: string): Omit<OpenedCheckpoint, 'environment'> {
   const { head, records0 } = environment.trees;
-  const bytes = getBytes(head, IMAGE_MANIFEST_KEY);
-  const manifest = decodeImageManifest(bytes);
+  const bytes = getBytes(head, CHECKPOINT_MANIFEST_KEY);
+  const manifest = decodeCheckpointManifest(bytes);
   if (manifest?.phase === 'whole' && manifest.owner === owner) return { manifest, absence: undefined };
   return { manifest: undefined, absence: absenceOf(manifest, bytes === undefined && isEmpty(records0), owner) };
 }
 
-function absenceOf(manifest: ImageManifest | undefined, isNew: boolean, owner: string): ImageAbsence {
+function absenceOf(manifest: CheckpointManifest | undefined, isNew: boolean, owner: string): CheckpointAbsence {
   if (manifest === undefined) return isNew ? 'new' : 'damaged';
   return manifest.owner === owner ? 'discarded' : 'foreign';
 }
 
 /** The records of one side. */
-export function treeOf(environment: ImageEnvironment, side: ImageSide): Tree {
+export function treeOf(environment: CheckpointEnvironment, side: CheckpointSide): Tree {
   return environment.trees[`records${side}`];
 }
 

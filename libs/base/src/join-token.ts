@@ -2,7 +2,7 @@ import { PROCESS_ROLES } from './identity.js';
 import type { ProcessRole } from './identity.js';
 
 /** What a word says that brings a certificate along. The coordinator goes by the secret alone: the rest is for whoever holds the word. */
-export interface JoinWord {
+export interface JoinToken {
   readonly role: ProcessRole;
   /** How many certificates it was made for. */
   readonly uses: number;
@@ -15,7 +15,7 @@ export interface JoinWord {
   readonly invitation: string;
 }
 
-export const MAX_JOIN_WORD_USES = 10_000;
+export const MAX_JOIN_TOKEN_USES = 10_000;
 
 /** What is served at the address of a word: GET of the authority's PEM, POST of a {@link CertificateOrder}. */
 export const JOIN_PATHS = { authority: '/v1/authority', certificate: '/v1/certificate' } as const;
@@ -40,12 +40,12 @@ export interface CertificateDelivery {
 
 const FORM = /^synod1\/([a-z]+)\/(\d{1,5})\/([\w.:[\]-]+:\d{1,5})\/([0-9a-f]{64})\/([\w-]{43})(?:\/([\w.-]+))?$/;
 
-export function formatJoinWord({ role, uses, address, fingerprint, secret, invitation }: JoinWord): string {
+export function formatJoinToken({ role, uses, address, fingerprint, secret, invitation }: JoinToken): string {
   return ['synod1', role, uses, address, fingerprint, secret, ...(invitation === '' ? [] : [invitation])].join('/');
 }
 
 /** Undefined for any other text, such as a word that brings no certificate. */
-export function parseJoinWord(text: string): JoinWord | undefined {
+export function parseJoinToken(text: string): JoinToken | undefined {
   const [, said, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];
   const role = PROCESS_ROLES.find((it) => it === said);
   if (role === undefined || (role === 'coordinator') !== (invitation !== '')) return undefined;

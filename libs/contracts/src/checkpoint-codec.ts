@@ -7,7 +7,7 @@ import { parsed } from './log-damage.js';
 
 const FORMAT_VERSION = 2;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
-/** Records of the first release: another set of keys and values; see `ReleasedImage` in `@synod/jobs`. */
+/** Records of the first release: another set of keys and values; see `ReleasedCheckpoint` in `@synod/jobs`. */
 const RELEASED_FORMAT_VERSION = 1;
 
 /** A record of the image as it is stored and sent. */
@@ -30,7 +30,7 @@ export function encodeStateChange({ key, value }: StateChange): EncodedChange {
   return value === undefined ? { key, bytes: undefined } : encodeStateRecord({ key, value });
 }
 
-export function isReleasedImageRecord({ bytes }: EncodedRecord): boolean {
+export function isReleasedCheckpointRecord({ bytes }: EncodedRecord): boolean {
   return bytes[0] === RELEASED_FORMAT_VERSION;
 }
 

@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeImageManifest } from './image-manifest.js';
-import type { ImageManifest } from './image-manifest.js';
-import type { ImageReading, ImageRecord, ImageState } from './image-store.js';
+import { decodeCheckpointManifest } from './checkpoint-manifest.js';
+import type { CheckpointManifest } from './checkpoint-manifest.js';
+import type { CheckpointReading, CheckpointRecord, CheckpointState } from './checkpoint-store.js';
 import { decodeKeyedRecord } from './keyed-record.js';
-import { IMAGE_MANIFEST_KEY, treeOf } from './lmdb-image-open.js';
-import type { ImageEnvironment } from './lmdb-image-open.js';
+import { CHECKPOINT_MANIFEST_KEY, treeOf } from './lmdb-checkpoint-open.js';
+import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import type { EnvironmentReading, TreeRecord } from './lmdb-environment.js';
 import { imageDamaged, readingTooLong, storeClosed, StorageError } from './storage-error.js';
 
@@ -13,18 +13,18 @@ const RECORDS_PER_CHUNK = 250;
 const BYTES_PER_CHUNK = 2 ** 18;
 
 /** One read transaction over the whole image. */
-export class LmdbImageReading implements ImageReading {
-  readonly state: ImageState;
+export class LmdbCheckpointReading implements CheckpointReading {
+  readonly state: CheckpointState;
   #ended: StorageError | undefined;
   readonly #timer: NodeJS.Timeout | undefined;
 
   private constructor(
-    private readonly environment: ImageEnvironment,
+    private readonly environment: CheckpointEnvironment,
     private readonly path: string,
     private readonly reading: EnvironmentReading,
-    private readonly manifest: ImageManifest,
+    private readonly manifest: CheckpointManifest,
     limitMs: number,
-    private readonly onEnd: (ended: LmdbImageReading) => void,
+    private readonly onEnd: (ended: LmdbCheckpointReading) => void,
   ) {
     const { slot, stateHash, records } = manifest;
     this.state = { slot, stateHash, records };
@@ -35,17 +35,17 @@ export class LmdbImageReading implements ImageReading {
 
   /** Undefined when what is durable is no whole image. */
   static open(
-    environment: ImageEnvironment,
+    environment: CheckpointEnvironment,
     path: string,
     limitMs: number,
-    onEnd: (ended: LmdbImageReading) => void,
-  ): LmdbImageReading | undefined {
+    onEnd: (ended: LmdbCheckpointReading) => void,
+  ): LmdbCheckpointReading | undefined {
     const reading = environment.openReading();
     try {
       // Read in the same transaction as the records: what the store knows of its last commit may be of another one.
-      const manifest = decodeImageManifest(reading.get(environment.trees.head, IMAGE_MANIFEST_KEY));
+      const manifest = decodeCheckpointManifest(reading.get(environment.trees.head, CHECKPOINT_MANIFEST_KEY));
       if (manifest?.phase === 'whole')
-        return new LmdbImageReading(environment, path, reading, manifest, limitMs, onEnd);
+        return new LmdbCheckpointReading(environment, path, reading, manifest, limitMs, onEnd);
     } catch (error) {
       reading.close();
       throw damageOf(error, path);
@@ -54,7 +54,7 @@ export class LmdbImageReading implements ImageReading {
     return undefined;
   }
 
-  async *records(): AsyncGenerator<readonly ImageRecord[]> {
+  async *records(): AsyncGenerator<readonly CheckpointRecord[]> {
     let count = 0;
     let sum = 0;
     let after: Buffer | undefined;
@@ -98,7 +98,7 @@ export class LmdbImageReading implements ImageReading {
     }
   }
 
-  #decode({ key, value }: TreeRecord): ImageRecord {
+  #decode({ key, value }: TreeRecord): CheckpointRecord {
     const bytes = decodeKeyedRecord(key, value);
     if (bytes === undefined) throw imageDamaged(this.path, `the record ${key.toString('utf8').slice(0, 64)}`);
     return { key: key.toString(), bytes };

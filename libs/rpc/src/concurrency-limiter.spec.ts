@@ -1,9 +1,9 @@
 import { VirtualClock } from '@synod/testkit';
-import { Turnstile } from './turnstile.js';
+import { ConcurrencyLimiter } from './concurrency-limiter.js';
 
 describe('a turnstile of two places', () => {
   const time = new VirtualClock();
-  const turnstile = new Turnstile(2);
+  const turnstile = new ConcurrencyLimiter(2);
 
   it('lets two through, and the next in their order as places are given back; who waited in vain takes none', async () => {
     const passed: string[] = [];

@@ -1,36 +1,36 @@
 import { assert } from '@synod/base';
 import type { Slot } from '@synod/consensus';
-import { DEFAULT_READING_MS } from './image-store.js';
+import { DEFAULT_READING_MS } from './checkpoint-store.js';
 import type {
-  ImageAbsence,
-  ImageBatch,
-  ImageChange,
-  ImageReading,
-  ImageRecord,
-  ImageState,
-  ImageStore,
-  ImageStoreStats,
+  CheckpointAbsence,
+  CheckpointBatch,
+  CheckpointChange,
+  CheckpointReading,
+  CheckpointRecord,
+  CheckpointState,
+  CheckpointStore,
+  CheckpointStoreStats,
   ReadingOptions,
-} from './image-store.js';
+} from './checkpoint-store.js';
 import { checkKey } from './keyed-record.js';
 import { directoryLocked, imageDamaged, readingTooLong, StorageError, storeClosed } from './storage-error.js';
 
-/** What survives a crash of {@link MemoryImageStore}. Give the same one to `openMemoryImageStore` again. */
-export interface MemoryImageDisk {
-  state: ImageState | undefined;
-  absence: ImageAbsence | undefined;
+/** What survives a crash of {@link MemoryCheckpointStore}. Give the same one to `openMemoryCheckpointStore` again. */
+export interface MemoryCheckpointDisk {
+  state: CheckpointState | undefined;
+  absence: CheckpointAbsence | undefined;
   readonly records: Map<string, Uint8Array>;
   /** Keys whose record is damaged: reading them throws `imageDamaged`. Tests add to it. */
   readonly damagedKeys: Set<string>;
-  holder: ImageStore | undefined;
+  holder: CheckpointStore | undefined;
 }
 
-export function newMemoryImageDisk(): MemoryImageDisk {
+export function newMemoryCheckpointDisk(): MemoryCheckpointDisk {
   return { state: undefined, absence: 'new', records: new Map(), damagedKeys: new Set(), holder: undefined };
 }
 
-export interface MemoryImageStoreOptions {
-  readonly disk: MemoryImageDisk;
+export interface MemoryCheckpointStoreOptions {
+  readonly disk: MemoryCheckpointDisk;
   /** How long a flush takes, and whether it fails: resolves when it is done. Default: at once. */
   readonly flush?: () => Promise<void>;
   readonly onFatal?: (error: Error) => void;
@@ -39,16 +39,16 @@ export interface MemoryImageStoreOptions {
 
 const RECORDS_PER_CHUNK = 1_000;
 
-/** The reference adapter of {@link ImageStore}: the same contract without files and timers. */
-export function openMemoryImageStore(options: MemoryImageStoreOptions): MemoryImageStore {
+/** The reference adapter of {@link CheckpointStore}: the same contract without files and timers. */
+export function openMemoryCheckpointStore(options: MemoryCheckpointStoreOptions): MemoryCheckpointStore {
   if (options.disk.holder !== undefined) throw directoryLocked('memory', undefined);
-  const store = new MemoryImageStore(options);
+  const store = new MemoryCheckpointStore(options);
   options.disk.holder = store;
   return store;
 }
 
-export class MemoryImageStore implements ImageStore {
-  readonly #disk: MemoryImageDisk;
+export class MemoryCheckpointStore implements CheckpointStore {
+  readonly #disk: MemoryCheckpointDisk;
   readonly #flush: () => Promise<void>;
   readonly #onFatal: (error: Error) => void;
   readonly #monotonicMs: () => number;
@@ -60,7 +60,7 @@ export class MemoryImageStore implements ImageStore {
   #isReplacing = false;
   #status: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
 
-  constructor(options: MemoryImageStoreOptions) {
+  constructor(options: MemoryCheckpointStoreOptions) {
     this.#disk = options.disk;
     this.#flush = options.flush ?? (() => Promise.resolve());
     this.#onFatal = options.onFatal ?? (() => undefined);
@@ -68,22 +68,22 @@ export class MemoryImageStore implements ImageStore {
     this.#lastSlot = options.disk.state?.slot ?? 0;
   }
 
-  get state(): ImageState | undefined {
+  get state(): CheckpointState | undefined {
     return this.#disk.state;
   }
 
-  get absence(): ImageAbsence | undefined {
+  get absence(): CheckpointAbsence | undefined {
     return this.#disk.absence;
   }
 
-  openReading(options: ReadingOptions = {}): ImageReading | undefined {
+  openReading(options: ReadingOptions = {}): CheckpointReading | undefined {
     if (this.#status !== 'open') throw storeClosed();
     const { state } = this.#disk;
     if (state === undefined) return undefined;
     const damaged = new Set(this.#disk.damagedKeys);
     const limitMs = options.maxDurationMs ?? DEFAULT_READING_MS;
     const untilMs = this.#monotonicMs() + limitMs;
-    let records: readonly ImageRecord[] | undefined = sorted(this.#disk.records);
+    let records: readonly CheckpointRecord[] | undefined = sorted(this.#disk.records);
     const check = (): void => {
       if (records === undefined || this.#status !== 'open') throw storeClosed();
       if (this.#monotonicMs() > untilMs) throw readingTooLong(limitMs);
@@ -95,12 +95,12 @@ export class MemoryImageStore implements ImageStore {
     };
   }
 
-  async *records(): AsyncGenerator<readonly ImageRecord[]> {
+  async *records(): AsyncGenerator<readonly CheckpointRecord[]> {
     const reading = this.openReading({ maxDurationMs: Infinity });
     if (reading !== undefined) yield* reading.records();
   }
 
-  write(batch: ImageBatch): Promise<void> {
+  write(batch: CheckpointBatch): Promise<void> {
     if (this.#status !== 'open') return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
     assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
@@ -115,7 +115,7 @@ export class MemoryImageStore implements ImageStore {
     });
   }
 
-  async replace(state: ImageState, records: AsyncIterable<readonly ImageRecord[]>): Promise<void> {
+  async replace(state: CheckpointState, records: AsyncIterable<readonly CheckpointRecord[]>): Promise<void> {
     assert(!this.#isReplacing && this.#queued === 0, 'no image is written while another takes its place');
     this.#isReplacing = true;
     try {
@@ -147,7 +147,7 @@ export class MemoryImageStore implements ImageStore {
     });
   }
 
-  stats(): ImageStoreStats {
+  stats(): CheckpointStoreStats {
     const times = { lastFlushDurationMs: 0, oldestOutstandingFlushMs: 0, bytesOnDisk: 0 };
     return { flushes: this.#flushes, queuedBatches: this.#queued, ...times };
   }
@@ -199,7 +199,7 @@ export class MemoryImageStore implements ImageStore {
     this.#disk.damagedKeys.clear();
   }
 
-  #change(changes: readonly ImageChange[]): void {
+  #change(changes: readonly CheckpointChange[]): void {
     for (const { key, bytes } of changes) {
       this.#disk.damagedKeys.delete(key);
       if (bytes === undefined) this.#disk.records.delete(key);
@@ -207,24 +207,24 @@ export class MemoryImageStore implements ImageStore {
     }
   }
 
-  #set(state: ImageState | undefined, absence: ImageAbsence | undefined): void {
+  #set(state: CheckpointState | undefined, absence: CheckpointAbsence | undefined): void {
     this.#disk.state = state;
     this.#disk.absence = absence;
   }
 }
 
 /** In the order of the keys' bytes, which for most keys is that of their characters, but not for all. */
-function sorted(records: ReadonlyMap<string, Uint8Array>): readonly ImageRecord[] {
+function sorted(records: ReadonlyMap<string, Uint8Array>): readonly CheckpointRecord[] {
   const byKey = [...records].map(([key, bytes]) => ({ sort: Buffer.from(key), record: { key, bytes: bytes.slice() } }));
   return byKey.sort((a, b) => Buffer.compare(a.sort, b.sort)).map(({ record }) => record);
 }
 
 async function* chunksOf(
-  records: readonly ImageRecord[],
-  state: ImageState,
+  records: readonly CheckpointRecord[],
+  state: CheckpointState,
   damaged: ReadonlySet<string>,
   check: () => void,
-): AsyncGenerator<readonly ImageRecord[]> {
+): AsyncGenerator<readonly CheckpointRecord[]> {
   for (let from = 0; from < records.length; from += RECORDS_PER_CHUNK) {
     check();
     const chunk = records.slice(from, from + RECORDS_PER_CHUNK);

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { ImageBatch, ImageReading, ImageRecord, ImageStore } from '@synod/storage';
+import type { CheckpointBatch, CheckpointReading, CheckpointRecord, CheckpointStore } from '@synod/storage';
 
 /** An adapter under test, on storage of its own. */
-export interface ImageStoreSubject {
-  readonly store: ImageStore;
+export interface CheckpointStoreSubject {
+  readonly store: CheckpointStore;
   /** Opens the same storage without closing the store that is open: must be refused. */
-  openAgain(): Promise<ImageStore>;
+  openAgain(): Promise<CheckpointStore>;
   /** Closes the store and opens what it left. */
-  reopen(): Promise<ImageStore>;
+  reopen(): Promise<CheckpointStore>;
   /** Removes everything. */
   dispose(): Promise<void>;
 }
@@ -15,22 +15,22 @@ export interface ImageStoreSubject {
 type Content = Readonly<Record<string, string | undefined>>;
 
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
-const changesOf = (content: Content): ImageBatch['changes'] =>
+const changesOf = (content: Content): CheckpointBatch['changes'] =>
   Object.entries(content).map(([key, text]) => ({ key, bytes: text === undefined ? undefined : bytesOf(text) }));
-const batch = (slot: number, content: Content): ImageBatch => ({
+const batch = (slot: number, content: Content): CheckpointBatch => ({
   slot,
   stateHash: `hash-${String(slot)}`,
   changes: changesOf(content),
 });
-const recordsOf = (content: Readonly<Record<string, string>>): ImageRecord[] =>
+const recordsOf = (content: Readonly<Record<string, string>>): CheckpointRecord[] =>
   Object.entries(content).map(([key, text]) => ({ key, bytes: bytesOf(text) }));
 
-async function* inChunks(records: readonly ImageRecord[], size = 2): AsyncGenerator<readonly ImageRecord[]> {
+async function* inChunks(records: readonly CheckpointRecord[], size = 2): AsyncGenerator<readonly CheckpointRecord[]> {
   for (let from = 0; from < records.length; from += size) yield records.slice(from, from + size);
 }
 
 /** All records, in the order in which they come, as plain text. */
-async function contentOf(source: AsyncIterable<readonly ImageRecord[]>): Promise<[string, string][]> {
+async function contentOf(source: AsyncIterable<readonly CheckpointRecord[]>): Promise<[string, string][]> {
   const found: [string, string][] = [];
   for await (const chunk of source) {
     for (const { key, bytes } of chunk) found.push([key, Buffer.from(bytes).toString()]);
@@ -38,17 +38,17 @@ async function contentOf(source: AsyncIterable<readonly ImageRecord[]>): Promise
   return found;
 }
 
-function reading(store: ImageStore): ImageReading {
+function reading(store: CheckpointStore): CheckpointReading {
   const opened = store.openReading();
   if (opened === undefined) throw new Error('there is no image');
   return opened;
 }
 
-/** What every adapter of the ImageStore port has to do. */
-export function imageStoreConformance(name: string, open: () => Promise<ImageStoreSubject>): void {
+/** What every adapter of the CheckpointStore port has to do. */
+export function checkpointStoreConformance(name: string, open: () => Promise<CheckpointStoreSubject>): void {
   describe(`image store (${name})`, () => {
-    let subject: ImageStoreSubject;
-    let store: ImageStore;
+    let subject: CheckpointStoreSubject;
+    let store: CheckpointStore;
 
     beforeEach(async () => {
       subject = await open();
@@ -57,7 +57,7 @@ export function imageStoreConformance(name: string, open: () => Promise<ImageSto
 
     afterEach(() => subject.dispose());
 
-    const reopen = async (): Promise<ImageStore> => (store = await subject.reopen());
+    const reopen = async (): Promise<CheckpointStore> => (store = await subject.reopen());
 
     writeTests(() => store, reopen);
     replaceTests(() => store, reopen);
@@ -85,7 +85,7 @@ export function imageStoreConformance(name: string, open: () => Promise<ImageSto
   });
 }
 
-function writeTests(store: () => ImageStore, reopen: () => Promise<ImageStore>): void {
+function writeTests(store: () => CheckpointStore, reopen: () => Promise<CheckpointStore>): void {
   test('batches add, change and remove records; state and count are those of the last', async () => {
     await store().write(batch(3, { a: '1', b: '2', c: '3' }));
     expect(store().state).toEqual({ slot: 3, stateHash: 'hash-3', records: 3 });
@@ -158,7 +158,7 @@ function writeTests(store: () => ImageStore, reopen: () => Promise<ImageStore>):
   });
 }
 
-function replaceTests(store: () => ImageStore, reopen: () => Promise<ImageStore>): void {
+function replaceTests(store: () => CheckpointStore, reopen: () => Promise<CheckpointStore>): void {
   const content = { x1: 'a', x3: 'b', x2: 'out of order', y: 'c' };
   const state = { slot: 90, stateHash: 'other', records: 4 };
 
@@ -185,7 +185,7 @@ function replaceTests(store: () => ImageStore, reopen: () => Promise<ImageStore>
 
   test('a replacement whose source fails leaves the image as it was before', async () => {
     await store().write(batch(3, { a: '1', b: '2' }));
-    const source = async function* (): AsyncGenerator<readonly ImageRecord[]> {
+    const source = async function* (): AsyncGenerator<readonly CheckpointRecord[]> {
       yield* inChunks(recordsOf({ x: '1' }));
       throw new Error('the peer went away');
     };
@@ -212,7 +212,7 @@ function replaceTests(store: () => ImageStore, reopen: () => Promise<ImageStore>
 
   test('no batch is written while another image takes its place', async () => {
     let failure: unknown;
-    const source = async function* (): AsyncGenerator<readonly ImageRecord[]> {
+    const source = async function* (): AsyncGenerator<readonly CheckpointRecord[]> {
       try {
         await store().write(batch(95, {}));
       } catch (error) {
@@ -225,7 +225,7 @@ function replaceTests(store: () => ImageStore, reopen: () => Promise<ImageStore>
   });
 }
 
-function readingTests(store: () => ImageStore, reopen: () => Promise<ImageStore>): void {
+function readingTests(store: () => CheckpointStore, reopen: () => Promise<CheckpointStore>): void {
   test('a reading shows one moment, whatever is written meanwhile', async () => {
     const before = Object.fromEntries(
       Array.from({ length: 3_000 }, (_, index) => [`k${String(10_000 + index)}`, 'old']),

@@ -2,32 +2,32 @@ import type { Slot } from '@synod/consensus';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 
 /** `discarded`: what the records hold is no image. */
-export type ImagePhase = 'whole' | 'discarded';
+export type CheckpointPhase = 'whole' | 'discarded';
 
 /** Which of the two trees of records the image is in: another one is made in the other. */
-export type ImageSide = 0 | 1;
+export type CheckpointSide = 0 | 1;
 
 /** The one record that says what the others are. */
-export interface ImageManifest {
-  readonly phase: ImagePhase;
-  readonly side: ImageSide;
+export interface CheckpointManifest {
+  readonly phase: CheckpointPhase;
+  readonly side: CheckpointSide;
   readonly slot: Slot;
   readonly records: number;
   /** Sum modulo 2^32 of the checksums of all records: one that vanished, or is of an older commit, changes it. */
   readonly recordSum: number;
   readonly stateHash: string;
-  /** Whose image this is; see `OpenImageStoreOptions`. */
+  /** Whose image this is; see `OpenCheckpointStoreOptions`. */
   readonly owner: string;
 }
 
 const VERSION = 2;
-const PHASES: readonly ImagePhase[] = ['whole', 'discarded'];
+const PHASES: readonly CheckpointPhase[] = ['whole', 'discarded'];
 /** The byte of the phase holds the side in its upper half. */
 const SIDE_SHIFT = 4;
 /** Checksum 4, version 1, phase and side 1, slot 8, records 8, sum 4. */
 const HEAD_BYTES = 26;
 
-export function encodeImageManifest(manifest: ImageManifest): Buffer {
+export function encodeCheckpointManifest(manifest: CheckpointManifest): Buffer {
   const head = Buffer.alloc(HEAD_BYTES);
   head.writeUInt8(VERSION, 4);
   head.writeUInt8(PHASES.indexOf(manifest.phase) | (manifest.side << SIDE_SHIFT), 5);
@@ -37,7 +37,7 @@ export function encodeImageManifest(manifest: ImageManifest): Buffer {
   return seal(Buffer.concat([head, text(manifest.stateHash), text(manifest.owner)]));
 }
 
-export function decodeImageManifest(bytes: Buffer | undefined): ImageManifest | undefined {
+export function decodeCheckpointManifest(bytes: Buffer | undefined): CheckpointManifest | undefined {
   if (bytes === undefined || bytes.length < HEAD_BYTES || unseal(bytes)?.readUInt8(0) !== VERSION) return undefined;
   const phaseAndSide = bytes.readUInt8(5);
   const phase = PHASES[phaseAndSide & 0xf];

@@ -1,21 +1,21 @@
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { batchAt, contentOf, inChunks, openImage, OWNER, recordsOf } from './image.spec-support.js';
-import type { ImageStore } from './image-store.js';
+import { batchAt, contentOf, inChunks, openCheckpoint, OWNER, recordsOf } from './checkpoint.spec-support.js';
+import type { CheckpointStore } from './checkpoint-store.js';
 import { encodeKeyedRecord } from './keyed-record.js';
 import { openEnvironment } from './lmdb-environment.js';
 import type { WriteSink } from './lmdb-environment.js';
-import { IMAGE_MANIFEST_KEY, IMAGE_TREES } from './lmdb-image-open.js';
-import type { ImageEnvironment, ImageTreeName } from './lmdb-image-open.js';
-import { openImageStore } from './lmdb-image-store.js';
+import { CHECKPOINT_MANIFEST_KEY, CHECKPOINT_TREES } from './lmdb-checkpoint-open.js';
+import type { CheckpointEnvironment, CheckpointTreeName } from './lmdb-checkpoint-open.js';
+import { openCheckpointStore } from './lmdb-checkpoint-store.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';
 
-const opened: ImageStore[] = [];
+const opened: CheckpointStore[] = [];
 let directory: string;
 
-async function open(): Promise<ImageStore> {
-  const image = await openImage(directory);
+async function open(): Promise<CheckpointStore> {
+  const image = await openCheckpoint(directory);
   opened.push(image);
   return image;
 }
@@ -23,10 +23,10 @@ async function open(): Promise<ImageStore> {
 const dataFile = (): string => join(directory, 'image', 'data.mdb');
 
 /** Writes past the store, as damage would. */
-async function tamper(write: (environment: ImageEnvironment, sink: WriteSink) => void): Promise<void> {
-  const environment = openEnvironment<ImageTreeName>({
+async function tamper(write: (environment: CheckpointEnvironment, sink: WriteSink) => void): Promise<void> {
+  const environment = openEnvironment<CheckpointTreeName>({
     path: join(directory, 'image'),
-    treeNames: IMAGE_TREES,
+    treeNames: CHECKPOINT_TREES,
     mapSizeBytes: 2 ** 24,
   });
   await environment.commit((sink) => write(environment, sink));
@@ -50,7 +50,7 @@ const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code;
 
 const key = Buffer.from('j/000007');
 
-test.each<[string, (environment: ImageEnvironment, sink: WriteSink) => void]>([
+test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void]>([
   ['is damaged', ({ trees }, sink) => sink.put(trees.records0, key, Buffer.alloc(40))],
   [
     'is that of another key',
@@ -78,9 +78,9 @@ test.each<[string, (environment: ImageEnvironment, sink: WriteSink) => void]>([
   expect((await contentOf(again.records())).size).toBe(10);
 });
 
-test.each<[string, (environment: ImageEnvironment, sink: WriteSink) => void]>([
-  ['damaged', ({ trees }, sink) => sink.put(trees.head, IMAGE_MANIFEST_KEY, Buffer.alloc(60))],
-  ['gone', ({ trees }, sink) => sink.remove(trees.head, IMAGE_MANIFEST_KEY)],
+test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void]>([
+  ['damaged', ({ trees }, sink) => sink.put(trees.head, CHECKPOINT_MANIFEST_KEY, Buffer.alloc(60))],
+  ['gone', ({ trees }, sink) => sink.remove(trees.head, CHECKPOINT_MANIFEST_KEY)],
 ])('a manifest that is %s: no image, and the next batch begins a new one', async (_, write) => {
   await tamper(write);
   const image = await open();
@@ -103,7 +103,7 @@ test('a file that LMDB itself refuses is no image and no refusal: it is put asid
 });
 
 test('an image of another owner counts as none, and goes with the first batch', async () => {
-  const image = await openImageStore({ directory, owner: `${OWNER}2`, onFatal: () => undefined });
+  const image = await openCheckpointStore({ directory, owner: `${OWNER}2`, onFatal: () => undefined });
   expect([image.state, image.absence]).toEqual([undefined, 'foreign']);
   await image.write(batchAt(1, recordsOf(1, 'mine')));
   await image.close();

@@ -7,28 +7,28 @@ import { CrashGuard } from './crash-guard.js';
 import { lockDirectory } from './directory-lock.js';
 import type { DirectoryLock } from './directory-lock.js';
 import { GroupCommit, killOwnProcess } from './group-commit.js';
-import { encodeImageManifest } from './image-manifest.js';
-import type { ImageManifest, ImageSide } from './image-manifest.js';
-import { DEFAULT_READING_MS } from './image-store.js';
+import { encodeCheckpointManifest } from './checkpoint-manifest.js';
+import type { CheckpointManifest, CheckpointSide } from './checkpoint-manifest.js';
+import { DEFAULT_READING_MS } from './checkpoint-store.js';
 import type {
-  ImageAbsence,
-  ImageBatch,
-  ImageReading,
-  ImageRecord,
-  ImageState,
-  ImageStore,
-  ImageStoreStats,
+  CheckpointAbsence,
+  CheckpointBatch,
+  CheckpointReading,
+  CheckpointRecord,
+  CheckpointState,
+  CheckpointStore,
+  CheckpointStoreStats,
   ReadingOptions,
-} from './image-store.js';
+} from './checkpoint-store.js';
 import { encodeKeyedRecord } from './keyed-record.js';
-import { IMAGE_MANIFEST_KEY, openImageEnvironment, treeOf } from './lmdb-image-open.js';
-import type { ImageEnvironment } from './lmdb-image-open.js';
-import { LmdbImageReading } from './lmdb-image-reading.js';
+import { CHECKPOINT_MANIFEST_KEY, openCheckpointEnvironment, treeOf } from './lmdb-checkpoint-open.js';
+import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
+import { LmdbCheckpointReading } from './lmdb-checkpoint-reading.js';
 import { peekUint32 } from './lmdb-environment.js';
 import type { Tree } from './lmdb-environment.js';
 import { imageDamaged, storeClosed } from './storage-error.js';
 
-export interface OpenImageStoreOptions {
+export interface OpenCheckpointStoreOptions {
   /** Data directory of the node. The image lives in its subdirectory `image`. */
   readonly directory: string;
   /**
@@ -62,11 +62,11 @@ interface EncodedChange {
 }
 
 /** What the records are once a step is durable. */
-type Outcome = Pick<ImageManifest, 'phase' | 'slot' | 'stateHash'>;
+type Outcome = Pick<CheckpointManifest, 'phase' | 'slot' | 'stateHash'>;
 
 /** What one transaction changes; several steps of one side may share one. */
 interface Step {
-  readonly side: ImageSide;
+  readonly side: CheckpointSide;
   /** All records that are there go first. */
   readonly clear: boolean;
   readonly changes: readonly EncodedChange[];
@@ -81,7 +81,7 @@ interface Totals {
 }
 
 /** Opens the image of `directory`, or makes an empty one. Rejects with `directoryLocked`. A damaged one is no error: no image. */
-export async function openImageStore(options: OpenImageStoreOptions): Promise<ImageStore> {
+export async function openCheckpointStore(options: OpenCheckpointStoreOptions): Promise<CheckpointStore> {
   const path = join(options.directory, 'image');
   const lock = lockDirectory(path);
   const { mapSizeBytes = 2 ** 30 } = options;
@@ -89,34 +89,38 @@ export async function openImageStore(options: OpenImageStoreOptions): Promise<Im
   try {
     const mayRead = guard.mayRead();
     guard.begin();
-    const { environment, manifest, absence } = await openImageEnvironment(path, { ...options, mapSizeBytes, mayRead });
-    return new LmdbImageStore(options, { path, lock, guard, environment, manifest, absence });
+    const { environment, manifest, absence } = await openCheckpointEnvironment(path, {
+      ...options,
+      mapSizeBytes,
+      mayRead,
+    });
+    return new LmdbCheckpointStore(options, { path, lock, guard, environment, manifest, absence });
   } catch (error) {
     lock.release();
     throw error;
   }
 }
 
-interface ImageModules {
+interface CheckpointModules {
   readonly path: string;
   readonly lock: DirectoryLock;
   readonly guard: CrashGuard;
-  readonly environment: ImageEnvironment;
-  readonly manifest: ImageManifest | undefined;
-  readonly absence: ImageAbsence | undefined;
+  readonly environment: CheckpointEnvironment;
+  readonly manifest: CheckpointManifest | undefined;
+  readonly absence: CheckpointAbsence | undefined;
 }
 
-class LmdbImageStore implements ImageStore {
+class LmdbCheckpointStore implements CheckpointStore {
   readonly #path: string;
   readonly #owner: string;
   readonly #lock: DirectoryLock;
   readonly #guard: CrashGuard;
-  readonly #environment: ImageEnvironment;
+  readonly #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
-  readonly #readings = new Set<LmdbImageReading>();
+  readonly #readings = new Set<LmdbCheckpointReading>();
   /** What is durable; only `whole` ones are an image. */
-  #manifest: ImageManifest | undefined;
-  #absence: ImageAbsence | undefined;
+  #manifest: CheckpointManifest | undefined;
+  #absence: CheckpointAbsence | undefined;
   /** By side; of no meaning before a step that clears it, but for that of the image. */
   readonly #totals: [Totals, Totals];
   /** Slot of the last batch, queued or durable. */
@@ -124,7 +128,7 @@ class LmdbImageStore implements ImageStore {
   #isReplacing = false;
   #isClosed = false;
 
-  constructor(options: OpenImageStoreOptions, modules: ImageModules) {
+  constructor(options: OpenCheckpointStoreOptions, modules: CheckpointModules) {
     this.#path = modules.path;
     this.#owner = options.owner;
     this.#lock = modules.lock;
@@ -144,32 +148,32 @@ class LmdbImageStore implements ImageStore {
     });
   }
 
-  get state(): ImageState | undefined {
+  get state(): CheckpointState | undefined {
     if (this.#manifest === undefined) return undefined;
     const { slot, stateHash, records } = this.#manifest;
     return { slot, stateHash, records };
   }
 
-  get absence(): ImageAbsence | undefined {
+  get absence(): CheckpointAbsence | undefined {
     return this.#absence;
   }
 
-  get #side(): ImageSide {
+  get #side(): CheckpointSide {
     return this.#manifest?.side ?? 0;
   }
 
-  openReading(options: ReadingOptions = {}): ImageReading | undefined {
+  openReading(options: ReadingOptions = {}): CheckpointReading | undefined {
     if (this.#isClosed) throw storeClosed();
     if (this.#manifest === undefined) return undefined;
     const limitMs = options.maxDurationMs ?? DEFAULT_READING_MS;
-    const reading = LmdbImageReading.open(this.#environment, this.#path, limitMs, (ended) =>
+    const reading = LmdbCheckpointReading.open(this.#environment, this.#path, limitMs, (ended) =>
       this.#readings.delete(ended),
     );
     if (reading !== undefined) this.#readings.add(reading);
     return reading;
   }
 
-  async *records(): AsyncGenerator<readonly ImageRecord[]> {
+  async *records(): AsyncGenerator<readonly CheckpointRecord[]> {
     const reading = this.openReading({ maxDurationMs: Infinity });
     if (reading === undefined) return;
     try {
@@ -179,7 +183,7 @@ class LmdbImageStore implements ImageStore {
     }
   }
 
-  write(batch: ImageBatch): Promise<void> {
+  write(batch: CheckpointBatch): Promise<void> {
     if (this.#isClosed) return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
     assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
@@ -192,7 +196,7 @@ class LmdbImageStore implements ImageStore {
     return this.#commits.submit({ side: this.#side, clear, changes, outcome });
   }
 
-  async replace(state: ImageState, records: AsyncIterable<readonly ImageRecord[]>): Promise<void> {
+  async replace(state: CheckpointState, records: AsyncIterable<readonly CheckpointRecord[]>): Promise<void> {
     if (this.#isClosed) throw storeClosed();
     assert(!this.#isReplacing && this.#commits.queued === 0, 'no image is written while another takes its place');
     this.#isReplacing = true;
@@ -222,7 +226,7 @@ class LmdbImageStore implements ImageStore {
     await this.#commits.submit({ side: this.#side, clear: true, changes: [], outcome });
   }
 
-  stats(): ImageStoreStats {
+  stats(): CheckpointStoreStats {
     const path = this.#path;
     return {
       flushes: this.#commits.flushes,
@@ -267,7 +271,7 @@ class LmdbImageStore implements ImageStore {
         else if (isHighest) sink.append(records, keyBytes, record);
         else sink.put(records, keyBytes, record);
       }
-      if (manifest !== undefined) sink.put(head, IMAGE_MANIFEST_KEY, encodeImageManifest(manifest));
+      if (manifest !== undefined) sink.put(head, CHECKPOINT_MANIFEST_KEY, encodeCheckpointManifest(manifest));
     });
     this.#totals[side] = totals;
     this.#guard.end();
@@ -311,7 +315,7 @@ function encodeChange(key: string, bytes: Uint8Array | undefined, isHighest: boo
 }
 
 /** Cuts the records into steps of bounded size, and finds which keys are in order. */
-async function* inSteps(source: AsyncIterable<readonly ImageRecord[]>): AsyncGenerator<readonly EncodedChange[]> {
+async function* inSteps(source: AsyncIterable<readonly CheckpointRecord[]>): AsyncGenerator<readonly EncodedChange[]> {
   let step: EncodedChange[] = [];
   let bytes = 0;
   let highest = Buffer.alloc(0);

@@ -1,15 +1,15 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { imageAfter, imageBatchOf } from './image-model.spec-support.js';
-import { contentOf, openImage } from './image.spec-support.js';
+import { imageAfter, checkpointBatchOf } from './checkpoint-model.spec-support.js';
+import { contentOf, openCheckpoint } from './checkpoint.spec-support.js';
 
 const SEED = 7;
 const BATCHES = 40;
 
 /** Makes the file that bits are flipped in: trees of two levels, overflow pages, free pages, several commits. */
-export async function writeImageSubject(directory: string): Promise<void> {
-  const image = await openImage(directory);
-  for (let number = 1; number <= BATCHES; number++) await image.write(imageBatchOf(SEED, number));
+export async function writeCheckpointSubject(directory: string): Promise<void> {
+  const image = await openCheckpoint(directory);
+  for (let number = 1; number <= BATCHES; number++) await image.write(checkpointBatchOf(SEED, number));
   await image.close();
 }
 
@@ -37,7 +37,7 @@ export async function flipImageAndCheck(
 }
 
 async function outcomeOf(directory: string): Promise<string> {
-  const image = await openImage(directory);
+  const image = await openCheckpoint(directory);
   try {
     if (image.state === undefined) return `absent ${String(image.absence)}`;
     const { slot, stateHash } = image.state;
