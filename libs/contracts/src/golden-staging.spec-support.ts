@@ -1,5 +1,5 @@
 import type { Command } from '@synod/jobs';
-import { PLAIN } from './golden-parts.spec-support.js';
+import { PLAIN } from './golden-child-jobs.spec-support.js';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 

@@ -5,7 +5,7 @@ import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
-import { partsToWire } from './parts.js';
+import { partsToWire } from './child-jobs.js';
 
 /** A job as it is shown to its users. */
 export function jobToWire(record: JobRecord & { readonly skipped?: true }): WireJobInput {

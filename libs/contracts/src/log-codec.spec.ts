@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { CommandEnvelope, JobSpec, SubmitJobs } from '@synod/jobs';
 import { COMMAND_TYPES } from '@synod/jobs';
 import { anyEnvelope, contractError } from './contracts.spec-support.js';
-import { GOLDEN_PARTS_COMMANDS } from './golden-parts.spec-support.js';
+import { GOLDEN_PARTS_COMMANDS } from './golden-child-jobs.spec-support.js';
 import { GOLDEN_COMMANDS } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 import { GOLDEN_LEVEL_2_COMMANDS } from './golden-level-2.spec-support.js';

@@ -1,11 +1,11 @@
 export { explainJob } from './explain/explain.js';
-export type { PendingReason } from './explain/hindrance.js';
+export type { PendingReason } from './explain/pending-reason.js';
 export { Planner } from './planner.js';
 export { showPlacement } from './preview/show-placement.js';
 export { simulatePlacement } from './preview/simulate-placement.js';
 export { WorkerSpeeds } from './worker-speeds.js';
 export type { SlowWorker, SpeedView } from './worker-speeds.js';
 export { DueSchedules } from './due-schedules.js';
-export { pendingReasonOfTurn } from './explain/of-parts.js';
+export { pendingReasonOfTurn } from './explain/child-job-reasons.js';
 export { searchWorkers } from './explain/worker-search.js';
 export { hasDemands, SubmissionPlan } from './preview/plan-submission.js';

@@ -218,7 +218,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'limits are never lowered below what runs',
     edits: [
       edit(
-        'libs/scheduling/src/explain/of-queue.ts',
+        'libs/scheduling/src/explain/queue-reasons.ts',
         '--max-running-per-key ${active + 1}',
         '--max-running-per-key ${limit + 1}',
       ),
@@ -232,7 +232,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'one job waits at a time',
     edits: [
       edit(
-        'libs/scheduling/src/explain/of-order.ts',
+        'libs/scheduling/src/explain/order-reasons.ts',
         'isAlone || before >= queueRoom(view, job.spec.queue, true)',
         'isAlone',
       ),

@@ -2,12 +2,12 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Cluster, Member } from '../api/types.js';
 import type { Live } from '../live/use-live.js';
-import { Dialog, Opens } from '../parts/dialog.js';
-import { Card, Facts, Page } from '../parts/layout.js';
-import { Ago, Badge } from '../parts/marks.js';
-import { number, size, spaced } from '../text/words.js';
+import { Dialog, Opens } from '../components/dialog.js';
+import { Card, Facts, Page } from '../components/layout.js';
+import { Ago, Badge } from '../components/marks.js';
+import { number, size, spaced } from '../text/format.js';
 import { Notifications } from './notifications.js';
-import { Verdict } from './verdict.js';
+import { Verdict } from './health-summary.js';
 
 export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
   const { data, error } = cluster;

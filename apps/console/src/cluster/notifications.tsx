@@ -1,9 +1,9 @@
 import type { NotificationList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Card, Loaded } from '../parts/layout.js';
-import { Ago } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
-import { counted, spaced } from '../text/words.js';
+import { Card, Loaded } from '../components/layout.js';
+import { Ago } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
+import { counted, spaced } from '../text/format.js';
 
 const COLUMNS: readonly Column<NotificationList['notifications'][number]>[] = [
   { title: 'Name', look: 'lead', cell: ({ name }) => <strong>{name}</strong> },

@@ -1,9 +1,9 @@
 import { withQuery } from '../api/paths.js';
 import type { Job } from '../api/types.js';
 import { nowMs } from '../live/changes.js';
-import { Card } from '../parts/layout.js';
-import { Badge, Took } from '../parts/marks.js';
-import { toneOf } from '../parts/tones.js';
+import { Card } from '../components/layout.js';
+import { Badge, Took } from '../components/marks.js';
+import { toneOf } from '../components/tones.js';
 import { here } from '../shell/router.js';
 import { endOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';

@@ -3,10 +3,10 @@ import { messageOf } from '../api/problem.js';
 import { change, read } from '../api/requests.js';
 import type { BulkResult } from '../api/types.js';
 import type { Live } from '../live/use-live.js';
-import { Dialog } from '../parts/dialog.js';
-import { Field, useFields, useSettled } from '../parts/fields.js';
-import { Loaded } from '../parts/layout.js';
-import { counted, number } from '../text/words.js';
+import { Dialog } from '../components/dialog.js';
+import { Field, useFields, useSettled } from '../components/fields.js';
+import { Loaded } from '../components/layout.js';
+import { counted, number } from '../text/format.js';
 import { filterBody, type JobFilter } from './job-filter.js';
 
 export const VERBS = ['Retry', 'Change', 'Cancel'] as const;

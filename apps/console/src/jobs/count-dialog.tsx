@@ -2,10 +2,10 @@ import { useState } from 'preact/hooks';
 import { withQuery } from '../api/paths.js';
 import type { JobCounts } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Dialog } from '../parts/dialog.js';
-import { Choice } from '../parts/fields.js';
-import { Loaded } from '../parts/layout.js';
-import { counted, number } from '../text/words.js';
+import { Dialog } from '../components/dialog.js';
+import { Choice } from '../components/fields.js';
+import { Loaded } from '../components/layout.js';
+import { counted, number } from '../text/format.js';
 import type { JobFilter } from './job-filter.js';
 
 const GROUPS = { state: 'By state', queue: 'Queue', schedule: 'Schedule', worker: 'Worker' };

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
-import { Field, Form, toggled, useFields } from '../parts/fields.js';
+import { Field, Form, toggled, useFields } from '../components/fields.js';
 import { navigate } from '../shell/router.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';

@@ -1,11 +1,11 @@
 import { path, withQuery, type Query } from '../api/paths.js';
 import type { Job, JobList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Card, Loaded } from '../parts/layout.js';
-import { Ago, Badge, LinkTo, Took } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Card, Loaded } from '../components/layout.js';
+import { Ago, Badge, LinkTo, Took } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { taskOf } from '../text/jobs.js';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 
 const COLUMNS: readonly Column<Job>[] = [
   { title: 'State', look: 'bare', cell: ({ state }) => <Badge word={state} /> },

@@ -4,13 +4,13 @@ import { read } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, JobList, NotificationList, Queue, QueueList, Schedule, Stats } from '../api/types.js';
 import { useLive, type Live } from '../live/use-live.js';
-import { Card, Failure } from '../parts/layout.js';
-import { Ago, Badge, LinkTo } from '../parts/marks.js';
-import { toneOf } from '../parts/tones.js';
+import { Card, Failure } from '../components/layout.js';
+import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { toneOf } from '../components/tones.js';
 import { useSchedules } from '../schedules/use-schedules.js';
 import { MINUTE_MS, roughly } from '../text/durations.js';
 import { outcomeOf, taskOf } from '../text/jobs.js';
-import { counted } from '../text/words.js';
+import { counted } from '../text/format.js';
 
 /** A queue whose oldest ready job has waited longer is worth a look. */
 const BACKLOG_MS = 5 * MINUTE_MS;

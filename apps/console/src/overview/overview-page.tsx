@@ -1,9 +1,9 @@
 import type { Cluster, QueueList } from '../api/types.js';
-import { Verdict } from '../cluster/verdict.js';
+import { Verdict } from '../cluster/health-summary.js';
 import { NewestJobs } from '../jobs/job-table.js';
 import { useLive, type Live } from '../live/use-live.js';
-import { Facts, Page } from '../parts/layout.js';
-import { number } from '../text/words.js';
+import { Facts, Page } from '../components/layout.js';
+import { number } from '../text/format.js';
 import { Attention } from './attention.js';
 import { Rates, useStats } from './rates.js';
 

@@ -3,13 +3,13 @@ import { withQuery } from '../api/paths.js';
 import { read } from '../api/requests.js';
 import type { Stats, StatsPoint } from '../api/types.js';
 import { useLive, type Live } from '../live/use-live.js';
-import { Choice } from '../parts/fields.js';
-import { Card, Facts, Loaded } from '../parts/layout.js';
-import { Legend } from '../parts/marks.js';
+import { Choice } from '../components/fields.js';
+import { Card, Facts, Loaded } from '../components/layout.js';
+import { Legend } from '../components/marks.js';
 import { here, navigate, parameter } from '../shell/router.js';
 import { DAY_MS, exactly, HOUR_MS, MINUTE_MS, roughly } from '../text/durations.js';
 import { shortClockOf } from '../text/times.js';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 
 function range() {
   return parameter('range') === 'day'

@@ -1,9 +1,9 @@
 import type { Placement } from '../api/types.js';
 import { useAsked } from '../live/use-live.js';
-import { Field, Form, useFields } from '../parts/fields.js';
-import { Card, Loaded, Page } from '../parts/layout.js';
-import { Badge, Meter } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Field, Form, useFields } from '../components/fields.js';
+import { Card, Loaded, Page } from '../components/layout.js';
+import { Badge, Meter } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { here, navigate, parameter } from '../shell/router.js';
 import { Ring } from './ring.js';
 import { WhatIf } from './what-if.js';

@@ -1,5 +1,5 @@
 import type { Placement } from '../api/types.js';
-import { percent } from '../text/words.js';
+import { percent } from '../text/format.js';
 
 const RADIUS = 84;
 const MOST_NAMED = 12;

@@ -1,11 +1,11 @@
 import type { Simulation } from '../api/types.js';
 import { useAsked } from '../live/use-live.js';
-import { Field, Form, Select, useFields } from '../parts/fields.js';
-import { Card, Facts, Loaded } from '../parts/layout.js';
-import { Badge } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Field, Form, Select, useFields } from '../components/fields.js';
+import { Card, Facts, Loaded } from '../components/layout.js';
+import { Badge } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { here, navigate, parameter } from '../shell/router.js';
-import { number, percent } from '../text/words.js';
+import { number, percent } from '../text/format.js';
 import { POLICIES } from './policies.js';
 
 const EFFECTS: readonly Column<Simulation['workers'][number]>[] = [

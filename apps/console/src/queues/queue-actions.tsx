@@ -4,9 +4,9 @@ import { may } from '../api/session.js';
 import type { Queue } from '../api/types.js';
 import { BulkDialog } from '../jobs/bulk-dialog.js';
 import { filterOf } from '../jobs/job-filter.js';
-import { Action } from '../parts/action.js';
-import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
-import { JobFileButton } from '../parts/job-file-button.js';
+import { Action } from '../components/action.js';
+import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { JobFileButton } from '../components/job-file-button.js';
 import { queueFile } from '../text/job-file.js';
 import { QueueEditor } from './queue-editor.js';
 

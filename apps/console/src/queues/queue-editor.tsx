@@ -1,8 +1,8 @@
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import type { Queue } from '../api/types.js';
-import { Dialog } from '../parts/dialog.js';
-import { Field, Select, useFields } from '../parts/fields.js';
+import { Dialog } from '../components/dialog.js';
+import { Field, Select, useFields } from '../components/fields.js';
 import { POLICIES } from '../placement/policies.js';
 import { navigate } from '../shell/router.js';
 import { durationField, parseDuration } from '../text/durations.js';

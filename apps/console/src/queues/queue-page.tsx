@@ -5,11 +5,11 @@ import type { Queue } from '../api/types.js';
 import { NewestJobs } from '../jobs/job-table.js';
 import { useLive } from '../live/use-live.js';
 import { Rates, useStats } from '../overview/rates.js';
-import { Card, Facts, Loaded, Page } from '../parts/layout.js';
-import { Badge } from '../parts/marks.js';
+import { Card, Facts, Loaded, Page } from '../components/layout.js';
+import { Badge } from '../components/marks.js';
 import { POLICIES } from '../placement/policies.js';
 import { exactly, roughly } from '../text/durations.js';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 import { QueueActions } from './queue-actions.js';
 
 export function QueuePage({ name }: { name: string }) {

@@ -1,12 +1,12 @@
 import { may } from '../api/session.js';
 import type { Queue, QueueList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Opens } from '../parts/dialog.js';
-import { Loaded, Page } from '../parts/layout.js';
-import { Badge, LinkTo, Meter } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Opens } from '../components/dialog.js';
+import { Loaded, Page } from '../components/layout.js';
+import { Badge, LinkTo, Meter } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { roughly } from '../text/durations.js';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 import { PauseOrResume } from './queue-actions.js';
 import { QueueEditor } from './queue-editor.js';
 

@@ -3,18 +3,18 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Schedule, Triggered } from '../api/types.js';
 import { useAsked } from '../live/use-live.js';
-import { Action } from '../parts/action.js';
-import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
-import { Field, Select, useFields } from '../parts/fields.js';
-import { JobFileButton } from '../parts/job-file-button.js';
-import { Failure } from '../parts/layout.js';
+import { Action } from '../components/action.js';
+import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Field, Select, useFields } from '../components/fields.js';
+import { JobFileButton } from '../components/job-file-button.js';
+import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { DAY_MS } from '../text/durations.js';
 import { scheduleFile } from '../text/job-file.js';
 import { timeField } from '../text/times.js';
-import { counted } from '../text/words.js';
+import { counted } from '../text/format.js';
 import { ScheduleEditor } from './schedule-editor.js';
-import { OVERLAPS, reasonOf } from './schedule-words.js';
+import { OVERLAPS, reasonOf } from './schedule-text.js';
 
 const MOST_PREVIEWED = 1_000;
 

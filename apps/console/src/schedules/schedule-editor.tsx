@@ -4,12 +4,12 @@ import { messageOf } from '../api/problem.js';
 import { change } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Schedule } from '../api/types.js';
-import { Dialog } from '../parts/dialog.js';
-import { Choice, Field, Select, useFields, useSettled, type Bound } from '../parts/fields.js';
-import { Failure } from '../parts/layout.js';
+import { Dialog } from '../components/dialog.js';
+import { Choice, Field, Select, useFields, useSettled, type Bound } from '../components/fields.js';
+import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { formOf, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
-import { CATCH_UPS, DST_RULES, OVERLAPS } from './schedule-words.js';
+import { CATCH_UPS, DST_RULES, OVERLAPS } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 
 const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };

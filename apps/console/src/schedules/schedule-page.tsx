@@ -1,15 +1,15 @@
 import { path, withQuery } from '../api/paths.js';
 import type { Decision, Schedule } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Card, Facts, Loaded, Page } from '../parts/layout.js';
-import { Ago, Badge, LinkTo } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Card, Facts, Loaded, Page } from '../components/layout.js';
+import { Ago, Badge, LinkTo } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { durationField } from '../text/durations.js';
 import { taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 import { ScheduleActions } from './schedule-actions.js';
-import { CATCH_UPS, OVERLAPS, reasonOf, standingOf, timingOf } from './schedule-words.js';
+import { CATCH_UPS, OVERLAPS, reasonOf, standingOf, timingOf } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
 

@@ -1,6 +1,6 @@
 import { read } from '../api/requests.js';
 import { useLive } from '../live/use-live.js';
-import { Loaded } from '../parts/layout.js';
+import { Loaded } from '../components/layout.js';
 import { HOUR_MS } from '../text/durations.js';
 import { ownZone } from '../text/times.js';
 import { clockChanges } from './clock-changes.js';

@@ -1,12 +1,12 @@
 import { path, withQuery } from '../api/paths.js';
 import type { Calendar, CalendarRow } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Card, Loaded } from '../parts/layout.js';
-import { toneOf } from '../parts/tones.js';
+import { Card, Loaded } from '../components/layout.js';
+import { toneOf } from '../components/tones.js';
 import { here, parameter } from '../shell/router.js';
 import { dayOf, shortClockOf } from '../text/times.js';
-import { number, spaced } from '../text/words.js';
-import { timesOf, type CalendarTime } from './schedule-words.js';
+import { number, spaced } from '../text/format.js';
+import { timesOf, type CalendarTime } from './schedule-text.js';
 
 /** Of a day's past times, and of its coming ones: those nearest to now. */
 const MOST_SHOWN = 3;

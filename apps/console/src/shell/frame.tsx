@@ -2,9 +2,9 @@ import { useLayoutEffect } from 'preact/hooks';
 import { current, isCutOff, origins } from '../api/coordinators.js';
 import { caller, may, signOut } from '../api/session.js';
 import { isPaused, isStreaming } from '../live/changes.js';
-import { Action } from '../parts/action.js';
-import { Choice } from '../parts/fields.js';
-import type { Tone } from '../parts/tones.js';
+import { Action } from '../components/action.js';
+import { Choice } from '../components/fields.js';
+import type { Tone } from '../components/tones.js';
 import { address } from './router.js';
 import { theme } from './theme.js';
 

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { notSignedOutAt, signIn } from '../api/session.js';
-import { useWork } from '../parts/action.js';
-import { Field, Form } from '../parts/fields.js';
-import { Failure, Page } from '../parts/layout.js';
+import { useWork } from '../components/action.js';
+import { Field, Form } from '../components/fields.js';
+import { Failure, Page } from '../components/layout.js';
 import { Brand } from './frame.js';
 
 export function SignIn() {

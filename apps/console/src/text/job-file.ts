@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { JobSpec, Queue, Schedule } from '../api/types.js';
 import { exactly } from './durations.js';
-import { decoded } from './words.js';
+import { decoded } from './format.js';
 
 // The API's messages as `synod submit` reads them. Fields that are not named here keep their names, so that a new one is never left out.
 

@@ -1,5 +1,5 @@
 import type { Attempt, Job, JobSpec } from '../api/types.js';
-import { spaced } from './words.js';
+import { spaced } from './format.js';
 
 /** What a job runs. A command is written so that a shell would run the same. */
 export function taskOf(spec: JobSpec | undefined): string {

@@ -2,9 +2,9 @@ import { path, withQuery } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Worker } from '../api/types.js';
-import { Action } from '../parts/action.js';
-import { Dialog, Opens, ReasonDialog } from '../parts/dialog.js';
-import { Field, useFields } from '../parts/fields.js';
+import { Action } from '../components/action.js';
+import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Field, useFields } from '../components/fields.js';
 import { parseDuration } from '../text/durations.js';
 
 const set = (workerId: string, body: object) => change('PUT', path`/v1/workers/${workerId}/scheduling`, body);

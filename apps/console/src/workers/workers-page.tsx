@@ -2,14 +2,14 @@ import { useState } from 'preact/hooks';
 import { withQuery } from '../api/paths.js';
 import type { Worker, WorkerList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Field } from '../parts/fields.js';
-import { Card, Loaded, Page } from '../parts/layout.js';
-import { Badge, Meter } from '../parts/marks.js';
-import { Table, type Column } from '../parts/table.js';
+import { Field } from '../components/fields.js';
+import { Card, Loaded, Page } from '../components/layout.js';
+import { Badge, Meter } from '../components/marks.js';
+import { Table, type Column } from '../components/table.js';
 import { parameter } from '../shell/router.js';
-import { number, pairs, size } from '../text/words.js';
+import { number, pairs, size } from '../text/format.js';
 import { WorkerActions } from './worker-actions.js';
-import { rankOf, standingOf, whyAvoided } from './worker-words.js';
+import { rankOf, standingOf, whyAvoided } from './worker-text.js';
 
 const COLUMNS: readonly Column<Worker>[] = [
   {

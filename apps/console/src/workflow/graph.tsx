@@ -1,6 +1,6 @@
 import { path } from '../api/paths.js';
 import type { Step } from '../api/types.js';
-import { toneOf } from '../parts/tones.js';
+import { toneOf } from '../components/tones.js';
 import { BOX, layOut } from './graph-layout.js';
 
 const MOST_DRAWN = 200;

@@ -2,7 +2,7 @@ import type { JobSpec, RetryPolicy, ScheduleSpec } from '@synod/jobs';
 import { Planner } from '../planner.js';
 import { aSpec, everyone } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
-import type { PendingReason } from './hindrance.js';
+import type { PendingReason } from './pending-reason.js';
 import { Scene } from './scene.spec-support.js';
 
 const RETRY: RetryPolicy = {

@@ -1,10 +1,10 @@
 import type { JobRecord, JobsView, JobState } from '@synod/jobs';
 import { partName } from '@synod/jobs';
-import { hindrancesOfOrder } from './of-order.js';
-import { progressText, tellingPart } from './of-parts.js';
-import { hindrancesOfLimits, pauseOf } from './of-queue.js';
-import { workerStanding } from './of-workers.js';
-import type { PendingReason } from './hindrance.js';
+import { hindrancesOfOrder } from './order-reasons.js';
+import { progressText, tellingPart } from './child-job-reasons.js';
+import { hindrancesOfLimits, pauseOf } from './queue-reasons.js';
+import { workerStanding } from './worker-reasons.js';
+import type { PendingReason } from './pending-reason.js';
 
 export interface Explanation {
   readonly state: JobState;

@@ -4,7 +4,7 @@ import { Planner } from '../planner.js';
 import { Cluster } from '../planner.spec-support.js';
 import { explainJob } from './explain.js';
 import type { Explanation } from './explain.js';
-import type { PendingReason } from './hindrance.js';
+import type { PendingReason } from './pending-reason.js';
 
 /** A cluster at the level of time and queues, with one worker of two attempts at a time. */
 export class Scene extends Cluster {

@@ -2,7 +2,7 @@ import { path } from '../api/paths.js';
 import { nowMs } from '../live/changes.js';
 import { roughly } from '../text/durations.js';
 import { relative, timeOf, type TimeMs } from '../text/times.js';
-import { number, spaced } from '../text/words.js';
+import { number, spaced } from '../text/format.js';
 import { toneOf } from './tones.js';
 
 export function Badge({ word = 'unknown' }: { word: string | undefined }) {

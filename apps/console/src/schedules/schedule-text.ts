@@ -1,6 +1,6 @@
 import type { CalendarRow, Schedule, ScheduleSpec } from '../api/types.js';
 import { exactly } from '../text/durations.js';
-import { spaced } from '../text/words.js';
+import { spaced } from '../text/format.js';
 
 export const OVERLAPS = {
   skip: 'Skip the new one',

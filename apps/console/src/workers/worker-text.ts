@@ -1,7 +1,7 @@
 import type { Worker } from '../api/types.js';
 import { HOUR_MS, roughly } from '../text/durations.js';
 import { timeOf } from '../text/times.js';
-import { counted } from '../text/words.js';
+import { counted } from '../text/format.js';
 
 /** Heartbeats come every one or two seconds. */
 const SILENT_MS = 4_000;

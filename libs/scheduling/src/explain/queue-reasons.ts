@@ -1,5 +1,5 @@
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, ReadyPlace } from '@synod/jobs';
-import type { PendingReason } from './hindrance.js';
+import type { PendingReason } from './pending-reason.js';
 
 /** The most that may be set: a remedy names nothing that would be refused. */
 const MAX_RUNNING = 1_000_000;

@@ -1,6 +1,6 @@
 import { graphOf, hasEnded, ChildStates, stepsOf } from '@synod/jobs';
 import type { JobRecord, JobsView, ChildPlace, ChildrenRecord } from '@synod/jobs';
-import type { PendingReason } from './hindrance.js';
+import type { PendingReason } from './pending-reason.js';
 
 const MAX_NAMED = 5;
 

@@ -1,6 +1,6 @@
 import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
 import { freeAmount, workerFits } from '@synod/jobs';
-import type { PendingReason } from './hindrance.js';
+import type { PendingReason } from './pending-reason.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
 import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 

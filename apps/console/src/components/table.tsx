@@ -1,6 +1,6 @@
 import type { ComponentChildren as Children } from 'preact';
 import { useState } from 'preact/hooks';
-import { number } from '../text/words.js';
+import { number } from '../text/format.js';
 
 const ROWS_AT_ONCE = 100;
 

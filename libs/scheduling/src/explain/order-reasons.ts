@@ -1,7 +1,7 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
-import type { PendingReason } from './hindrance.js';
-import type { Taker, WorkerStanding } from './of-workers.js';
+import type { PendingReason } from './pending-reason.js';
+import type { Taker, WorkerStanding } from './worker-reasons.js';
 
 /** The highest priority that there is. */
 const MAX_PRIORITY = 1_000;
