@@ -1,4 +1,4 @@
-export { COMMAND_TYPES, COMMAND_VERSION, isCommandType, unstampedEnvelope } from './commands.js';
+export { COMMAND_TYPES, COMMAND_VERSION, isCommandType, unstampedEnvelope } from './state-machine/commands.js';
 export type {
   AdvanceTime,
   AssignJobs,
@@ -33,7 +33,7 @@ export type {
   SetWorkerScheduling,
   SubmitJobs,
   TriggerSchedule,
-} from './commands.js';
+} from './state-machine/commands.js';
 export type {
   AssignmentRefusal,
   CommandRefusal,
@@ -41,8 +41,8 @@ export type {
   FireRefusal,
   ReportOutcome,
   ScheduleChange,
-} from './replies.js';
-export type { JobEvent } from './events.js';
+} from './state-machine/replies.js';
+export type { JobEvent } from './state-machine/events.js';
 export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
@@ -51,18 +51,18 @@ export {
   MEMBERS_CHANGE_LEVEL,
   STAGING_LEVEL,
   neededFeatureLevel,
-} from './feature-levels.js';
-export type { Hold } from './state/hold-row.js';
-export type { GroupMember, GroupMembers } from './members.js';
-export type { FeatureLevel } from './feature-levels.js';
-export { checkFence } from './fence.js';
-export type { FenceCheck } from './fence.js';
-export type { StateChange, StateRecord } from './image.js';
-export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './job-id.js';
-export type { JobIdComponents } from './job-id.js';
-export { FINAL_JOB_STATES, jobRecord } from './job.js';
-export { readAll, readOne, writeOne } from './record/shape.js';
-export type { Shape, ValueOf } from './record/shape.js';
+} from './state-machine/feature-levels.js';
+export type { Hold } from './features/backup/hold-row.js';
+export type { GroupMember, GroupMembers } from './state-machine/members.js';
+export type { FeatureLevel } from './state-machine/feature-levels.js';
+export { checkFence } from './features/jobs/fence.js';
+export type { FenceCheck } from './features/jobs/fence.js';
+export type { StateChange, StateRecord } from './checkpoints/state-record.js';
+export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './features/jobs/job-id.js';
+export type { JobIdComponents } from './features/jobs/job-id.js';
+export { FINAL_JOB_STATES, jobRecord } from './features/jobs/job.js';
+export { readAll, readOne, writeOne } from './record-declarations/shape.js';
+export type { Shape, ValueOf } from './record-declarations/shape.js';
 export type {
   AttemptEnd,
   AttemptOutcome,
@@ -90,17 +90,27 @@ export type {
   Ulimit,
   UlimitName,
   WaitReason,
-} from './job.js';
-export { expiryMs, notBeforeMs } from './job-times.js';
-export { JobsError } from './jobs-error.js';
-export type { JobsErrorFacts } from './jobs-error.js';
-export { CLIENT_SESSION_WINDOW, DEFAULT_JOBS_OPTIONS, MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from './options.js';
-export type { JobsOptions } from './options.js';
-export { NO_QUEUE_SETTINGS } from './queue.js';
-export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './queue.js';
-export { withFiring } from './firing-facts.js';
-export { firingTimeMs } from './schedule-times.js';
-export { MAX_FIRINGS_PER_COMMAND, MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS, ON_TIME_MS } from './schedule.js';
+} from './features/jobs/job.js';
+export { expiryMs, notBeforeMs } from './features/jobs/job-times.js';
+export { JobsError } from './state-machine/jobs-error.js';
+export type { JobsErrorFacts } from './state-machine/jobs-error.js';
+export {
+  CLIENT_SESSION_WINDOW,
+  DEFAULT_JOBS_OPTIONS,
+  MAX_CLIENT_SESSIONS,
+  MAX_KEPT_ATTEMPTS,
+} from './state-machine/options.js';
+export type { JobsOptions } from './state-machine/options.js';
+export { NO_QUEUE_SETTINGS } from './features/queues/queue.js';
+export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './features/queues/queue.js';
+export { withFiring } from './features/schedules/firing-facts.js';
+export { firingTimeMs } from './features/schedules/schedule-times.js';
+export {
+  MAX_FIRINGS_PER_COMMAND,
+  MAX_KEPT_DECISIONS,
+  MAX_WAITING_FIRINGS,
+  ON_TIME_MS,
+} from './features/schedules/schedule.js';
 export type {
   CatchUpPolicy,
   FiringDecision,
@@ -110,13 +120,13 @@ export type {
   ScheduleJobs,
   ScheduleRecord,
   ScheduleSpec,
-} from './schedule.js';
-export { ReleasedCheckpoint } from './released/image.js';
-export { areDifferentStates } from './state-hash.js';
-export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';
-export type { CheckedJobsStateMachine, JobsRestore } from './state-machine.js';
-export { PLACEMENT_POLICIES, placementOf } from './placement.js';
-export type { Placement, PlacementOptions, PlacementPolicy, PlacementWish } from './placement.js';
+} from './features/schedules/schedule.js';
+export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
+export { areDifferentStates } from './state-machine/state-hash.js';
+export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
+export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';
+export { PLACEMENT_POLICIES, placementOf } from './features/placement/placement.js';
+export type { Placement, PlacementOptions, PlacementPolicy, PlacementWish } from './features/placement/placement.js';
 export type {
   ActiveAttempt,
   AppliedEntry,
@@ -128,13 +138,19 @@ export type {
   ReadyClass,
   ReadyJob,
   ReadyPlace,
-} from './state-machine-port.js';
-export type { NodeRecord, WorkerDescription, WorkerRecord, WorkerScheduling, WorkerState } from './worker.js';
-export { matchesFilter } from './job-filter.js';
-export { NOTIFICATIONS_LEVEL } from './feature-levels.js';
-export type { ReviewIncidents, SetNotification } from './notifications/commands.js';
-export { incidentDueMs, isCalming } from './notifications/incidents.js';
-export { ALERTS } from './notifications/records.js';
+} from './state-machine/state-machine-port.js';
+export type {
+  NodeRecord,
+  WorkerDescription,
+  WorkerRecord,
+  WorkerScheduling,
+  WorkerState,
+} from './features/workers/worker.js';
+export { matchesFilter } from './features/jobs/job-filter.js';
+export { NOTIFICATIONS_LEVEL } from './state-machine/feature-levels.js';
+export type { ReviewIncidents, SetNotification } from './features/notifications/commands.js';
+export { incidentDueMs, isCalming } from './features/notifications/incidents.js';
+export { ALERTS } from './features/notifications/records.js';
 export type {
   FailedJob,
   IncidentRecord,
@@ -143,9 +159,9 @@ export type {
   OutboxMessage,
   Subject,
   Alert,
-} from './notifications/records.js';
-export { successOwedAfterMs } from './schedule.js';
-export { SECRET_COLUMN } from './record/cells.js';
+} from './features/notifications/records.js';
+export { successOwedAfterMs } from './features/schedules/schedule.js';
+export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,
   lacksSecrets,
@@ -157,29 +173,36 @@ export {
   secretValues,
   usesSecrets,
   withoutSecrets,
-} from './secrets.js';
-export { isAuditPage } from './state/audit-table.js';
-export { workerFits } from './worker-fit.js';
-export type { WorkerNeeds } from './worker-fit.js';
-export type { AccessView } from './access/access-view.js';
-export type { AuditRecord, AuditSubject } from './access/audit.js';
-export { coversQueue, tokenState } from './access/tokens.js';
-export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './access/tokens.js';
-export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './constraints.js';
-export type { InnerSpec, Step, WorkflowTask } from './job.js';
-export { parseCondition, parseResultPath } from './parts/conditions.js';
-export type { PartInput } from './parts/part-input.js';
-export { indexSpec, stepSpec } from './parts/part-specs.js';
-export { hasEnded, ChildStates } from './parts/part-states.js';
-export type { PartState } from './parts/part-states.js';
-export { isParent } from './parts/parts-entry.js';
-export { MAX_ITEMS, childGroupOf, partName, PARTS_LABEL } from './parts/records.js';
-export type { ArraySpec, ChildPlace, ChildrenRecord } from './parts/records.js';
-export { asJson } from './parts/result-values.js';
-export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './parts/step-graph.js';
-export type { WorkerChoice } from './placement.js';
-export { freeAmount, hasResources, offeredResources, offerLabels, visibleLabels, withResources } from './resources.js';
-export type { Resources } from './resources.js';
-export { jobSpec } from './job.js';
-export { SpecsHasher } from './specs-hash.js';
-export type { SpecsHash } from './specs-hash.js';
+} from './features/jobs/secrets.js';
+export { isAuditPage } from './features/access/audit-table.js';
+export { workerFits } from './features/placement/worker-fit.js';
+export type { WorkerNeeds } from './features/placement/worker-fit.js';
+export type { AccessView } from './features/access/access-view.js';
+export type { AuditRecord, AuditSubject } from './features/access/audit.js';
+export { coversQueue, tokenState } from './features/access/tokens.js';
+export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './features/access/tokens.js';
+export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './features/placement/constraints.js';
+export type { InnerSpec, Step, WorkflowTask } from './features/jobs/job.js';
+export { parseCondition, parseResultPath } from './features/workflows/conditions.js';
+export type { PartInput } from './features/workflows/child-input.js';
+export { indexSpec, stepSpec } from './features/workflows/child-specs.js';
+export { hasEnded, ChildStates } from './features/workflows/child-states.js';
+export type { PartState } from './features/workflows/child-states.js';
+export { isParent } from './features/workflows/children-entry.js';
+export { MAX_ITEMS, childGroupOf, partName, PARTS_LABEL } from './features/workflows/records.js';
+export type { ArraySpec, ChildPlace, ChildrenRecord } from './features/workflows/records.js';
+export { asJson } from './features/workflows/result-values.js';
+export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './features/workflows/step-graph.js';
+export type { WorkerChoice } from './features/placement/placement.js';
+export {
+  freeAmount,
+  hasResources,
+  offeredResources,
+  offerLabels,
+  visibleLabels,
+  withResources,
+} from './features/placement/resources.js';
+export type { Resources } from './features/placement/resources.js';
+export { jobSpec } from './features/jobs/job.js';
+export { SpecsHasher } from './features/jobs/specs-hash.js';
+export type { SpecsHash } from './features/jobs/specs-hash.js';

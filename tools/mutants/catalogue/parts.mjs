@@ -3,8 +3,8 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed, WORKFLOWS } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
-const UNIT = tests('libs/jobs', 'parts/', 'resources.spec');
-const quiet = [testsNamed('libs/jobs', 'runs a chain in order', 'parts/')];
+const UNIT = tests('libs/jobs', 'workflows/', 'resources.spec');
+const quiet = [testsNamed('libs/jobs', 'runs a chain in order', 'workflows/')];
 
 export const PARTS_MUTANTS = [
   mutant({
@@ -13,7 +13,7 @@ export const PARTS_MUTANTS = [
     quietBecause: 'in a chain each step has one need',
     edits: [
       edit(
-        jobs('parts/parts-entry.ts'),
+        jobs('features/workflows/children-entry.ts'),
         'before.map(({ length }) => length)',
         'before.map(({ length }) => Math.min(1, length))',
       ),
@@ -25,7 +25,7 @@ export const PARTS_MUTANTS = [
     id: 'p25-skipped-counts-as-failed',
     title: 'steps that need a skipped one are cancelled',
     quietBecause: 'nothing is skipped',
-    edits: [edit(jobs('parts/judge-step.ts'), " || state === 'skipped';", ';')],
+    edits: [edit(jobs('features/workflows/decide-step.ts'), " || state === 'skipped';", ';')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -33,7 +33,13 @@ export const PARTS_MUTANTS = [
     id: 'p25-failure-reaches-one-step',
     title: 'a step runs although one that it needs was cancelled',
     quietBecause: 'no step fails',
-    edits: [edit(jobs('parts/judge-step.ts'), "state === 'succeeded' || state === 'skipped'", "state !== 'failed'")],
+    edits: [
+      edit(
+        jobs('features/workflows/decide-step.ts'),
+        "state === 'succeeded' || state === 'skipped'",
+        "state !== 'failed'",
+      ),
+    ],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -41,7 +47,7 @@ export const PARTS_MUTANTS = [
     id: 'p25-retry-leaves-steps-behind',
     title: 'a retry does not run the steps behind those that failed',
     quietBecause: 'nobody retries',
-    edits: [edit(jobs('parts/parts-entry.ts'), 'reachable(graphOf(steps).behind, first)', 'first')],
+    edits: [edit(jobs('features/workflows/children-entry.ts'), 'reachable(graphOf(steps).behind, first)', 'first')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -51,7 +57,7 @@ export const PARTS_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
-        jobs('parts/parts-entry.ts'),
+        jobs('features/workflows/children-entry.ts'),
         'for (const note of record?.notes ?? []) this.note(note.index, note);',
         "for (const note of record?.notes ?? []) this.note(note.index, { ...note, result: '' });",
       ),
@@ -63,7 +69,9 @@ export const PARTS_MUTANTS = [
     id: 'p25-max-failed-one-late',
     title: 'an array goes on after maxFailed',
     quietBecause: 'no index fails',
-    edits: [edit(jobs('parts/advance-parents.ts'), 'failedBefore >= maxFailed', 'failedBefore > maxFailed')],
+    edits: [
+      edit(jobs('features/workflows/advance-parents.ts'), 'failedBefore >= maxFailed', 'failedBefore > maxFailed'),
+    ],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -72,7 +80,7 @@ export const PARTS_MUTANTS = [
     title: 'resources count only from when an assignment is applied, and apply trusts the planner',
     quietBecause: 'one job is planned at a time',
     edits: [
-      edit(jobs('handlers/assign-jobs.ts'), ', worker.held)', ')'),
+      edit(jobs('features/placement/assign-jobs.ts'), ', worker.held)', ')'),
       edit('libs/scheduling/src/planner.ts', 'add(proposed, queue, resources)', 'add(proposed, queue)'),
     ],
     dies: [WORKFLOWS, UNIT],
@@ -84,7 +92,7 @@ export const PARTS_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
-        jobs('state/worker-entry.ts'),
+        jobs('features/workers/worker-entry.ts'),
         'this.held = withResources(this.held, job.spec.resources, 1); this.allowance',
         'this.allowance',
       ),
@@ -96,7 +104,7 @@ export const PARTS_MUTANTS = [
     id: 'p26-gpus-by-count',
     title: 'an attempt gets the GPU behind as many as are taken',
     quietBecause: 'attempts end in the reverse order of their starts',
-    edits: [edit(jobs('state/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
+    edits: [edit(jobs('features/workers/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -104,7 +112,7 @@ export const PARTS_MUTANTS = [
     id: 'p26-apply-trusts-planner',
     title: 'apply does not check resources again',
     quietBecause: 'the planner sees all assignments',
-    edits: [edit(jobs('handlers/assign-jobs.ts'), ', worker.held)', ')')],
+    edits: [edit(jobs('features/placement/assign-jobs.ts'), ', worker.held)', ')')],
     dies: [UNIT],
     quiet,
   }),

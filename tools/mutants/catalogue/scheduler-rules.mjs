@@ -24,7 +24,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
-        jobs('state/job-entry.ts'),
+        jobs('features/jobs/state/job-entry.ts'),
         'for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;',
         '',
       ),
@@ -37,7 +37,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'the log is told of each time as it comes, unless there was no leader for a while',
     edits: [
       edit(
-        jobs('transitions.ts'),
+        jobs('features/jobs/transitions.ts'),
         'if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(',
         "if (job.state !== 'waiting' && expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(",
       ),
@@ -50,7 +50,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'it is told within milliseconds',
     edits: [
       edit(
-        jobs('handlers/assign-jobs.ts'),
+        jobs('features/placement/assign-jobs.ts'),
         "if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';",
         '',
       ),
@@ -62,7 +62,11 @@ export const SCHEDULER_RULE_MUTANTS = [
     title: 'a job fails one time more than its policy allows',
     quietBecause: 'no job fails so often',
     edits: [
-      edit(jobs('transitions.ts'), 'job.failedAttempts >= retry.maxAttempts', 'job.failedAttempts > retry.maxAttempts'),
+      edit(
+        jobs('features/jobs/transitions.ts'),
+        'job.failedAttempts >= retry.maxAttempts',
+        'job.failedAttempts > retry.maxAttempts',
+      ),
     ],
     ...TIME,
   }),
@@ -72,7 +76,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'what is cancelled ends as cancelled, unless it fails on its own in that moment',
     edits: [
       edit(
-        jobs('transitions.ts'),
+        jobs('features/jobs/transitions.ts'),
         "if (job.cancelRequested || mode === 'atMostOnce' ||",
         "if (mode === 'atMostOnce' ||",
       ),
@@ -83,7 +87,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     id: 'p21-jitter-beyond-the-longest-wait',
     title: 'jitter is added to a wait, beyond the longest that was allowed',
     quietBecause: 'nobody measures waits so exactly',
-    edits: [edit(jobs('job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
+    edits: [edit(jobs('features/jobs/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
     ...TIME,
   }),
   mutant({
@@ -92,7 +96,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'it only fires when its time comes',
     edits: [
       edit(
-        jobs('state/job-table.ts'),
+        jobs('features/jobs/state/job-table.ts'),
         'job.revision += 1; this.timers.set(job, job.nextDueMs);',
         'job.revision += 1; if (job.nextDueMs !== undefined) this.timers.set(job, job.nextDueMs);',
       ),
@@ -106,7 +110,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'it is seldom full, and one more is not noticed',
     edits: [
       edit(
-        jobs('state/queue-entry.ts'),
+        jobs('features/queues/queue-entry.ts'),
         'Math.max(0, maxRunning - this.running)',
         'Math.max(0, maxRunning + 1 - this.running)',
       ),
@@ -119,7 +123,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
-        jobs('state/queue-entry.ts'),
+        jobs('features/queues/queue-entry.ts'),
         'else this.keys.release(key);',
         "else if (to !== 'ready') this.keys.release(key);",
       ),
@@ -132,7 +136,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'rates divide seconds evenly',
     edits: [
       edit(
-        jobs('state/token-bucket.ts'),
+        jobs('features/queues/token-bucket.ts'),
         'elapsedMs >= Math.ceil(missing / rate.tokens)',
         'elapsedMs >= Math.floor(missing / rate.tokens)',
       ),
@@ -145,7 +149,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'rates are set once',
     edits: [
       edit(
-        jobs('state/queue-setup.ts'),
+        jobs('features/queues/queue-setup.ts'),
         'else this.bucket = rebased(before, after, refilled(before, this.bucket, timeMs));',
         'else this.bucket = fullBucket(after, timeMs);',
       ),
@@ -158,7 +162,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'jobs of a key have one priority',
     edits: [
       edit(
-        jobs('state/key-groups.ts'),
+        jobs('features/queues/key-groups.ts'),
         'if (last === undefined || !isAssignedFirst(first, last)) break;',
         'if (last === undefined || this.limit > 0) break;',
       ),
@@ -171,7 +175,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
-        jobs('image/restore-state.ts'),
+        jobs('checkpoints/restore-state.ts'),
         'this.finishActive(counters.tokenCounter); this.finishQueues();',
         'this.finishActive(counters.tokenCounter);',
       ),

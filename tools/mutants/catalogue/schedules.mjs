@@ -3,7 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
-const FIRE = jobs('handlers/fire-schedules.ts');
+const FIRE = jobs('features/schedules/fire-schedules.ts');
 const IN_JOBS = {
   dies: [tests('libs/jobs', 'schedules.spec', 'schedules-model.spec')],
   quiet: [testsNamed('libs/jobs', 'submits a job for a nominal time that is due|is skipped by skip', 'schedules.spec')],
@@ -43,14 +43,20 @@ export const SCHEDULE_MUTANTS = [
     id: 'p23-retry-is-no-run',
     title: 'a job that failed and waits for its next try does not count as one that runs',
     quietBecause: 'no job fails',
-    edits: [edit(jobs('state/schedule-table.ts'), "job.waitReason === 'overlap'", 'job.waitReason !== undefined')],
+    edits: [
+      edit(
+        jobs('features/schedules/schedule-table.ts'),
+        "job.waitReason === 'overlap'",
+        'job.waitReason !== undefined',
+      ),
+    ],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-next-beside-another',
     title: 'what waits begins at the end of any job of its schedule, though another still runs',
     quietBecause: 'there is never more than one, unless somebody triggers one beside it',
-    edits: [edit(jobs('transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
+    edits: [edit(jobs('features/jobs/transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
     ...IN_JOBS,
   }),
   mutant({
@@ -59,7 +65,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'nothing waits where firings end each other, unless the policy was another before',
     edits: [
       edit(
-        jobs('firing.ts'),
+        jobs('features/schedules/firing.ts'),
         'for (const job of state.schedules.waiting(scheduleId)) end(job);\n  for (const job of state.schedules.active(scheduleId)) end(job);',
         'for (const job of state.schedules.active(scheduleId)) end(job);\n  for (const job of state.schedules.waiting(scheduleId)) end(job);',
       ),

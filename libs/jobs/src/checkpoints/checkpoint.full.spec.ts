@@ -1,0 +1,253 @@
+import fc from 'fast-check';
+import { applyToAll, ImagedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
+import {
+  COMMAND_KINDS,
+  CommandMaker,
+  NODES,
+  QUEUES,
+  SCHEDULES,
+  TIGHT_OPTIONS,
+  WORKERS,
+} from '../testing/random-log.spec-support.js';
+import type { Choice } from '../testing/random-log.spec-support.js';
+import type { Command, CommandEnvelope } from '../state-machine/commands.js';
+import type { StateRecord } from './state-record.js';
+import type { JobRecord, JobSpec } from '../features/jobs/job.js';
+import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
+import { createJobsStateMachine } from '../state-machine/state-machine.js';
+
+type Step =
+  | { readonly do: 'apply'; readonly entry: readonly Choice[] }
+  | { readonly do: 'flush'; readonly replica: number }
+  /** A new replica from the image of another: at the slot of the image, then the log above it. */
+  | { readonly do: 'restart'; readonly replica: number; readonly flushed: boolean; readonly order: number };
+
+const nat = fc.nat({ max: 0xffff });
+const weights: Readonly<Record<Choice['kind'], number>> = {
+  submit: 5,
+  cancel: 1,
+  assign: 6,
+  report: 6,
+  lose: 2,
+  close: 2,
+  open: 4,
+  register: 2,
+  deregister: 1,
+  level: 1,
+  schedule: 3,
+  evict: 2,
+  timetable: 8,
+  retry: 2,
+  queue: 3,
+};
+const choice: fc.Arbitrary<Choice> = fc.record({
+  kind: fc.oneof(...COMMAND_KINDS.map((kind) => ({ weight: weights[kind], arbitrary: fc.constant(kind) }))),
+  a: nat,
+  b: nat,
+  c: nat,
+  d: nat,
+});
+const step: fc.Arbitrary<Step> = fc.oneof(
+  {
+    weight: 12,
+    arbitrary: fc.record({ do: fc.constant('apply' as const), entry: fc.array(choice, { maxLength: 3 }) }),
+  },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant('flush' as const), replica: fc.nat({ max: 2 }) }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      do: fc.constant('restart' as const),
+      replica: fc.nat({ max: 2 }),
+      flushed: fc.boolean(),
+      order: fc.nat({ max: 3 }),
+    }),
+  },
+);
+const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
+
+/** Numbers by which a command is the next one of its session, and comes once. */
+const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
+
+/** The original, and up to two that were restored from images on the way; all apply the same log. */
+class World {
+  replicas: readonly ImagedReplica[];
+  readonly seen = new Set<string>();
+  private readonly maker: CommandMaker;
+  private readonly log: (readonly CommandEnvelope[])[] = [];
+  private readonly retired: JobRecord[] = [];
+
+  constructor(level: number) {
+    const original = new ImagedReplica(createJobsStateMachine(TIGHT_OPTIONS));
+    this.replicas = [original];
+    this.maker = new CommandMaker(original.machine, undefined, this.retired);
+    this.command({ type: 'setFeatureLevel', level });
+  }
+
+  run(all: readonly Step[]): void {
+    for (const it of all) {
+      if (it.do === 'apply') this.apply(it.entry.map((drawn) => this.maker.envelope(drawn)));
+      else if (it.do === 'flush') this.replica(it.replica).flush();
+      else this.restart(it.replica, it.flushed, it.order);
+    }
+  }
+
+  apply(commands: readonly CommandEnvelope[]): void {
+    this.log.push(commands);
+    for (const { machine } of this.replicas) machine.prepareChanges(this.log.length % 4);
+    const applied = applyToAll(this.replicas, commands);
+    for (const { type } of applied?.replies ?? []) this.seen.add(type);
+    this.retired.push(...(applied?.retired ?? []));
+    if ((applied?.retired.length ?? 0) > 0) this.seen.add('retired');
+    if (applied?.events.some(({ type }) => type === 'jobReopened') === true) this.seen.add('reopened');
+    const [first, ...others] = this.replicas.map(({ machine }) => machine.stateHash());
+    if (others.some((other) => other !== first)) expect(others).toEqual([first]);
+  }
+
+  private command(...bodies: readonly Command[]): void {
+    this.apply(bodies.map((body) => this.maker.envelope(PLAIN, body)));
+  }
+
+  private replica(at: number): ImagedReplica {
+    return this.replicas[at % this.replicas.length] as ImagedReplica;
+  }
+
+  private restart(at: number, flushed: boolean, order: number): void {
+    const from = this.replica(at);
+    if (flushed) from.flush();
+    if (from.imageSlot === 0) return;
+    const restored = from.restored(TIGHT_OPTIONS, (records) => reordered(records, order));
+    for (const commands of this.log.slice(from.imageSlot))
+      restored.machine.apply(restored.machine.appliedSlot + 1, commands);
+    expect(viewOf(restored.machine)).toBe(viewOf(from.machine));
+    restored.machine.checkInvariants();
+    this.seen.add(restored.machine.appliedSlot > from.imageSlot ? 'restored and replayed' : 'restored');
+    const [original, newest] = this.replicas as [ImagedReplica, ImagedReplica | undefined];
+    this.replicas = newest === undefined ? [original, restored] : [original, restored, newest];
+  }
+
+  /**
+   * Commands that bring out every order which a state keeps: all active attempts are lost, all offline workers and nodes are
+   * dropped one by one, all finished jobs retire, all idempotency keys are asked for and forgotten.
+   */
+  exhaust(): void {
+    const kinds = ['close', 'open', 'register', 'submit', 'cancel'] as const;
+    for (let round = 0; round < 40; round += 1) {
+      const kind = kinds[round % kinds.length] as Choice['kind'];
+      const drawn: Choice = { kind, a: round, b: 3 * round + 1, c: 3 * round, d: round };
+      this.apply([this.maker.envelope(drawn)]);
+    }
+  }
+
+  /** Commands after which every first page of an image is gone. */
+  private renew(): void {
+    const specs = Array.from({ length: 260 }, () => aSpec());
+    this.command(
+      ...SCHEDULES.map((scheduleId) => ({ type: 'deleteSchedule' as const, scheduleId })),
+      ...QUEUES.map((queue) => ({ type: 'resetQueue' as const, queue, ifRevision: undefined })),
+      ...QUEUES.map((queue) => ({ type: 'redriveQueue' as const, queue, limit: 100 })),
+      { type: 'submitJobs', specs, idempotencyKey: '' },
+    );
+    const jobs = this.replica(0).machine.listJobs({ states: [], queue: '' }, undefined, 1_000);
+    const cancels = jobs.map(({ jobId }) => ({ type: 'cancelJob', jobId, reason: '' }) as const).reverse();
+    for (let round = 0; round < 25; round += 1) {
+      const workerId = WORKERS[round % WORKERS.length] as string;
+      const incarnation = 1_000 + round;
+      this.command(
+        { type: 'openAgentSession', worker: aWorker(workerId, { incarnation }), held: [] },
+        { type: 'closeWorker', workerId, incarnation, cause: 'left' },
+        { type: 'registerNode', node: aNode(NODES[round % NODES.length] as string, { incarnation }) },
+      );
+    }
+    this.command(...cancels);
+    // Those that were run again by hand stay, and push the others out.
+    const again = cancels.slice(-4).flatMap((cancel) => {
+      const ended = this.retired.findLast(({ jobId }) => jobId === cancel.jobId);
+      const retry = { type: 'retryJob' as const, jobId: cancel.jobId, ifRevision: undefined };
+      return [ended === undefined ? retry : { ...retry, ended }, cancel];
+    });
+    this.command(...again);
+    // More jobs than may be are refused, but keys that are due to be forgotten are forgotten then.
+    const tooMany = new Array<JobSpec>((TIGHT_OPTIONS.maxUnfinishedJobs as number) + 1).fill(aSpec());
+    const late = this.maker.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
+    this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);
+  }
+
+  finish(renews: boolean): void {
+    this.exhaust();
+    if (renews) {
+      for (const replica of this.replicas) replica.flush();
+      this.renew();
+    }
+    for (const replica of this.replicas) {
+      replica.flush();
+      replica.machine.checkInvariants();
+      for (const what of replica.seen.keys()) this.seen.add(what);
+    }
+    const [first, ...others] = this.replicas.map(({ machine }) => viewOf(machine));
+    for (const other of others) expect(other).toBe(first);
+  }
+}
+
+function reordered(records: StateRecord[], order: number): StateRecord[] {
+  if (order === 0) return records.reverse();
+  if (order === 1) return records.sort((left, right) => (left.key.length - right.key.length) * (order + 1));
+  return records;
+}
+
+describe('an image of the state', () => {
+  it('restores to what goes on exactly like the original, wherever in whatever log it is taken', () => {
+    const seen = new Set<string>();
+    fc.assert(
+      fc.property(fc.constantFrom(3, 4), steps, (level, drawn) => {
+        const world = new World(level);
+        world.run(drawn);
+        world.finish(drawn.length % 8 === 0);
+        for (const what of world.seen) seen.add(what);
+      }),
+      // The seed is fixed because the assertion below depends on which cases are drawn.
+      { numRuns: 150, seed: 1 },
+    );
+    // Runs in which nothing happens prove nothing.
+    expect([...seen].sort()).toEqual([
+      'agentSessionOpened',
+      'attemptsLost',
+      'attemptsReported',
+      'featureLevelSet',
+      'gone j',
+      'gone k',
+      'gone n',
+      'gone q',
+      'gone s',
+      'gone t',
+      'gone w',
+      'jobCancelled',
+      'jobChanged',
+      'jobsAssigned',
+      'jobsSubmitted',
+      'kept c',
+      'kept j',
+      'kept k',
+      'kept n',
+      'kept q',
+      'kept s',
+      'kept t',
+      'kept w',
+      'nodeDeregistered',
+      'nodeRegistered',
+      'queueChanged',
+      'queueRedriven',
+      'refused',
+      'reopened',
+      'restored',
+      'restored and replayed',
+      'retired',
+      'scheduleBackfilled',
+      'scheduleChanged',
+      'scheduleTriggered',
+      'schedulesFired',
+      'workerClosed',
+      'workerEvicted',
+      'workerSchedulingSet',
+    ]);
+  });
+});

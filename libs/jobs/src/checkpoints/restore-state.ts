@@ -1,0 +1,242 @@
+import { assert } from '@synod/base';
+import { FINAL_JOB_STATES } from '../features/jobs/job.js';
+import { parseJobId } from '../features/jobs/job-id.js';
+import { JobsError, levelUnsupported } from '../state-machine/jobs-error.js';
+import { keyedJobs } from '../features/queues/handlers.js';
+import type { StateRecord } from './state-record.js';
+import { MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
+import type { JobsOptions } from '../state-machine/options.js';
+import { hasParts } from '../features/workflows/parents.js';
+import { MAX_KEPT_DECISIONS } from '../features/schedules/schedule.js';
+import { damaged, readOne } from '../record-declarations/shape.js';
+import { areDifferentStates } from '../state-machine/state-hash.js';
+import type { AttemptEntry } from '../features/jobs/state/attempt-entry.js';
+import { COUNTERS_KEY, parseCheckpointKey } from './checkpoint-keys.js';
+import type { JobEntry, JobRow } from '../features/jobs/state/job-entry.js';
+import { JobsState, stateCounters } from '../state-machine/jobs-state.js';
+import type { StateCounters } from '../state-machine/jobs-state.js';
+import type { WorkerEntry, WorkerRow } from '../features/workers/worker-entry.js';
+
+/**
+ * Builds the state from the records of an image, in any order. What refers to another row, or has a place in an order of its own, waits for
+ * `finish`. What isn't as it was written throws `imageDamaged`.
+ */
+export class StateRestore {
+  private readonly state: JobsState;
+  private counters: StateCounters | undefined = undefined;
+  private readonly active: JobEntry[] = [];
+  private readonly finished: JobEntry[] = [];
+  private readonly liveParts: JobEntry[] = [];
+  private readonly offline: WorkerEntry[] = [];
+  private readonly orders: number[] = [];
+  private isFinished = false;
+
+  constructor(
+    private readonly options: JobsOptions,
+    private readonly slot: number,
+  ) {
+    this.state = new JobsState(options);
+  }
+
+  add({ key, value }: StateRecord): void {
+    try {
+      if (key === COUNTERS_KEY) this.addCounters(value);
+      else this.addPage(key, value);
+    } catch (error) {
+      throw error instanceof JobsError && error.facts.code === 'recordDamaged'
+        ? imageDamaged(key, error.facts.problem)
+        : error;
+    }
+  }
+
+  /** The restored state, when its hash is `stateHash`, if that is given. */
+  finish(stateHash: string | undefined): JobsState {
+    assert(!this.isFinished, 'a state is restored once');
+    this.isFinished = true;
+    const { state, counters } = this;
+    if (counters === undefined) throw imageDamaged(COUNTERS_KEY, 'is missing');
+    state.restoreCounters(counters);
+    this.finishOrders(counters.orderCounter);
+    this.finishActive(counters.tokenCounter);
+    this.finishQueues();
+    this.finishParts();
+    for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged])
+      table.finishRestore();
+    const restored = state.digest();
+    if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
+    throw imageDamaged('', `its state hash is ${restored}, not ${stateHash}`);
+  }
+
+  private addCounters(value: unknown): void {
+    const { options } = this;
+    const counters = readOne(stateCounters, value);
+    check(this.counters === undefined, 'is there twice');
+    check(counters.slot === this.slot, `is of slot ${counters.slot}, not ${this.slot}`);
+    check(counters.groupId === options.groupId, `is of group ${counters.groupId}`);
+    check(counters.generation === options.generation, `is of generation ${counters.generation}`);
+    check(counters.featureLevel >= 1, 'has no feature level');
+    if (counters.featureLevel > options.maxFeatureLevel)
+      throw levelUnsupported(counters.featureLevel, options.maxFeatureLevel);
+    this.counters = counters;
+  }
+
+  private addPage(key: string, value: unknown): void {
+    const { rows, keys, nodes, queues, sessions, schedules } = this.state;
+    const { letter, number } = parseCheckpointKey(key) ?? { letter: '', number: 0 };
+    const isNew = ((): boolean => {
+      switch (letter) {
+        case 'j':
+          return rows.jobs.restore(number, value, (row) => this.restoreJob(row));
+        case 'k':
+          return rows.keys.restore(number, value, (row) => {
+            this.orders.push(row.order);
+            return there(keys.restore(row));
+          });
+        case 'h':
+          return rows.hold.restore(number, value, (row) => there(this.state.held.restore(row)));
+        case 'm':
+          return rows.members.restore(number, value, (row) => there(this.state.members.restore(row)));
+        case 'n':
+          return rows.nodes.restore(number, value, (row) => {
+            this.orders.push(row.registeredOrder);
+            return there(nodes.restore(row));
+          });
+        case 'q':
+          return rows.queues.restore(number, value, (row) => there(queues.restore(row)));
+        case 's':
+          return rows.sessions.restore(number, value, (row) => there(sessions.restore(row)));
+        case 't':
+          return rows.schedules.restore(number, value, (row) => {
+            check(row.ledger.length <= MAX_KEPT_DECISIONS, 'has too many decisions');
+            for (const { jobId } of row.ledger) {
+              check(jobId === undefined || parseJobId(jobId) !== undefined, 'has a decision without its job');
+            }
+            return there(schedules.restore(row));
+          });
+        case 'w':
+          return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
+        case 'u':
+          return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
+        case 'i':
+          return rows.incidents.restore(number, value, (row) => there(this.state.incidents.restore(row)));
+        case 'o':
+          return rows.outbox.restore(number, value, (row) => there(this.state.outbox.restore(row)));
+        case 'p':
+          return rows.staged.restore(number, value, (row) => there(this.state.staged.restore(row)));
+        case 'v':
+          return rows.notifications.restore(number, value, (row) => there(this.state.notifications.restore(row)));
+        case 'x':
+          return rows.access.restore(number, value, (row) => there(this.state.access.restoreMode(row)));
+        case 'y':
+          return rows.tokens.restore(number, value, (row) => there(this.state.access.restoreToken(row)));
+        default:
+          throw damaged('has a key of an unknown kind');
+      }
+    })();
+    check(isNew, 'is no page, or there twice');
+  }
+
+  /** Checks what the rest of the state relies on when it files the job under its state. */
+  private restoreJob(row: JobRow): JobEntry {
+    const { state, attempts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
+    check(attempts.length <= MAX_KEPT_ATTEMPTS, 'has too many attempts');
+    check(
+      attempts.slice(0, -1).every(({ end }) => end !== undefined),
+      'has an active attempt before the last',
+    );
+    for (const attempt of attempts)
+      check(attempt.end === undefined || attempt.end.outcome === attempt.state, 'has an attempt with two ends');
+    const isActive = attempts.length > 0 && attempts.at(-1)?.end === undefined;
+    const isWithWorker = row.parts === undefined && (state === 'assigned' || state === 'running');
+    check(isActive === isWithWorker, 'has a state that its attempts deny');
+    check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
+    check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
+    check((waitReason !== undefined && waitReason !== 'overlap') === waitsUntilMs > 0, 'has a wait without its end');
+    check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
+    const job = there(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
+    if (finishedOrder > 0) this.finished.push(job);
+    else if (isActive) this.active.push(job);
+    if (finishedOrder === 0 && row.part !== undefined) this.liveParts.push(job);
+    if (state === 'running' && hasParts(job)) this.state.parents.running.set(job.jobId, job);
+    return job;
+  }
+
+  private restoreWorker(row: WorkerRow): WorkerEntry {
+    check((row.offlineOrder === 0) === (row.state === 'online'), 'has a state that its order denies');
+    const worker = there(this.state.workers.restore(row));
+    if (worker.offlineOrder > 0) this.offline.push(worker);
+    return worker;
+  }
+
+  /** Finishes, departures, registrations and idempotency keys: each place in an order is taken once, and was given out. */
+  private finishOrders(lastOrder: number): void {
+    const { state, finished, offline } = this;
+    finished.sort((left, right) => left.finishedOrder - right.finishedOrder);
+    offline.sort((left, right) => left.offlineOrder - right.offlineOrder);
+    const places = [
+      finished.map((job) => job.finishedOrder),
+      offline.map((worker) => worker.offlineOrder),
+      this.orders,
+    ];
+    const orders = places.flat().sort((left, right) => left - right);
+    const areRising = orders.every((order, at) => order > (orders[at - 1] ?? 0) && order <= lastOrder);
+    if (!areRising) throw imageDamaged('', 'a place in an order is taken twice, or was not given out');
+    state.jobs.restoreFinished(finished);
+    state.workers.restoreOffline(offline);
+  }
+
+  /** Active attempts go to their workers in order of token, which is the order in which they were assigned. */
+  private finishActive(lastToken: number): void {
+    const { state } = this;
+    this.active.sort((left, right) => tokenOf(left) - tokenOf(right));
+    let previous = 0;
+    for (const job of this.active) {
+      const { workerId, workerIncarnation, fencingToken } = job.activeAttempt as AttemptEntry;
+      const worker = state.workers.get(workerId);
+      const isMinted = fencingToken.counter > previous && fencingToken.counter <= lastToken;
+      const isThere = worker?.state === 'online' && worker.incarnation === workerIncarnation;
+      if (!isMinted || !isThere) throw imageDamaged(job.jobId, 'has an active attempt that its worker denies');
+      previous = fencingToken.counter;
+      worker.restoreActive(job);
+      state.activeByQueue.add(job.spec.queue, workerId);
+    }
+  }
+
+  private finishParts(): void {
+    for (const job of this.liveParts) {
+      const { parent = '', index = 0 } = job.part ?? {};
+      const live = this.state.parents.running.get(parent)?.parts.live;
+      if (live === undefined || live.has(index)) throw imageDamaged(job.jobId, 'is a part that its parent denies');
+      live.set(index, job);
+    }
+  }
+
+  /** Limits by key come last: which jobs may be assigned depends on all others of the key. */
+  private finishQueues(): void {
+    const { state } = this;
+    for (const { queue, setup } of state.queues.entries()) {
+      const limit = setup?.settings.maxRunningPerKey ?? 0;
+      if (limit > 0) state.queues.ensure(queue).regroup(limit, keyedJobs(state, queue));
+    }
+  }
+}
+
+function check(condition: boolean, problem: string): void {
+  if (!condition) throw damaged(problem);
+}
+
+function there<Entry>(entry: Entry | undefined): Entry {
+  if (entry === undefined) throw damaged('has a row that is there twice, or of another group');
+  return entry;
+}
+
+function imageDamaged(key: string, problem: string): JobsError {
+  return new JobsError(
+    { code: 'imageDamaged', key, problem },
+    `The image of the applied state is damaged (${key === '' ? '' : `record ${key}: `}${problem}): it must be discarded, and the state restored from a snapshot or the log.`,
+  );
+}
+
+function tokenOf(job: JobEntry): number {
+  return (job.activeAttempt as AttemptEntry).fencingToken.counter;
+}

@@ -1,0 +1,54 @@
+import { FIRST_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import { named } from './positions.js';
+import type { Parts } from './positions.js';
+
+const FIELDS: Readonly<Record<string, string>> = {
+  submittedRange: 'slot firstIndex count replayed',
+  jobCancelled: 'jobId alreadyFinal',
+  attemptsLost: 'lost',
+  workerEvicted: 'evicting',
+  timeAdvanced: 'fired moreDue',
+  jobChanged: 'jobId revision',
+  queueChanged: 'revision',
+  queueRedriven: 'redriven more',
+  scheduleChanged: 'revision change',
+  scheduleTriggered: 'outcome reason jobId',
+  scheduleBackfilled: 'fired skipped',
+};
+
+const REFUSAL_FIELDS: Readonly<Record<string, string>> = {
+  jobUnknown: 'jobId',
+  incarnationOutdated: 'newest',
+  workerUnknown: 'workerId',
+  scheduleUnknown: 'scheduleId',
+  tooManySchedules: 'limit',
+  tooManyJobs: 'limit',
+  tooManyQueues: 'limit',
+  idempotencyKeyReused: 'idempotencyKey',
+  featureLevelTooLow: 'needed level',
+  revisionMismatch: 'revision',
+  jobStateUnfit: 'jobId state',
+};
+
+/** Many words were one digit of 36 each; by type, what they stood for. */
+const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string | undefined)[]]>> = {
+  jobsAssigned: [
+    ...(['refusals', undefined, 'jobChanged', 'jobUnknown', 'workerGone', 'workerFull', 'workerUnfit'] as const),
+    ...(['workerNotActive', 'jobExpired', 'keyFull', 'queuePaused', 'queueFull', 'rateLimited'] as const),
+  ],
+  attemptsReported: ['outcomes', undefined, 'applied', 'duplicate', 'stale'],
+  schedulesFired: ['refusals', undefined, 'scheduleUnknown', 'scheduleChanged', 'notDue'],
+};
+
+export function replyOf([type, ...parts]: Parts): object {
+  if (type === 'refused') {
+    const [code, ...rest] = parts as unknown as readonly [string, ...unknown[]];
+    return { type, refusal: { code, ...named(REFUSAL_FIELDS[code] ?? '', rest) } };
+  }
+  // Every group begins at the level that was the highest of that release.
+  if (type === 'featureLevelSet') return { type, level: Math.max(FIRST_FEATURE_LEVEL, parts[0] as number) };
+  const digits = DIGITS[type as string];
+  if (digits === undefined) return { type, ...named(FIELDS[type as string] ?? '', parts) };
+  const [field, ...words] = digits;
+  return { type, [field]: Array.from(parts[0] as string, (digit) => words[Number.parseInt(digit, 36)]) };
+}

@@ -1,0 +1,89 @@
+import { accessMode, tokenRecord } from './tokens.js';
+import type { AccessMode, TokenRecord } from './tokens.js';
+import { compareText } from '../../collections/compare.js';
+import { Row } from '../../checkpoints/rows.js';
+import type { RowKind, RowTable } from '../../checkpoints/rows.js';
+
+export class ValueEntry<Value> extends Row {
+  constructor(readonly value: Value) {
+    super();
+  }
+}
+
+export const ACCESS_ROWS: RowKind<ValueEntry<AccessMode>, AccessMode> = {
+  letter: 'x',
+  shape: accessMode,
+  valueOf: (entry) => entry.value,
+  rowsPerPage: 1,
+};
+
+export const TOKEN_ROWS: RowKind<ValueEntry<TokenRecord>, TokenRecord> = {
+  letter: 'y',
+  shape: tokenRecord,
+  valueOf: (entry) => entry.value,
+  rowsPerPage: 16,
+};
+
+/** Whether tokens are needed, and which there are. */
+export class AccessTable {
+  private setting: ValueEntry<AccessMode> | undefined = undefined;
+  private readonly byId = new Map<string, ValueEntry<TokenRecord>>();
+
+  constructor(
+    private readonly modeRows: RowTable<ValueEntry<AccessMode>>,
+    private readonly tokenRows: RowTable<ValueEntry<TokenRecord>>,
+  ) {}
+
+  /** Undefined while it was never set. */
+  get mode(): AccessMode | undefined {
+    return this.setting?.value;
+  }
+
+  get tokenCount(): number {
+    return this.byId.size;
+  }
+
+  setMode(mode: AccessMode): void {
+    if (this.setting !== undefined) this.modeRows.remove(this.setting);
+    this.setting = new ValueEntry(mode);
+    this.modeRows.add(this.setting);
+  }
+
+  token(tokenId: string): TokenRecord | undefined {
+    return this.byId.get(tokenId)?.value;
+  }
+
+  /** Oldest first. */
+  tokens(): readonly TokenRecord[] {
+    const tokens = [...this.byId.values()].map(({ value }) => value);
+    return tokens.sort(
+      (left, right) => left.createdAtMs - right.createdAtMs || compareText(left.tokenId, right.tokenId),
+    );
+  }
+
+  setToken(token: TokenRecord): void {
+    this.dropToken(token.tokenId);
+    const entry = new ValueEntry(token);
+    this.byId.set(token.tokenId, entry);
+    this.tokenRows.add(entry);
+  }
+
+  dropToken(tokenId: string): void {
+    const known = this.byId.get(tokenId);
+    if (known !== undefined) this.tokenRows.remove(known);
+    this.byId.delete(tokenId);
+  }
+
+  /** The row of an image; undefined when there is one already. */
+  restoreMode(mode: AccessMode): ValueEntry<AccessMode> | undefined {
+    return this.setting === undefined ? (this.setting = new ValueEntry(mode)) : undefined;
+  }
+
+  /** A row of an image; undefined when the token is there already. */
+  restoreToken(token: TokenRecord): ValueEntry<TokenRecord> | undefined {
+    if (this.byId.has(token.tokenId)) return undefined;
+    const entry = new ValueEntry(token);
+    this.byId.set(token.tokenId, entry);
+    return entry;
+  }
+}

@@ -1,0 +1,160 @@
+import type { Command } from '../../state-machine/commands.js';
+import { MAX_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
+import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
+import { MAX_AUDIT_RECORDS } from './audit-table.js';
+import type { NewToken } from './tokens.js';
+
+const submit = (...specs: Parameters<typeof aSpec>[0][]): Command => ({
+  type: 'submitJobs',
+  specs: specs.map(aSpec),
+  idempotencyKey: '',
+});
+const schedule = (queue: string): Command => ({
+  type: 'setSchedule',
+  scheduleId: 's',
+  spec: aScheduleSpec({ job: aSpec({ queue }) }),
+  paused: false,
+});
+
+/** A group that needs tokens, with `all` for all queues, `red` for that queue, and `brief` for a second. `as('')` is a caller without one. */
+function group() {
+  const driver = new Driver();
+  const envelope = (tokenId: string, body: Command) =>
+    driver.envelope(body, { principal: tokenId, caller: { address: 'here', tokenId, trusted: false } });
+  const as = (tokenId: string, body: Command) => driver.apply(envelope(tokenId, body)).replies[0];
+  const create = (tokenId: string, changes: Partial<NewToken> = {}) =>
+    as('', {
+      type: 'createToken',
+      token: {
+        tokenId,
+        name: tokenId,
+        hash: tokenId,
+        role: 'operator',
+        queues: [],
+        expiresAtMs: undefined,
+        ...changes,
+      },
+    });
+  driver.command({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+  create('all');
+  create('red', { queues: ['red'] });
+  create('brief', { expiresAtMs: START_MS + 1_000 });
+  const [blueJob = '', redJob = ''] = driver.submit(aSpec({ queue: 'blue' }), aSpec({ queue: 'red' }));
+  as('', { type: 'setAccess', mode: 'tokens', unlessSet: false });
+  const audit = (subject: string) => driver.machine.access.audit((it) => it.subject === subject, Infinity);
+  return { driver, envelope, as, audit, blueJob, redJob };
+}
+
+describe('a command that was proposed before its token ended', () => {
+  it('is refused behind the revocation, even within one entry', () => {
+    const { driver, envelope } = group();
+    const { replies } = driver.apply(
+      envelope('brief', submit({})),
+      envelope('all', { type: 'revokeToken', tokenId: 'brief' }),
+      envelope('brief', submit({})),
+    );
+    expect(replies).toMatchObject([{ type: 'jobsSubmitted' }, { changed: true }, refused({ code: 'tokenInvalid' })]);
+  });
+
+  it('is refused from its expiry on, as is one of a coordinator that took the group for open', () => {
+    const { driver, as } = group();
+    driver.nowMs += 1_000;
+    const replies = [as('brief', submit({})), as('', submit({})), driver.command(submit({}))];
+    expect(replies).toEqual(Array(3).fill(refused({ code: 'tokenInvalid' })));
+  });
+});
+
+describe('a token for one queue', () => {
+  it('gets nothing into another queue, and nothing out of it', () => {
+    const { as, blueJob, redJob } = group();
+    as('all', schedule('blue'));
+    const change = { type: 'changeJob', ifRevision: undefined, priority: undefined } as const;
+    const commands: Command[] = [
+      submit({ queue: 'red' }, { queue: 'blue' }),
+      submit({ queue: 'red', onFailure: aSpec({ queue: 'blue' }) }),
+      { ...change, jobId: redJob, queue: 'blue' },
+      { ...change, jobId: blueJob, queue: 'red' },
+      { type: 'cancelJob', jobId: blueJob, reason: '' },
+      schedule('red'),
+      { type: 'triggerSchedule', scheduleId: 's' },
+    ];
+    expect(commands.map((it) => as('red', it))).toEqual(
+      commands.map(() => refused({ code: 'wrongQueue', queue: 'blue' })),
+    );
+    expect(as('red', { type: 'cancelJob', jobId: redJob, reason: '' })).toMatchObject({ type: 'jobCancelled' });
+  });
+});
+
+describe('a worker with a token', () => {
+  const hello = (workerId: string, tokenId: string): Command => ({
+    type: 'openAgentSession',
+    held: [],
+    worker: aWorker(workerId, { runsExec: false, token: { tokenId, queues: [] } }),
+  });
+  const close = (workerId: string): Command => ({ type: 'closeWorker', workerId, incarnation: 1, cause: 'left' });
+  const taken = (workerId: string) => refused({ code: 'workerIdTaken', workerId });
+  const OPENED = { type: 'agentSessionOpened' };
+
+  it('neither ends an agent nor becomes one', () => {
+    const { driver, as } = group();
+    driver.open(aWorker('agent'));
+    expect(as('all', close('agent'))).toEqual(taken('agent'));
+    driver.command(close('agent'));
+    expect(as('all', hello('agent', 'all'))).toEqual(taken('agent'));
+  });
+
+  it('takes the id of another token once that worker has gone, or its token has ended', () => {
+    const { as } = group();
+    as('all', hello('h', 'all'));
+    expect(as('red', hello('h', 'red'))).toEqual(taken('h'));
+    as('all', close('h'));
+    expect(as('red', hello('h', 'red'))).toEqual(OPENED);
+    as('all', { type: 'revokeToken', tokenId: 'red' });
+    expect(as('red', { type: 'reportAttempts', workerId: 'h', incarnation: 1, reports: [] })).toEqual(
+      refused({ code: 'tokenInvalid' }),
+    );
+    expect(as('all', hello('h', 'all'))).toEqual(OPENED);
+  });
+});
+
+describe('the audit', () => {
+  it('counts the jobs of a minute in one record, and leaves out what changed nothing', () => {
+    const { driver, as, audit } = group();
+    for (const stepMs of [0, 59_999, 1]) {
+      driver.nowMs += stepMs;
+      as('all', submit({}, {}));
+      as('all', schedule('blue'));
+      as('red', submit({}));
+    }
+    as('all', { type: 'deleteSchedule', scheduleId: 's' });
+    expect(audit('submission')).toMatchObject([{ count: 2 }, { count: 4, principal: 'all', address: 'here' }]);
+    expect(audit('schedule')).toMatchObject([
+      { action: 'deleted', formerSchedule: { job: { queue: 'blue' } } },
+      { action: 'set' },
+    ]);
+  });
+
+  it('keeps who made a token through a flood of other things, and goes on alike from an image', () => {
+    const { driver, envelope, as, audit } = group();
+    const pause = (reason: string): Command => ({ type: 'pauseQueue', queue: 'q', paused: true, reason });
+    driver.apply(...Array.from({ length: MAX_AUDIT_RECORDS + 20 }, (_, at) => envelope('all', pause(String(at)))));
+    as('all', submit({}));
+    expect([audit('queue').length, audit('queue').at(-1)?.detail, audit('token').length]).toEqual([
+      MAX_AUDIT_RECORDS,
+      '20',
+      3,
+    ]);
+    const { machine } = driver;
+    const restored = restoreJobsStateMachine(
+      {},
+      machine.appliedSlot,
+      [...machine.records()].reverse(),
+      machine.stateHash(),
+    );
+    const next = [envelope('all', submit({})), envelope('all', pause('x'.repeat(4_000_000))), envelope('', submit({}))];
+    restored.apply(driver.apply(...next).slot, next);
+    expect(restored.stateHash()).toBe(machine.recomputeStateHash());
+    expect(audit('queue').length).toBeLessThan(MAX_AUDIT_RECORDS);
+  });
+});

@@ -1,0 +1,112 @@
+import { unreachable } from '@synod/base';
+import type { Command } from '../../state-machine/commands.js';
+import { queueSettings } from '../queues/queue.js';
+import { count, optional, text, word } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { scheduleSpec } from '../schedules/schedule.js';
+
+const auditSubject = word('submission', 'job', 'queue', 'schedule', 'worker', 'token', 'cluster');
+export type AuditSubject = ValueOf<typeof auditSubject>;
+
+export const auditRecord = record({
+  /** Rises with each record. */
+  sequence: count,
+  atMs: count,
+  principal: text,
+  address: text,
+  subject: auditSubject,
+  /** Id of the job, schedule and so on; of a submission the queue of its first job. */
+  target: text,
+  action: text,
+  detail: text,
+  /** How often it was done within a minute from `atMs`; of submissions the number of jobs. */
+  count,
+  /** What was deleted or replaced. */
+  formerSchedule: optional(scheduleSpec),
+  formerQueue: optional(queueSettings),
+});
+/** Who did what, and from where. */
+export type AuditRecord = ValueOf<typeof auditRecord>;
+
+export type Deed = Pick<AuditRecord, 'subject' | 'target' | 'action' | 'detail'>;
+
+/** What a command of a person or program does, in the words of the audit. Undefined for those of coordinators and workers. */
+export function deedOf(command: Command): Deed | undefined {
+  switch (command.type) {
+    case 'submitJobs':
+    case 'stageJobs':
+      return deed('submission', command.specs[0]?.queue ?? '', 'submitted');
+    case 'cancelJob':
+      return deed('job', command.jobId, 'cancelled', command.reason);
+    case 'retryJob':
+      return deed('job', command.jobId, 'retried');
+    case 'changeJob':
+      return deed('job', command.jobId, 'changed', given({ priority: command.priority, queue: command.queue }));
+    case 'setQueue':
+      return deed('queue', command.queue, 'set');
+    case 'pauseQueue':
+      return deed('queue', command.queue, command.paused ? 'paused' : 'resumed', command.reason);
+    case 'resetQueue':
+      return deed('queue', command.queue, 'reset');
+    case 'redriveQueue':
+      return deed('queue', command.queue, 'redriven');
+    case 'setSchedule':
+      return deed('schedule', command.scheduleId, 'set');
+    case 'deleteSchedule':
+      return deed('schedule', command.scheduleId, 'deleted');
+    case 'pauseSchedule':
+      return deed('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
+    case 'triggerSchedule':
+      return deed('schedule', command.scheduleId, 'triggered');
+    case 'backfillSchedule':
+      return deed('schedule', command.scheduleId, 'backfilled');
+    case 'setWorkerScheduling':
+      if (command.incarnation !== undefined) return undefined;
+      return deed('worker', command.workerId, SCHEDULING_ACTIONS[command.scheduling], command.reason);
+    case 'createToken': {
+      const { tokenId, name, role, queues } = command.token;
+      return deed('token', tokenId, 'created', given({ name, role, queues: queues.join(' ') }));
+    }
+    case 'revokeToken':
+      return deed('token', command.tokenId, 'revoked');
+    case 'setAccess':
+      return deed('cluster', 'access', 'set', command.mode);
+    case 'release':
+      return deed('cluster', '', 'released');
+    case 'noteRequest':
+      return deed('cluster', command.target, 'requested', command.request);
+    case 'setNotification':
+    case 'deleteNotification':
+    case 'redriveNotification':
+      return deed('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
+    case 'reviewIncidents':
+    case 'reportMessage':
+    case 'openAgentSession':
+    case 'closeWorker':
+    case 'evictWorker':
+    case 'assignJobs':
+    case 'reportAttempts':
+    case 'loseAttempts':
+    case 'registerNode':
+    case 'deregisterNode':
+    case 'setFeatureLevel':
+    case 'advanceTime':
+    case 'fireSchedules':
+      return undefined;
+    default:
+      return unreachable(command);
+  }
+}
+
+const NOTIFICATION_ACTIONS = { setNotification: 'set', deleteNotification: 'deleted', redriveNotification: 'redriven' };
+const SCHEDULING_ACTIONS = { active: 'undrained', cordoned: 'cordoned', draining: 'drained' } as const;
+
+function deed(subject: AuditSubject, target: string, action: string, detail = ''): Deed {
+  return { subject, target, action, detail };
+}
+
+function given(values: Readonly<Record<string, string | number | undefined>>): string {
+  const said = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
+  return said.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+}

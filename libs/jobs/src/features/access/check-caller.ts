@@ -1,0 +1,59 @@
+import type { Command } from '../../state-machine/commands.js';
+import type { JobSpec } from '../jobs/job.js';
+import { stepsOf } from '../workflows/step-graph.js';
+import type { CommandRefusal } from '../../state-machine/replies.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { deedOf } from './audit.js';
+import { coversQueue, tokenState } from './tokens.js';
+import type { CommandCaller, TokenRecord } from './tokens.js';
+
+/**
+ * Why this caller may not have this command applied. A coordinator asks before it proposes, so that refusals stay out of the log. Apply asks
+ * again: meanwhile the token may have been revoked, or the job moved to another queue. A role never changes, so the coordinator's check of it stands.
+ */
+export function checkCaller(
+  state: JobsState,
+  command: Command,
+  caller: CommandCaller | undefined,
+): CommandRefusal | undefined {
+  if (caller?.trusted === true) return undefined;
+  const isOfWorker = deedOf(command) === undefined;
+  // What agents and coordinators do has no caller.
+  if (isOfWorker && caller === undefined) return undefined;
+  const token = validToken(state, caller?.tokenId);
+  if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
+  if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
+  if (token === undefined || token.queues.length === 0) return undefined;
+  const queue = queuesOf(state, command).find((it) => it !== undefined && !coversQueue(token, it));
+  return queue === undefined ? undefined : { code: 'wrongQueue', queue };
+}
+
+function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
+  const token = state.access.token(tokenId);
+  return token !== undefined && tokenState(token, state.timeMs) === 'valid' ? token : undefined;
+}
+
+/** A token speaks for its own workers alone. It may take over the id of a handler worker that has gone, or whose token has ended. */
+function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
+  const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';
+  const known = state.workers.get(workerId);
+  const owner = known?.description.token?.tokenId;
+  if (known === undefined || owner === tokenId) return undefined;
+  const isFree = known.state !== 'online' || (owner !== undefined && validToken(state, owner) === undefined);
+  const mayTake = command.type === 'openAgentSession' && !known.description.runsExec && isFree;
+  return mayTake ? undefined : { code: 'workerIdTaken', workerId };
+}
+
+/** All queues that a command touches: those that it names, and those of what it changes. */
+function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
+  const specs: readonly (JobSpec | undefined)[] = [
+    ...('specs' in command ? command.specs : []),
+    'spec' in command ? command.spec.job : undefined,
+    'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
+    'ended' in command ? command.ended?.spec : undefined,
+    'scheduleId' in command ? state.schedules.get(command.scheduleId)?.job : undefined,
+  ];
+  const named = 'queue' in command ? command.queue : undefined;
+  const ofSteps = specs.flatMap((spec) => (spec === undefined ? [] : stepsOf(spec))).map(({ job }) => job.queue);
+  return [named, ...ofSteps, ...specs.flatMap((spec) => [spec?.queue, spec?.onFailure?.queue])];
+}

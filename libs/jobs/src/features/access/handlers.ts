@@ -1,0 +1,33 @@
+import { MAX_TOKENS, tokenState } from './tokens.js';
+import type { CommandEnvelope, CreateToken, RevokeToken, SetAccess } from '../../state-machine/commands.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+
+export function setAccess({ access }: JobsState, { mode, unlessSet }: SetAccess): StoredReply {
+  const changed = unlessSet ? access.mode === undefined : access.mode !== mode;
+  if (changed) access.setMode(mode);
+  return { type: 'accessChanged', changed };
+}
+
+export function createToken(
+  { access, timeMs }: JobsState,
+  { token }: CreateToken,
+  { principal, stampMs }: CommandEnvelope,
+): StoredReply {
+  if (access.token(token.tokenId) !== undefined) return { type: 'accessChanged', changed: false };
+  if (access.tokenCount >= MAX_TOKENS) {
+    const ended = access.tokens().find((it) => tokenState(it, timeMs) !== 'valid');
+    if (ended === undefined) return { type: 'refused', refusal: { code: 'tooManyTokens', limit: MAX_TOKENS } };
+    access.dropToken(ended.tokenId);
+  }
+  access.setToken({ ...token, createdAtMs: stampMs, createdBy: principal, revoked: false });
+  return { type: 'accessChanged', changed: true };
+}
+
+/** The token stays known, so that whoever still shows it can be named. */
+export function revokeToken({ access }: JobsState, { tokenId }: RevokeToken): StoredReply {
+  const token = access.token(tokenId);
+  if (token === undefined) return { type: 'refused', refusal: { code: 'tokenUnknown', tokenId } };
+  if (!token.revoked) access.setToken({ ...token, revoked: true });
+  return { type: 'accessChanged', changed: !token.revoked };
+}

@@ -1,0 +1,42 @@
+import type { Command, CommandEnvelope } from '../../state-machine/commands.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import { withoutSecrets } from '../jobs/secrets.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { deedOf } from './audit.js';
+import type { AuditRecord } from './audit.js';
+
+/** Applies a command, and writes it into the audit if somebody from outside asked for it and it changed something. */
+export function recordDeed(
+  state: JobsState,
+  { body, principal, caller, stampMs }: CommandEnvelope,
+  apply: () => StoredReply,
+): StoredReply {
+  const deed = caller === undefined ? undefined : deedOf(body);
+  if (caller === undefined || deed === undefined) return apply();
+  const former = formerOf(state, body);
+  const reply = apply();
+  if (changedNothing(reply)) return reply;
+  const count = reply.type === 'submittedRange' ? reply.count : 1;
+  // The time of a restored group stands still until it is released.
+  const atMs = Math.max(state.timeMs, stampMs);
+  state.audit.add({ atMs, principal, address: caller.address, ...deed, count, ...former });
+  return reply;
+}
+
+function changedNothing(reply: StoredReply): boolean {
+  if (reply.type === 'submittedRange') return reply.replayed;
+  if (reply.type === 'jobCancelled') return reply.alreadyFinal;
+  if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
+  if (reply.type === 'accessChanged') return !reply.changed;
+  return reply.type === 'refused' || reply.type === 'jobsStaged';
+}
+
+function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {
+  if (command.type === 'setSchedule' || command.type === 'deleteSchedule') {
+    const schedule = state.schedules.get(command.scheduleId);
+    return schedule === undefined ? {} : { formerSchedule: { ...schedule.rules, job: withoutSecrets(schedule.job) } };
+  }
+  if (command.type !== 'setQueue' && command.type !== 'resetQueue') return {};
+  const formerQueue = state.queues.find(command.queue)?.setup?.settings;
+  return formerQueue === undefined ? {} : { formerQueue };
+}

@@ -1,0 +1,22 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { tell } from '../../state-machine/entry-context.js';
+import { isParent, PartsEntry } from '../workflows/children-entry.js';
+import { JobEntry } from './state/job-entry.js';
+import type { JobOrigin } from './state/job-origins.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { SharedSpec } from './state/shared-specs.js';
+
+/** A new job with the next id and the time of this entry, in no state that it could run from yet: `beginJob` follows. */
+export function createJob(state: JobsState, entry: EntryContext, shared: SharedSpec, origin: JobOrigin): JobEntry {
+  const { slot, nextJobIndex: index } = entry;
+  entry.nextJobIndex += 1;
+  const job = new JobEntry(state.options.groupId, slot, index, shared, entry.timeMs, origin);
+  if (isParent(job.spec)) job.parts = new PartsEntry(job.spec);
+  state.jobs.add(job);
+  if (origin.part?.quiet) return job;
+  const { firing, source } = origin;
+  const event = { type: 'jobSubmitted', jobId: job.jobId } as const;
+  if (firing !== undefined) tell(entry, job, { ...event, firing });
+  else tell(entry, job, source === undefined ? event : { ...event, source });
+  return job;
+}

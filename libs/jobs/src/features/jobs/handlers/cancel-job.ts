@@ -1,0 +1,62 @@
+import { unreachable } from '@synod/base';
+import type { CancelJob } from '../../../state-machine/commands.js';
+import type { EntryContext } from '../../../state-machine/entry-context.js';
+import { hasParts } from '../../workflows/parents.js';
+import { hasEnded } from '../../workflows/child-states.js';
+import type { JobEntry } from '../state/job-entry.js';
+import type { JobsState } from '../../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../../state-machine/replies.js';
+import { cancelUnfinished, finishJob, requestCancel } from '../transitions.js';
+
+/** A job that waits is cancelled at once; one under way is asked to end, and its attempt's end decides. */
+export function cancelJob(state: JobsState, entry: EntryContext, command: CancelJob): StoredReply {
+  const { jobId } = command;
+  const job = state.jobs.find(jobId);
+  if (job === undefined) return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const { ifRevision } = command;
+  if (ifRevision !== undefined && ifRevision !== job.revision) {
+    return { type: 'refused', refusal: { code: 'revisionMismatch', revision: job.revision } };
+  }
+  if (command.part !== undefined) return cancelPart(state, entry, job, command.part, command.reason);
+  switch (job.state) {
+    case 'succeeded':
+    case 'failed':
+    case 'cancelled':
+    case 'expired':
+      return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: true };
+    case 'waiting':
+    case 'ready':
+      requestCancel(state, entry, job, command.reason);
+      finishJob(state, entry, job, 'cancelled');
+      break;
+    case 'assigned':
+    case 'running':
+      if (!job.cancelRequested) requestCancel(state, entry, job, command.reason);
+      break;
+    default:
+      unreachable(job.state);
+  }
+  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: false };
+}
+
+function cancelPart(
+  state: JobsState,
+  entry: EntryContext,
+  parent: JobEntry,
+  index: number,
+  reason: string,
+): StoredReply {
+  const jobId = `${parent.jobId}.${index}`;
+  if (!hasParts(parent) || index >= parent.parts.states.size)
+    return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const { parts } = parent;
+  const alreadyFinal = hasEnded(parts.states.get(index));
+  const live = parts.live.get(index);
+  if (live !== undefined) cancelUnfinished(state, entry, live, reason, false);
+  else if (!alreadyFinal) {
+    parts.end(index, 'cancelled', reason);
+    state.jobs.touch(parent);
+    state.parents.changed.add(parent);
+  }
+  return { type: 'jobCancelled', jobId, alreadyFinal };
+}

@@ -1,0 +1,21 @@
+import type { LoseAttempts } from '../../../state-machine/commands.js';
+import type { EntryContext } from '../../../state-machine/entry-context.js';
+import type { JobsState } from '../../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../../state-machine/replies.js';
+import { loseAttempt, lostEnd } from '../transitions.js';
+import { refersTo } from './attempt-ref.js';
+import { noteLoss } from '../../workers/record-loss.js';
+
+/** Attempts whose worker was unheard for too long. Those that ended meanwhile are left as they are. */
+export function loseAttempts(state: JobsState, entry: EntryContext, command: LoseAttempts): StoredReply {
+  let lost = 0;
+  for (const ref of command.attempts) {
+    const job = state.jobs.find(ref.jobId);
+    const attempt = job?.activeAttempt;
+    if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
+    loseAttempt(state, entry, job, lostEnd(command.reason), undefined);
+    noteLoss(state, entry, state.workers.get(attempt.workerId), [job]);
+    lost += 1;
+  }
+  return { type: 'attemptsLost', lost };
+}

@@ -1,0 +1,86 @@
+import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
+import { createJob } from '../create-job.js';
+import type { EntryContext } from '../../../state-machine/entry-context.js';
+import { SETTLED_JOBS_LEAVE_LEVEL } from '../../../state-machine/feature-levels.js';
+import type { StoredReply } from '../../../state-machine/replies.js';
+import { SpecsHasher } from '../specs-hash.js';
+import type { SpecsHash } from '../specs-hash.js';
+import type { JobsState } from '../../../state-machine/jobs-state.js';
+import type { SharedSpec } from '../state/shared-specs.js';
+import { beginJob } from '../transitions.js';
+
+const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
+
+/** All jobs of the command and of its staged slices, or none; a known idempotency key gives the jobs that were made under it. */
+export function submitJobs(
+  state: JobsState,
+  entry: EntryContext,
+  command: SubmitJobs,
+  { principal }: CommandEnvelope,
+): StoredReply {
+  const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged } = command;
+  if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
+  const slices = staged === undefined ? [] : state.staged.unclaimed(staged.stagingId);
+  const own = command.specs.map((spec) => state.specs.share(spec));
+  const { specsHashA, specsHashB } = staged ?? hashOf(state, own);
+  const count = own.length + (staged?.jobCount ?? 0);
+  const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
+  const answer =
+    answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
+    (isWhole ? refusalByLimits(state, entry, count) : STAGED_JOBS_LOST);
+  if (answer !== undefined) {
+    for (const slice of slices) state.staged.delete(slice);
+    return answer;
+  }
+
+  const { slot, timeMs: atMs } = entry;
+  const range = { slot, firstIndex: entry.nextJobIndex, count };
+  const origin = state.jobs.origins.of(principal, source);
+  for (const spec of own) beginJob(state, entry, createJob(state, entry, spec, origin));
+  for (const slice of slices) {
+    const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
+    state.staged.set({ ...slice, atMs, accepted });
+    entry.nextJobIndex += slice.specs.length;
+  }
+  if (idempotencyKey !== '') {
+    const keyed = { key: idempotencyKey, specsHashA, specsHashB, ...range, atMs, order: state.nextOrder() };
+    state.keys.add(lifetimeMs === undefined ? keyed : { ...keyed, lifetimeMs });
+  }
+  return { type: 'submittedRange', ...range, replayed: false };
+}
+
+/** What was answered under this key before, or the refusal of other jobs under it; undefined for a new key. Limits don't change it. */
+function answerOfKey(
+  state: JobsState,
+  entry: EntryContext,
+  idempotencyKey: string,
+  { specsHashA, specsHashB, count }: SpecsHash & { readonly count: number },
+): StoredReply | undefined {
+  const known = idempotencyKey === '' ? undefined : state.keys.find(idempotencyKey, entry.timeMs);
+  if (known === undefined) return undefined;
+  const isFromBefore = known.specsHashA === 0 && known.specsHashB === 0;
+  const isEqual = isFromBefore || (known.specsHashA === specsHashA && known.specsHashB === specsHashB);
+  if (!isEqual || known.count !== count) {
+    return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
+  }
+  return { type: 'submittedRange', slot: known.slot, firstIndex: known.firstIndex, count, replayed: true };
+}
+
+function refusalByLimits(state: JobsState, entry: EntryContext, count: number): StoredReply | undefined {
+  const { options } = state;
+  if (count > options.maxJobsPerCommand) return tooManyJobs(options.maxJobsPerCommand);
+  if (state.unfinishedCount + count > options.maxUnfinishedJobs) return tooManyJobs(options.maxUnfinishedJobs);
+  if (entry.nextJobIndex + count > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
+  return undefined;
+}
+
+function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {
+  if (featureLevel < SETTLED_JOBS_LEAVE_LEVEL) return { specsHashA: 0, specsHashB: 0 };
+  const hasher = new SpecsHasher();
+  for (const { hashA, hashB } of specs) hasher.addHashed(hashA, hashB);
+  return hasher.finish();
+}
+
+function tooManyJobs(limit: number): StoredReply {
+  return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
+}

@@ -1,0 +1,43 @@
+import type { JobRecord } from './job.js';
+import { childGroupOf } from '../workflows/records.js';
+import type { JobFilter } from '../../state-machine/state-machine-port.js';
+
+/** What a filter asks of a job. */
+export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
+  readonly firing?: { readonly scheduleId: string } | undefined;
+  readonly part?: JobRecord['part'] | undefined;
+  readonly attempts: readonly { readonly workerId: string }[];
+}
+
+/** Whether a job is among those that a filter wants. */
+export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
+  const { state, submittedAtMs } = job;
+  const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
+  if (!matchesParent(job, filter)) return false;
+  if (states.length > 0 && !states.includes(state)) return false;
+  if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
+  if (schedule !== '' && job.firing?.scheduleId !== schedule) return false;
+  if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
+  // The spec last: it may have to be unpacked.
+  if (queue !== '' && queue !== job.spec.queue) return false;
+  for (const label in labels) {
+    const own = job.spec.labels;
+    if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
+  }
+  return filter.text === undefined || searchedText(job).toLowerCase().includes(filter.text);
+}
+
+/** Nothing of it is ever secret. */
+function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
+  const parts = [firing?.scheduleId ?? '', ...Object.values(labels)];
+  if (task.kind === 'exec') parts.push([task.command, ...task.args].join(' '));
+  if (task.kind === 'handler') parts.push(task.handler);
+  if (task.kind === 'http') parts.push(task.url);
+  return parts.join('\n');
+}
+
+function matchesParent({ part }: FilteredJob, { parent, partGroup, worker = '' }: JobFilter): boolean {
+  if (parent === undefined) return part === undefined || worker !== '';
+  return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
+}

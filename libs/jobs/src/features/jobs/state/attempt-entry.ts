@@ -1,0 +1,86 @@
+import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken } from '../job.js';
+import type { WorkerChoice } from '../../placement/placement.js';
+import type { ActiveAttempt } from '../../../state-machine/state-machine-port.js';
+import type { JobEntry } from './job-entry.js';
+
+/** An attempt as the state machine changes it; readers get an {@link AttemptRecord}. */
+export class AttemptEntry {
+  state: AttemptState = 'assigned';
+  startedAtMs: number | undefined = undefined;
+  finishedAtMs: number | undefined = undefined;
+  end: AttemptEnd | undefined = undefined;
+  /** Its worker was drained and is to end it. */
+  evicting = false;
+  gpus: readonly number[] | undefined = undefined;
+  choice: WorkerChoice | undefined = undefined;
+
+  constructor(
+    readonly attempt: number,
+    readonly fencingToken: FencingToken,
+    readonly workerId: string,
+    public workerIncarnation: number,
+    readonly assignedAtMs: number,
+  ) {}
+
+  static of(record: AttemptRecord): AttemptEntry {
+    const { attempt, fencingToken, workerId, workerIncarnation, assignedAtMs } = record;
+    const entry = new AttemptEntry(attempt, fencingToken, workerId, workerIncarnation, assignedAtMs);
+    entry.state = record.state;
+    entry.startedAtMs = record.startedAtMs;
+    entry.finishedAtMs = record.finishedAtMs;
+    entry.end = record.end;
+    entry.evicting = record.evicting === true;
+    entry.gpus = record.gpus;
+    entry.choice = record.choice;
+    return entry;
+  }
+
+  get isActive(): boolean {
+    return this.end === undefined;
+  }
+
+  close(end: AttemptEnd, finishedAtMs: number): void {
+    this.state = end.outcome;
+    this.end = end;
+    this.finishedAtMs = finishedAtMs;
+  }
+
+  toRecord(): AttemptRecord {
+    const record: Writable<AttemptRecord> = {
+      attempt: this.attempt,
+      fencingToken: this.fencingToken,
+      workerId: this.workerId,
+      workerIncarnation: this.workerIncarnation,
+      state: this.state,
+      assignedAtMs: this.assignedAtMs,
+      startedAtMs: this.startedAtMs,
+      finishedAtMs: this.finishedAtMs,
+      end: this.end,
+    };
+    if (this.evicting) record.evicting = true;
+    if (this.gpus !== undefined) record.gpus = this.gpus;
+    if (this.choice !== undefined) record.choice = this.choice;
+    return record;
+  }
+
+  /** With what its worker has to know of its job. */
+  toActive(job: JobEntry): ActiveAttempt {
+    const active: Writable<ActiveAttempt> = {
+      jobId: job.jobId,
+      attempt: this.attempt,
+      fencingToken: this.fencingToken,
+      workerIncarnation: this.workerIncarnation,
+      spec: job.spec,
+      started: this.startedAtMs !== undefined,
+      cancelRequested: job.cancelRequested,
+      evicting: this.evicting,
+    };
+    if (job.terminated) active.terminated = true;
+    if (job.firing !== undefined) active.firing = job.firing;
+    if (job.part !== undefined) active.part = job.part;
+    if (this.gpus !== undefined) active.gpus = this.gpus;
+    return active;
+  }
+}
+
+type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };

@@ -1,0 +1,133 @@
+import { NOTIFICATIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobSpec } from '../jobs/job.js';
+import { successOwedAfterMs } from '../schedules/schedule.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { ReviewIncidents } from './commands.js';
+import { end, happened, isCalming, openIncident, QUIET_MS, recovered, settleDueIncidents } from './incidents.js';
+import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert } from './records.js';
+
+// What counts as trouble, and as its end. It is noted by the same log entry that causes it, so no change of leader can come between.
+
+/** Of base64, and so a multiple of four. */
+const TAIL_CHARACTERS = 2_000;
+const MESSAGE_CHARACTERS = 500;
+const MAX_NAMED_WORKERS = 50;
+const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
+
+const ofSchedule = (trouble: Alert, id: string): Subject => ({ trouble, kind: 'schedule', id });
+const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
+
+/** The job has reached its final state. */
+export function noteJobEnd(state: JobsState, job: JobEntry): void {
+  const scheduleId = keepResult(state, job);
+  const hasFailed = (job.state === 'failed' || job.state === 'expired') && !job.cancelRequested;
+  if (!hasFailed && (job.state !== 'succeeded' || state.incidents.size === 0)) return;
+  const subject: Subject =
+    scheduleId === undefined
+      ? { trouble: 'failed', kind: 'queue', id: job.spec.queue }
+      : ofSchedule('failed', scheduleId);
+  if (!hasFailed && scheduleId !== undefined) {
+    for (const incident of [...openOn(state, subject), ...openOn(state, ofSchedule('late', scheduleId))])
+      recovered(state, incident);
+    return;
+  }
+  for (const name of listeners(state, 'failed', job.spec, job.firing?.scheduleId)) {
+    if (hasFailed) happened(state, name, subject, { job: describe(state, job) });
+    else recovered(state, openIncident(state, name, subject));
+  }
+}
+
+/** The schedule was deleted, or is measured anew. */
+export function forgetTrouble(state: JobsState, trouble: Alert, scheduleId: string): void {
+  for (const incident of openOn(state, ofSchedule(trouble, scheduleId))) end(state, incident, 'changed');
+}
+
+/** All lost workers are one incident: a rack that fails is one message. */
+export function noteWorkerLost(state: JobsState, workerId: string, host: string): void {
+  for (const name of listeners(state, 'workerLost')) {
+    const { workers = [], unnamedWorkers = 0 } = openIncident(state, name, WORKERS)?.facts ?? {};
+    const awaited = workers.filter(({ lostAtMs }) => lostAtMs > state.timeMs - QUIET_MS);
+    const isFull = awaited.length === MAX_NAMED_WORKERS;
+    if (!isFull) awaited.push({ workerId, host, lostAtMs: state.timeMs });
+    happened(state, name, WORKERS, { workers: awaited, unnamedWorkers: unnamedWorkers + Number(isFull) });
+  }
+}
+
+/** A worker that was lost is online again. */
+export function noteWorkerBack(state: JobsState, workerId: string): void {
+  for (const incident of openOn(state, WORKERS)) {
+    const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
+    const workers = named.filter((lost) => lost.workerId !== workerId);
+    const unnamedWorkers = workers.length < named.length ? unnamed : Math.max(0, unnamed - 1);
+    const changed = { ...incident, facts: { workers, unnamedWorkers } };
+    state.incidents.set(changed);
+    if (workers.length + unnamedWorkers === 0) recovered(state, changed);
+  }
+}
+
+export function reviewIncidents(state: JobsState, review: ReviewIncidents): void {
+  for (const { scheduleId, revision, nominalMs } of review.late) {
+    const schedule = state.schedules.get(scheduleId);
+    // It may have been changed, or have succeeded, since the leader looked.
+    if (schedule?.revision !== revision || successOwedAfterMs(schedule) >= nominalMs) continue;
+    for (const name of listeners(state, 'late', schedule.job, scheduleId))
+      persists(state, name, ofSchedule('late', scheduleId), { nominalMs });
+  }
+  for (const id of review.membersAway)
+    for (const name of listeners(state, 'cluster')) persists(state, name, ofMember(id), {});
+  for (const id of review.membersBack) for (const incident of openOn(state, ofMember(id))) recovered(state, incident);
+  for (const id of review.membersRemoved)
+    for (const incident of openOn(state, ofMember(id))) end(state, incident, 'changed');
+  settleDueIncidents(state);
+}
+
+/** Each new leader says it again, which doesn't count. */
+function persists(state: JobsState, name: string, subject: Subject, facts: Facts): void {
+  const known = openIncident(state, name, subject);
+  if (known === undefined || isCalming(known)) happened(state, name, subject, facts);
+}
+
+/** Gives the id of the job's schedule, if that is still there. */
+function keepResult(state: JobsState, job: JobEntry): string | undefined {
+  const schedule = job.firing && state.schedules.get(job.firing.scheduleId);
+  if (schedule === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;
+  const lastResult = { jobId: job.jobId, state: job.state, finishedAtMs: state.timeMs };
+  const success = job.state === 'succeeded' ? { lastSuccessMs: state.timeMs } : {};
+  schedule.results = { ...schedule.results, lastResult, ...success };
+  state.schedules.touch(schedule);
+  return schedule.scheduleId;
+}
+
+function openOn(state: JobsState, subject: Subject): readonly IncidentRecord[] {
+  return state.notifications.all().flatMap(({ name }) => openIncident(state, name, subject) ?? []);
+}
+
+/** Names of the notifications that want to hear of it. */
+function listeners(state: JobsState, trouble: Alert, job?: JobSpec, scheduleId?: string): readonly string[] {
+  return state.notifications
+    .all()
+    .filter(({ spec }) => spec.on.includes(trouble) && (job === undefined || covers(spec, job, scheduleId)))
+    .map(({ name }) => name);
+}
+
+function covers({ queue, schedule, labels }: NotificationSpec, job: JobSpec, scheduleId: string | undefined): boolean {
+  if ((queue !== '' && queue !== job.queue) || (schedule !== '' && schedule !== scheduleId)) return false;
+  return Object.entries(labels).every(([name, value]) => job.labels[name] === value);
+}
+
+function describe(state: JobsState, job: JobEntry): FailedJob {
+  const { workerId = '', end: last } = job.attempts.at(-1) ?? {};
+  return {
+    jobId: job.jobId,
+    state: job.state,
+    queue: job.spec.queue,
+    workerId,
+    host: state.workers.get(workerId)?.description.host ?? '',
+    exitCode: last?.exitCode,
+    signal: last?.signal ?? '',
+    message: (last?.message ?? (job.parts?.failure || job.cancelReason)).slice(0, MESSAGE_CHARACTERS),
+    stdoutTail: last?.stdoutTail.slice(-TAIL_CHARACTERS) ?? '',
+    stderrTail: last?.stderrTail.slice(-TAIL_CHARACTERS) ?? '',
+  };
+}

@@ -1,0 +1,49 @@
+import { count, flag, integer, only, text, texts } from '../../record-declarations/cells.js';
+import { list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { notificationSpec } from './records.js';
+
+const setNotification = record({
+  type: only('setNotification'),
+  name: text,
+  notification: notificationSpec,
+  /** Nobody chose its key: one that it has already stays. */
+  keepsKey: flag,
+});
+export type SetNotification = ValueOf<typeof setNotification>;
+
+const deleteNotification = record({ type: only('deleteNotification'), name: text });
+const redriveNotification = record({ type: only('redriveNotification'), name: text });
+
+const reviewIncidents = record({
+  type: only('reviewIncidents'),
+  late: list(record({ scheduleId: text, revision: count, nominalMs: integer })),
+  membersAway: texts,
+  membersBack: texts,
+  membersRemoved: texts,
+});
+/** The troubles that only a leader sees. With it, summaries and endings that are due are made. */
+export type ReviewIncidents = ValueOf<typeof reviewIncidents>;
+
+const reportMessage = record({
+  type: only('reportMessage'),
+  order: count,
+  /** Empty: it arrived. */
+  error: text,
+  /** Its receiver will never take it. */
+  isRefused: flag,
+});
+export type ReportMessage = ValueOf<typeof reportMessage>;
+
+export const NOTIFICATION_COMMANDS = {
+  setNotification,
+  deleteNotification,
+  redriveNotification,
+  reviewIncidents,
+  reportMessage,
+};
+export type NotificationCommand = ValueOf<(typeof NOTIFICATION_COMMANDS)[keyof typeof NOTIFICATION_COMMANDS]>;
+
+export function isNotificationCommand(command: { readonly type: string }): command is NotificationCommand {
+  return Object.hasOwn(NOTIFICATION_COMMANDS, command.type);
+}

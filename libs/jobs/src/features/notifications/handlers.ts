@@ -1,0 +1,65 @@
+import type { NotificationCommand, SetNotification } from './commands.js';
+import { messagesOf, reportMessage, sendAnew } from './outbox.js';
+import { notificationSpec } from './records.js';
+import type { NotificationRecord } from './records.js';
+import { reviewIncidents } from './alerts.js';
+import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+
+/** Each job that ends is compared with all of them. A change needs a feature level. */
+const MAX_NOTIFICATIONS = 200;
+
+export function applyNotificationCommand(state: JobsState, command: NotificationCommand): StoredReply {
+  if (command.type === 'setNotification') return setNotification(state, command);
+  if (command.type === 'reviewIncidents' || command.type === 'reportMessage') {
+    if (command.type === 'reviewIncidents') reviewIncidents(state, command);
+    else reportMessage(state, command);
+    return { type: 'requestNoted' };
+  }
+  const { name } = command;
+  const known = state.notifications.get(name);
+  if (known === undefined) return { type: 'refused', refusal: { code: 'notificationUnknown', name } };
+  return command.type === 'deleteNotification' ? deleteNotification(state, known) : redrive(state, name);
+}
+
+function setNotification(state: JobsState, { name, notification, keepsKey }: SetNotification): StoredReply {
+  const { notifications } = state;
+  const known = notifications.get(name);
+  if (known === undefined) {
+    if (notifications.size >= MAX_NOTIFICATIONS)
+      return { type: 'refused', refusal: { code: 'tooManyNotifications', limit: MAX_NOTIFICATIONS } };
+    notifications.set({ order: state.nextOrder(), name, spec: notification, dropped: 0 });
+    return changed('created');
+  }
+  const { signingKey = '' } = known.spec;
+  const spec = keepsKey && signingKey !== '' ? { ...notification, signingKey } : notification;
+  if (notificationSpec.equal(spec, known.spec)) return changed('unchanged');
+  notifications.set({ ...known, spec });
+  // A receiver in the place of another is a corrected address: it gets what didn't arrive there.
+  const gone = known.spec.to.filter((to) => !spec.to.includes(to));
+  const come = spec.to.filter((to) => !known.spec.to.includes(to));
+  for (const message of messagesOf(state, name).filter(({ to }) => gone.includes(to))) {
+    const corrected = come[gone.indexOf(message.to)];
+    if (corrected === undefined) state.outbox.delete(message);
+    else sendAnew(state, message, corrected);
+  }
+  return changed('updated');
+}
+
+function deleteNotification(state: JobsState, known: NotificationRecord): StoredReply {
+  for (const message of messagesOf(state, known.name)) state.outbox.delete(message);
+  for (const incident of state.incidents.all())
+    if (incident.notification === known.name) state.incidents.delete(incident);
+  state.notifications.delete(known);
+  return changed('deleted');
+}
+
+function redrive(state: JobsState, name: string): StoredReply {
+  const failed = messagesOf(state, name).filter(({ failedTries }) => failedTries > 0);
+  for (const message of failed) sendAnew(state, message);
+  return { type: 'notificationRedriven', redriven: failed.length };
+}
+
+function changed(change: ScheduleChange): StoredReply {
+  return { type: 'notificationChanged', change };
+}

@@ -1,0 +1,59 @@
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { ReportMessage } from './commands.js';
+import type { IncidentRecord, OutboxMessage } from './records.js';
+
+// A change of any of these needs a feature level.
+export const MAX_OUTBOX_MESSAGES = 5_000;
+/** About ten hours. */
+export const MAX_TRIES = 50;
+const FIRST_WAIT_MS = 1_000;
+const MAX_WAIT_MS = 15 * 60_000;
+
+/** One message for each receiver of the incident's notification. */
+export function post(state: JobsState, incident: IncidentRecord, phase: OutboxMessage['phase']): void {
+  for (const to of state.notifications.get(incident.notification)?.spec.to ?? []) {
+    if (state.outbox.size >= MAX_OUTBOX_MESSAGES) dropOldest(state);
+    state.outbox.set({
+      order: state.nextOrder(),
+      to,
+      phase,
+      incident,
+      failedTries: 0,
+      error: '',
+      nextTryMs: state.timeMs,
+    });
+  }
+}
+
+export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isRefused }: ReportMessage): void {
+  const message = outbox.get(order);
+  if (message === undefined) return;
+  if (error === '') {
+    outbox.delete(message);
+    if (message.phase !== 'over') return;
+    // Sent again after the end, a dead letter would open the incident at its receiver for good.
+    for (const older of outbox.all())
+      if (older.incident.order === message.incident.order && older.to === message.to) outbox.delete(older);
+    return;
+  }
+  const failedTries = message.failedTries + 1;
+  const waitMs = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** message.failedTries);
+  const isDead = isRefused || failedTries >= MAX_TRIES;
+  outbox.set({ ...message, failedTries, error, nextTryMs: isDead ? undefined : timeMs + waitMs });
+}
+
+export function messagesOf({ outbox }: JobsState, name: string): readonly OutboxMessage[] {
+  return outbox.all().filter(({ incident }) => incident.notification === name);
+}
+
+export function sendAnew({ outbox, timeMs }: JobsState, message: OutboxMessage, to = message.to): void {
+  outbox.set({ ...message, to, failedTries: 0, error: '', nextTryMs: timeMs });
+}
+
+function dropOldest({ outbox, notifications }: JobsState): void {
+  const { oldest } = outbox;
+  if (oldest === undefined) return;
+  outbox.delete(oldest);
+  const owner = notifications.get(oldest.incident.notification);
+  if (owner !== undefined) notifications.set({ ...owner, dropped: owner.dropped + 1 });
+}

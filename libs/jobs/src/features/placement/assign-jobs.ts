@@ -1,0 +1,34 @@
+import type { AssignJobs, ProposedAssignment } from '../../state-machine/commands.js';
+import type { AssignmentRefusal, StoredReply } from '../../state-machine/replies.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { hasResources } from './resources.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { assignJob } from '../jobs/transitions.js';
+import { workerFits } from './worker-fit.js';
+
+/** Each assignment that still holds is made; the others are refused one by one. */
+export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
+  const refusals = command.assignments.map((proposed) => assign(state, entry, proposed));
+  return { type: 'jobsAssigned', refusals };
+}
+
+function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignment): AssignmentRefusal | undefined {
+  const job = state.jobs.find(proposed.jobId);
+  if (job === undefined) return 'jobUnknown';
+  if (job.state !== 'ready' || job.revision !== proposed.jobRevision) return 'jobChanged';
+  const expiryMs = job.expiryMs;
+  if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
+  if (job.parked) return 'keyFull';
+  const block = state.queues.block(job.terms.queue, entry.timeMs);
+  if (block !== undefined) return block;
+  const worker = state.workers.get(proposed.workerId);
+  if (worker === undefined || worker.state !== 'online' || worker.incarnation !== proposed.workerIncarnation) {
+    return 'workerGone';
+  }
+  if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
+  if (!workerFits(worker.description, job.spec)) return 'workerUnfit';
+  if (worker.activeJobs.size >= worker.description.capacity) return 'workerFull';
+  if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
+  assignJob(state, entry, job, worker, proposed.choice);
+  return undefined;
+}

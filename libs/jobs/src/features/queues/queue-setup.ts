@@ -1,0 +1,95 @@
+import { NO_QUEUE_SETTINGS, queueSettings } from './queue.js';
+import type { QueueSettings } from './queue.js';
+import { count, flag, text } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { Row } from '../../checkpoints/rows.js';
+import type { RowKind } from '../../checkpoints/rows.js';
+import type { Timed } from '../../collections/timer-index.js';
+import { fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
+import type { BucketLevel } from './token-bucket.js';
+
+const queueRow = record({
+  queue: text,
+  paused: flag,
+  pauseReason: text,
+  revision: count,
+  settings: queueSettings,
+  bucket: record({ units: count, atMs: count }),
+});
+/** What of a queue is replicated. How many run follows from the jobs. */
+export type QueueRow = ValueOf<typeof queueRow>;
+
+const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
+
+/** What was set of a queue, and the level of its bucket. */
+export class QueueSetup extends Row implements Timed {
+  paused = false;
+  pauseReason = '';
+  revision = 0;
+  /** Meaningless without a rate. */
+  bucket = EMPTY;
+  dueMs = 0;
+  timerPlace = -1;
+
+  settings: QueueSettings = NO_QUEUE_SETTINGS;
+
+  constructor(readonly queue: string) {
+    super();
+  }
+
+  get timerKind(): 'queue' {
+    return 'queue';
+  }
+
+  firesBefore(other: QueueSetup): boolean {
+    return this.queue < other.queue;
+  }
+
+  /** A bucket that came into being is full; one that changes its rate keeps its whole tokens. */
+  set(settings: QueueSettings, timeMs: number): void {
+    const before = this.settings.rate;
+    const after = settings.rate;
+    if (after === undefined) this.bucket = EMPTY;
+    else if (before === undefined) this.bucket = fullBucket(after, timeMs);
+    else this.bucket = rebased(before, after, refilled(before, this.bucket, timeMs));
+    this.settings = settings;
+  }
+
+  /** Whole tokens at this time; undefined without a rate. */
+  tokensAt(timeMs: number): number | undefined {
+    const { rate } = this.settings;
+    return rate === undefined ? undefined : tokensOf(rate, refilled(rate, this.bucket, timeMs));
+  }
+
+  /** The bucket is at its level of this time, less so many tokens. */
+  settle(timeMs: number, taken: number): void {
+    const { rate } = this.settings;
+    if (rate === undefined) return;
+    const { units, atMs } = refilled(rate, this.bucket, timeMs);
+    this.bucket = { units: units - taken * rate.perMs, atMs };
+  }
+
+  /** While there is no token: when there is one. */
+  get nextDueMs(): number | undefined {
+    const { rate } = this.settings;
+    return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
+  }
+
+  toRow(): QueueRow {
+    const { queue, paused, pauseReason, revision, settings, bucket } = this;
+    return { queue, paused, pauseReason, revision, settings, bucket };
+  }
+
+  /** As `toRow` had it. */
+  static of({ queue, ...row }: QueueRow): QueueSetup {
+    return Object.assign(new QueueSetup(queue), row);
+  }
+}
+
+export const QUEUE_ROWS: RowKind<QueueSetup, QueueRow> = {
+  letter: 'q',
+  shape: queueRow,
+  valueOf: (setup) => setup.toRow(),
+  rowsPerPage: 16,
+};

@@ -1,0 +1,118 @@
+import { jobSource, jobSpec } from '../jobs/job.js';
+import type { JobSource, JobSpec } from '../jobs/job.js';
+import { added, count, flag, text } from '../../record-declarations/cells.js';
+import { list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { firingDecision, scheduleResults, scheduleRules } from './schedule.js';
+import type {
+  CountedOutcome,
+  FiringDecision,
+  ScheduleRecord,
+  ScheduleResults,
+  ScheduleRules,
+  ScheduleSpec,
+} from './schedule.js';
+import { Row } from '../../checkpoints/rows.js';
+import type { RowKind } from '../../checkpoints/rows.js';
+import { ScheduleLedger } from './schedule-ledger.js';
+
+const scheduleRow = record({
+  scheduleId: text,
+  createdAtMs: count,
+  rules: scheduleRules,
+  job: jobSpec,
+  revision: count,
+  paused: flag,
+  pauseReason: text,
+  changedAtMs: count,
+  principal: text,
+  decidedThroughMs: count,
+  counts: record({ fired: count, caughtUp: count, skipped: count, missed: count }),
+  ledger: list(firingDecision),
+  source: added(jobSource),
+  results: added(scheduleResults),
+});
+/** What of a schedule is replicated. */
+export type ScheduleRow = ValueOf<typeof scheduleRow>;
+
+export type DecisionCounts = Record<CountedOutcome, number>;
+
+/** A schedule as the state machine changes it; readers get a {@link ScheduleRecord}, which never changes after. */
+export class ScheduleEntry extends Row {
+  revision = 0;
+  paused = false;
+  pauseReason = '';
+  changedAtMs = 0;
+  principal = '';
+  /** As whoever defined it said. */
+  source: JobSource | undefined = undefined;
+  results: ScheduleResults | undefined = undefined;
+  decidedThroughMs = 0;
+  counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
+  ledger = ScheduleLedger.EMPTY;
+
+  constructor(
+    readonly scheduleId: string,
+    readonly createdAtMs: number,
+    public rules: ScheduleRules,
+    public job: JobSpec,
+  ) {
+    super();
+  }
+
+  get spec(): ScheduleSpec {
+    return { ...this.rules, job: this.job };
+  }
+
+  record(decision: FiringDecision): void {
+    if (decision.outcome !== 'notTaken') this.counts = counted(this.counts, decision.outcome, decision.count);
+    this.ledger = this.ledger.with(decision);
+  }
+
+  toRecord(): ScheduleRecord {
+    const { ledger } = this;
+    return {
+      scheduleId: this.scheduleId,
+      spec: this.spec,
+      revision: this.revision,
+      paused: this.paused,
+      pauseReason: this.pauseReason,
+      createdAtMs: this.createdAtMs,
+      changedAtMs: this.changedAtMs,
+      principal: this.principal,
+      source: this.source,
+      results: this.results,
+      decidedThroughMs: this.decidedThroughMs,
+      counts: { ...this.counts },
+      // Most readers don't ask for it.
+      get ledger() {
+        return ledger.decisions();
+      },
+    };
+  }
+
+  toRow(): ScheduleRow {
+    const { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs } = this;
+    const { principal, decidedThroughMs, counts, source, results } = this;
+    const set = { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs };
+    const row = { ...set, principal, decidedThroughMs, counts, ledger: this.ledger.decisions() };
+    return { ...row, ...(source && { source }), ...(results && { results }) };
+  }
+
+  /** As `toRow` had it. */
+  static of({ scheduleId, createdAtMs, rules, job, ledger, ...row }: ScheduleRow): ScheduleEntry {
+    const schedule = new ScheduleEntry(scheduleId, createdAtMs, rules, job);
+    return Object.assign(schedule, row, { ledger: ScheduleLedger.of(ledger) });
+  }
+}
+
+export const SCHEDULE_ROWS: RowKind<ScheduleEntry, ScheduleRow> = {
+  letter: 't',
+  shape: scheduleRow,
+  valueOf: (schedule) => schedule.toRow(),
+  rowsPerPage: 4,
+};
+
+function counted(counts: DecisionCounts, outcome: CountedOutcome, count: number): DecisionCounts {
+  return { ...counts, [outcome]: counts[outcome] + count };
+}

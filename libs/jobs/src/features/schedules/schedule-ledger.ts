@@ -1,0 +1,115 @@
+import { assert } from '@synod/base';
+import { mintJobId, parseJobId } from '../jobs/job-id.js';
+import { FIRING_ORIGINS } from '../jobs/job.js';
+import type { FiringOrigin } from '../jobs/job.js';
+import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from './schedule.js';
+import type { FiringDecision, FiringOutcome, FiringReason } from './schedule.js';
+
+// Numbers of a line, in this order.
+const FROM_MS = 0;
+const THROUGH_MS = 1;
+const COUNT = 2;
+const DECIDED_AT_MS = 3;
+/** Of the job's id; 0 where there is no job. */
+const JOB_SLOT = 4;
+/** Group and index of the job's id. */
+const JOB_REST = 5;
+/** Places of origin, outcome and reason in their lists. */
+const WORDS = 6;
+const LINE = 7;
+/** What fits into a byte. */
+const WORD = 256;
+const INDEX = 2 ** 20;
+
+/**
+ * The last decisions of a schedule, oldest first, at most {@link MAX_KEPT_DECISIONS}. Each value stays as it is: a record may hold it. Lines are
+ * numbers in one array: as objects, those of 20,000 schedules would take 200 MB.
+ */
+export class ScheduleLedger {
+  static readonly EMPTY = new ScheduleLedger(new Float64Array(0));
+
+  private constructor(private readonly cells: Float64Array) {}
+
+  static of(decisions: readonly FiringDecision[]): ScheduleLedger {
+    assert(decisions.length <= MAX_KEPT_DECISIONS, 'S4 ledgers are bounded');
+    const cells = new Float64Array(decisions.length * LINE);
+    for (const [at, decision] of decisions.entries()) write(cells, at, decision);
+    return new ScheduleLedger(cells);
+  }
+
+  get length(): number {
+    return this.cells.length / LINE;
+  }
+
+  get bytes(): number {
+    return this.cells.byteLength;
+  }
+
+  decisions(): FiringDecision[] {
+    return Array.from({ length: this.length }, (_, at) => this.decision(at));
+  }
+
+  /** With a line more, or with a longer last one when the same is true of what follows it and no job was made. */
+  with(decision: FiringDecision): ScheduleLedger {
+    const { length } = this;
+    const last = length === 0 ? undefined : this.decision(length - 1);
+    if (last !== undefined && isContinued(last, decision)) {
+      const cells = this.cells.slice();
+      const { throughMs, decidedAtMs } = decision;
+      write(cells, length - 1, { ...last, throughMs, decidedAtMs, count: last.count + decision.count });
+      return new ScheduleLedger(cells);
+    }
+    const kept = Math.min(length, MAX_KEPT_DECISIONS - 1);
+    const cells = new Float64Array((kept + 1) * LINE);
+    cells.set(this.cells.subarray((length - kept) * LINE));
+    write(cells, kept, decision);
+    return new ScheduleLedger(cells);
+  }
+
+  private decision(at: number): FiringDecision {
+    const words = this.cell(at, WORDS);
+    const slot = this.cell(at, JOB_SLOT);
+    const rest = this.cell(at, JOB_REST);
+    return {
+      origin: FIRING_ORIGINS[words % WORD] as FiringOrigin,
+      outcome: FIRING_OUTCOMES[Math.floor(words / WORD) % WORD] as FiringOutcome,
+      reason: FIRING_REASONS[Math.floor(words / WORD ** 2)] as FiringReason,
+      fromMs: this.cell(at, FROM_MS),
+      throughMs: this.cell(at, THROUGH_MS),
+      count: this.cell(at, COUNT),
+      jobId: slot === 0 ? undefined : mintJobId(Math.floor(rest / INDEX), slot, rest % INDEX),
+      decidedAtMs: this.cell(at, DECIDED_AT_MS),
+    };
+  }
+
+  private cell(at: number, which: number): number {
+    return this.cells[at * LINE + which] as number;
+  }
+}
+
+function write(cells: Float64Array, at: number, decision: FiringDecision): void {
+  const { origin, outcome, reason, fromMs, throughMs, count, jobId, decidedAtMs } = decision;
+  const job = jobId === undefined ? undefined : parseJobId(jobId);
+  assert(job !== undefined || jobId === undefined, 'a decision names a job by its id', () => `${jobId}`);
+  const start = at * LINE;
+  cells[start + FROM_MS] = fromMs;
+  cells[start + THROUGH_MS] = throughMs;
+  cells[start + COUNT] = count;
+  cells[start + DECIDED_AT_MS] = decidedAtMs;
+  cells[start + JOB_SLOT] = job?.slot ?? 0;
+  cells[start + JOB_REST] = job === undefined ? 0 : job.groupId * INDEX + job.index;
+  const words = [FIRING_ORIGINS.indexOf(origin), FIRING_OUTCOMES.indexOf(outcome), FIRING_REASONS.indexOf(reason)];
+  cells[start + WORDS] = words.reduceRight((sum, word) => sum * WORD + word, 0);
+}
+
+function isContinued(last: FiringDecision, next: FiringDecision): boolean {
+  return (
+    last.jobId === undefined &&
+    next.jobId === undefined &&
+    last.outcome === next.outcome &&
+    last.outcome !== 'notTaken' &&
+    last.reason === next.reason &&
+    last.origin === next.origin &&
+    next.fromMs > last.throughMs
+  );
+}

@@ -1,0 +1,39 @@
+import type { CloseWorker } from '../../state-machine/commands.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { noteWorkerLost } from '../notifications/alerts.js';
+import { failBroadcastsTo } from '../workflows/create-children.js';
+import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import { loseAttemptsOf } from '../jobs/transitions.js';
+import { noteLoss } from './record-loss.js';
+
+const MESSAGES: Readonly<Record<CloseWorker['cause'], (workerId: string) => string>> = {
+  left: (workerId) => `worker ${workerId} left before the attempt had ended`,
+  lost: (workerId) => `worker ${workerId} was not heard from for too long`,
+  guardEnded: (workerId) => `the agent of worker ${workerId} died, and its guard ended the attempt`,
+};
+
+/** This incarnation of the worker, or an older one, is gone: what it ran is lost. A newer one is left alone. */
+export function closeWorker(state: JobsState, entry: EntryContext, command: CloseWorker): StoredReply {
+  const { workerId, incarnation, cause } = command;
+  const worker = state.workers.get(workerId);
+  if (worker === undefined) return { type: 'refused', refusal: { code: 'workerUnknown', workerId } };
+  if (worker.incarnation > incarnation || worker.state !== 'online') return { type: 'workerClosed' };
+
+  // Who drains and then says goodbye gives back what it has not begun.
+  const drained = cause === 'left' && worker.scheduled.scheduling === 'draining';
+  // And whoever says goodbye has reported all that it began.
+  const neverBegun = (attempt: AttemptEntry): boolean => cause === 'left' && attempt.startedAtMs === undefined;
+  const jobs = [...worker.activeJobs];
+  loseAttemptsOf(state, entry, worker, MESSAGES[cause](workerId), () => true, drained, neverBegun);
+  failBroadcastsTo(state, entry, workerId);
+  const gone = cause === 'left' ? 'left' : 'lost';
+  if (gone === 'lost') {
+    noteLoss(state, entry, worker, jobs);
+    noteWorkerLost(state, workerId, worker.description.host);
+  }
+  state.workers.goOffline(worker, gone, state.nextOrder());
+  entry.events.push({ type: 'workerChanged', workerId, incarnation: worker.incarnation, state: gone });
+  return { type: 'workerClosed' };
+}

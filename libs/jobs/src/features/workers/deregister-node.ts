@@ -1,0 +1,15 @@
+import type { DeregisterNode } from '../../state-machine/commands.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+
+/** A node is gone. One that has registered with a newer incarnation since stays; an unknown one is gone already. */
+export function deregisterNode(state: JobsState, entry: EntryContext, command: DeregisterNode): StoredReply {
+  const { nodeId, incarnation } = command;
+  const known = state.nodes.get(nodeId);
+  if (known !== undefined && known.incarnation <= incarnation) {
+    state.nodes.remove(nodeId);
+    entry.events.push({ type: 'nodeChanged', nodeId, present: false });
+  }
+  return { type: 'nodeDeregistered' };
+}

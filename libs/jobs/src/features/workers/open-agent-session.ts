@@ -1,0 +1,74 @@
+import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../../state-machine/commands.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { noteWorkerBack } from '../notifications/alerts.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+import { ACTIVE_SCHEDULING } from './worker-entry.js';
+import type { WorkerEntry } from './worker-entry.js';
+import { loseAttemptsOf } from '../jobs/transitions.js';
+import { refersTo } from '../jobs/handlers/attempt-ref.js';
+
+/** A worker is there, anew or again. Of an older incarnation's attempts it takes over what it still holds. */
+export function openAgentSession(
+  state: JobsState,
+  entry: EntryContext,
+  command: OpenAgentSession,
+  { origin }: CommandEnvelope,
+): StoredReply {
+  const described = command.worker;
+  const known = state.workers.get(described.workerId);
+  if (known !== undefined && described.incarnation < known.incarnation) {
+    return { type: 'refused', refusal: { code: 'incarnationOutdated', newest: known.incarnation } };
+  }
+  const isNew = known === undefined || described.incarnation > known.incarnation;
+  if (known?.state === 'lost') noteWorkerBack(state, known.workerId);
+  const worker = known ?? state.workers.add(described);
+  if (isNew) takeOver(state, entry, worker, described.incarnation, command.held);
+  const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
+  state.workers.goOnline(worker, described, origin.nodeId, registeredAtMs);
+  const { workerId, incarnation } = worker;
+  const scheduledBy = worker.scheduled.incarnation;
+  if (scheduledBy !== undefined && scheduledBy < incarnation) {
+    // An earlier incarnation drained because it was to stop; it has.
+    state.workers.schedule(worker, ACTIVE_SCHEDULING);
+    entry.events.push({
+      type: 'workerSchedulingChanged',
+      workerId,
+      scheduling: 'active',
+      evictAtMs: undefined,
+      reason: '',
+    });
+  }
+  entry.events.push({ type: 'workerChanged', workerId, incarnation, state: 'online' });
+  return { type: 'agentSessionOpened' };
+}
+
+/**
+ * Active attempts of older incarnations: lost unless held. Held ones that are no longer current need nothing here; the
+ * coordinator tells the worker to end them.
+ */
+function takeOver(
+  state: JobsState,
+  entry: EntryContext,
+  worker: WorkerEntry,
+  incarnation: number,
+  held: readonly AttemptRef[],
+): void {
+  const heldByJob = new Map<string, AttemptRef[]>();
+  for (const ref of held) {
+    const refs = heldByJob.get(ref.jobId);
+    if (refs === undefined) heldByJob.set(ref.jobId, [ref]);
+    else refs.push(ref);
+  }
+  const isHeld = (job: JobEntry, attempt: AttemptEntry): boolean =>
+    heldByJob.get(job.jobId)?.some((ref) => refersTo(ref, attempt)) ?? false;
+
+  const message = `worker ${worker.workerId} restarted and no longer holds the attempt`;
+  loseAttemptsOf(state, entry, worker, message, (job, attempt) => !isHeld(job, attempt));
+  for (const job of worker.activeJobs) {
+    (job.activeAttempt as AttemptEntry).workerIncarnation = incarnation;
+    state.jobs.touch(job);
+  }
+}

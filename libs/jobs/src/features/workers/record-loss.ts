@@ -1,0 +1,17 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { WORKER_LOSS_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { WorkerEntry } from './worker-entry.js';
+
+/** For people who ask later: the worker is not heard, it has just lost these jobs, and those of them that run again have moved. */
+export function noteLoss(
+  state: JobsState,
+  entry: EntryContext,
+  worker: WorkerEntry | undefined,
+  jobs: readonly JobEntry[],
+): void {
+  if (worker === undefined || state.featureLevel < WORKER_LOSS_LEVEL) return;
+  const moved = jobs.filter((job) => job.state === 'ready' || job.state === 'waiting');
+  state.workers.noteLoss(worker, entry.timeMs, moved.length);
+}

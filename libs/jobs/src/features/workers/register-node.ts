@@ -1,0 +1,16 @@
+import type { RegisterNode } from '../../state-machine/commands.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { StoredReply } from '../../state-machine/replies.js';
+
+/** A node says that it is there. The same or a newer incarnation replaces what was known of it. */
+export function registerNode(state: JobsState, entry: EntryContext, { node }: RegisterNode): StoredReply {
+  const known = state.nodes.get(node.nodeId);
+  if (known !== undefined && node.incarnation < known.incarnation) {
+    return { type: 'refused', refusal: { code: 'incarnationOutdated', newest: known.incarnation } };
+  }
+  const dropped = state.nodes.set(node, state.nextOrder());
+  if (dropped !== undefined) entry.events.push({ type: 'nodeChanged', nodeId: dropped.nodeId, present: false });
+  entry.events.push({ type: 'nodeChanged', nodeId: node.nodeId, present: true });
+  return { type: 'nodeRegistered' };
+}

@@ -1,0 +1,169 @@
+import { added, count, orUndefined, text } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { withResources } from '../placement/resources.js';
+import type { Resources } from '../placement/resources.js';
+import type { ActiveAttempt } from '../../state-machine/state-machine-port.js';
+import { workerDescription, workerLoss, workerScheduling, workerState } from './worker.js';
+import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from './worker.js';
+import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import { Row } from '../../checkpoints/rows.js';
+import type { RowKind } from '../../checkpoints/rows.js';
+
+const schedulingEntry = record({
+  scheduling: workerScheduling,
+  evictAtMs: orUndefined(count),
+  /** The incarnation with which it ends; undefined: with none. */
+  incarnation: orUndefined(count),
+  reason: text,
+});
+/** How a worker is scheduled. */
+export type SchedulingEntry = ValueOf<typeof schedulingEntry>;
+
+const workerRow = record({
+  description: workerDescription,
+  state: workerState,
+  coordinatorId: text,
+  registeredAtMs: count,
+  offlineOrder: count,
+  scheduled: schedulingEntry,
+  loss: added(workerLoss),
+});
+/** What of a worker is replicated. Not its active attempts: the jobs that have them say it. */
+export type WorkerRow = ValueOf<typeof workerRow>;
+
+export const ACTIVE_SCHEDULING: SchedulingEntry = Object.freeze({
+  scheduling: 'active',
+  evictAtMs: undefined,
+  incarnation: undefined,
+  reason: '',
+});
+
+/** A worker as the state machine changes it; readers get a {@link WorkerRecord}, which never changes after. */
+export class WorkerEntry extends Row {
+  state: WorkerState = 'online';
+  coordinatorId = '';
+  registeredAtMs = 0;
+  /** Place in the order of going offline, which decides who is dropped first; 0 while online. */
+  offlineOrder = 0;
+  scheduled = ACTIVE_SCHEDULING;
+  /** There from the first job that it lost as it was not heard; gone when it is online again. */
+  loss: WorkerLoss | undefined = undefined;
+  /** Jobs whose active attempt is here. In order of fencing token: a set keeps insertion order, and tokens rise. */
+  readonly activeJobs = new Set<JobEntry>();
+  /** Most attempts that may be active: the capacity, or what a restart with less capacity still held. */
+  allowance = 0;
+  /** What its active jobs hold. */
+  held: Resources | undefined = undefined;
+  private record: WorkerRecord | undefined = undefined;
+
+  constructor(public description: WorkerDescription) {
+    super();
+    this.describe(description);
+  }
+
+  get workerId(): string {
+    return this.description.workerId;
+  }
+
+  get incarnation(): number {
+    return this.description.incarnation;
+  }
+
+  describe(description: WorkerDescription): void {
+    this.description = description;
+    this.allowance = Math.max(description.capacity, this.activeJobs.size);
+    this.forgetRecord();
+  }
+
+  addActive(job: JobEntry): void {
+    this.activeJobs.add(job);
+    this.held = withResources(this.held, job.spec.resources, 1);
+    this.forgetRecord();
+  }
+
+  /** An active job of an image, by rising token; a worker may hold more than its capacity when it restarted with less. */
+  restoreActive(job: JobEntry): void {
+    this.activeJobs.add(job);
+    this.held = withResources(this.held, job.spec.resources, 1);
+    this.allowance = Math.max(this.allowance, this.activeJobs.size);
+  }
+
+  removeActive(job: JobEntry): boolean {
+    this.forgetRecord();
+    this.held = withResources(this.held, job.spec.resources, -1);
+    return this.activeJobs.delete(job);
+  }
+
+  /** The lowest indexes that no attempt has. */
+  freeGpus(count: number | undefined): readonly number[] | undefined {
+    if (count === undefined) return undefined;
+    const taken = new Set([...this.activeJobs].flatMap((job) => job.activeAttempt?.gpus ?? []));
+    const free: number[] = [];
+    for (let index = 0; free.length < count; index += 1) if (!taken.has(index)) free.push(index);
+    return free;
+  }
+
+  /** Every change of a field that readers see comes with this. */
+  forgetRecord(): void {
+    this.record = undefined;
+  }
+
+  toRecord(): WorkerRecord {
+    const described = this.description;
+    this.record ??= {
+      workerId: described.workerId,
+      incarnation: described.incarnation,
+      labels: described.labels,
+      capacity: described.capacity,
+      runsExec: described.runsExec,
+      runsHttp: described.runsHttp === true,
+      handlers: described.handlers,
+      version: described.version,
+      host: described.host,
+      ...(described.token === undefined ? {} : { token: described.token }),
+      state: this.state,
+      coordinatorId: this.coordinatorId,
+      registeredAtMs: this.registeredAtMs,
+      scheduling: this.scheduled.scheduling,
+      evictAtMs: this.scheduled.evictAtMs,
+      schedulingReason: this.scheduled.reason,
+      closedByItself: this.scheduled.incarnation !== undefined,
+      activeAttempts: this.activeJobs.size,
+      lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
+      movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
+      ...(this.held === undefined ? {} : { heldResources: this.held }),
+    };
+    return this.record;
+  }
+
+  activeAttempts(): readonly ActiveAttempt[] {
+    return Array.from(this.activeJobs, (job) => (job.activeAttempt as AttemptEntry).toActive(job));
+  }
+
+  toRow(): WorkerRow {
+    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss } = this;
+    const row = { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled };
+    return loss === undefined ? row : { ...row, loss };
+  }
+
+  /** As `toRow` had it; its active attempts follow. */
+  static of(row: WorkerRow): WorkerEntry {
+    const worker = new WorkerEntry(row.description);
+    worker.state = row.state;
+    worker.coordinatorId = row.coordinatorId;
+    worker.registeredAtMs = row.registeredAtMs;
+    worker.offlineOrder = row.offlineOrder;
+    worker.loss = row.loss;
+    worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
+    return worker;
+  }
+}
+
+export const WORKER_ROWS: RowKind<WorkerEntry, WorkerRow> = {
+  letter: 'w',
+  shape: workerRow,
+  valueOf: (worker) => worker.toRow(),
+  rowsPerPage: 16,
+};

@@ -1,0 +1,58 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import { tell } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { cancelUnfinished, finishJob } from '../jobs/transitions.js';
+import { makeIndexes, makeSteps } from './create-children.js';
+import type { ParentEntry } from './parents.js';
+import type { PartsEntry } from './children-entry.js';
+
+/**
+ * After each command: parents that it changed make their next parts, cancel the rest, or end. That may change others, which join the set. So a
+ * thousand reports cost a parent one look, and a long chain of steps needs no recursion.
+ */
+export function advanceParents(state: JobsState, entry: EntryContext): void {
+  const { changed } = state.parents;
+  for (const parent of changed) {
+    changed.delete(parent);
+    if (parent.state === 'running') advance(state, entry, parent);
+  }
+}
+
+function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts, spec } = parent;
+  const maxFailed = spec.array?.maxFailed || Infinity;
+  if (parts.states.counts.failed - parts.failedBefore >= maxFailed)
+    parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
+  parts.resumeAtMs = 0;
+  if (parent.cancelRequested || parts.failure !== '') cancelRest(state, entry, parent);
+  else if (parts.steps.length > 0) makeSteps(state, entry, parent);
+  else makeIndexes(state, entry, parent);
+  const { waiting, failed, cancelled } = parts.states.counts;
+  if (waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
+    state.jobs.touch(parent);
+    if (parts.live.size > 0) tell(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
+    return;
+  }
+  // A cancellation or a time limit came too late: a retry must not take it for work that is still to do.
+  if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
+  else if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
+  if (failed + cancelled > 0) parts.failure ||= failureOf(parts);
+  finishJob(state, entry, parent, parts.failure === '' ? 'succeeded' : 'failed');
+}
+
+function cancelRest(state: JobsState, entry: EntryContext, { parts, jobId, terminated }: ParentEntry): void {
+  parts.close();
+  const reason = parts.failure === '' ? `${jobId} was cancelled` : `${jobId} has failed: ${parts.failure}`;
+  const untold = [...parts.live].filter(([, job]) => !job.cancelRequested || (terminated && !job.terminated));
+  untold.sort(([left], [right]) => left - right);
+  for (const [, job] of untold) cancelUnfinished(state, entry, job, reason, terminated);
+}
+
+function failureOf(parts: PartsEntry): string {
+  const { states, steps } = parts;
+  const worst = states.counts.failed > 0 ? 'failed' : 'cancelled';
+  if (steps.length === 0) return `${states.counts[worst]} of ${states.size} ${worst}`;
+  const index = steps.findIndex((_, at) => states.get(at) === worst);
+  const { reason } = parts.noteOf(index);
+  return `step ${steps[index]?.name} ${worst}${reason === '' ? '' : `: ${reason}`}`;
+}

@@ -1,0 +1,82 @@
+import { aWorker } from '../../testing/machine.spec-support.js';
+import { ChildStates } from './child-states.js';
+import { anArray, PartsDriver, partsWorker } from './workflows.spec-support.js';
+
+describe('an array', () => {
+  it('of a million is a few kilobytes of image, and only indexes with something to tell leave a record', () => {
+    const driver = new PartsDriver();
+    const id = driver.submitOne(anArray(1_000_000));
+    expect(JSON.stringify([...driver.machine.records()]).length).toBeLessThan(20_000);
+    expect(driver.eventsOf(() => driver.run(id, 0)).map(({ type }) => type)).toEqual([
+      'attemptAssigned',
+      'jobProgressed',
+      'jobProgressed',
+    ]);
+    driver.run(id, 1, 'failed');
+    driver.run(id, 2, 'succeeded', '7');
+    expect(driver.retired.map(({ part }) => part?.index)).toEqual([1, 2]);
+    const lost = driver.assign(driver.part(id, 3), 'w1');
+    driver.command({ type: 'loseAttempts', attempts: [lost], reason: '' });
+    driver.command({ type: 'cancelJob', jobId: id, reason: '' });
+    expect(driver.machine.listJobs({ states: ['cancelled'], queue: '', parent: id }, undefined, 9)).toMatchObject([
+      { jobId: lost.jobId },
+    ]);
+    expect(new ChildStates(1_000_000, driver.job(id).parts?.states).counts).toMatchObject({
+      succeeded: 2,
+      failed: 1,
+      cancelled: 999_997,
+    });
+  });
+
+  it('keeps to maxRunning, ends the rest at maxFailed, and is retried without what succeeded', () => {
+    const driver = new PartsDriver();
+    const id = driver.submitOne(anArray(5, 2, 2));
+    driver.run(id, 0, 'failed');
+    expect(driver.states(id)).toBe('running: failed ready ready waiting waiting');
+    driver.run(id, 1);
+    driver.run(id, 3, 'failed');
+    expect(driver.states(id)).toBe('failed: failed succeeded cancelled failed cancelled');
+    driver.retry(id);
+    expect(driver.states(id)).toBe('running: ready succeeded ready waiting waiting');
+  });
+
+  it('runs one index again, though others have reached maxFailed and its time has expired', () => {
+    const driver = new PartsDriver();
+    const jobId = driver.submitOne({ ...anArray(2, 1, 1), expiresAtMs: driver.nowMs + 10 });
+    driver.pass(20);
+    driver.command({ type: 'retryJob', jobId, part: 1, ifRevision: undefined });
+    driver.run(jobId, 1);
+    expect(driver.states(jobId)).toBe('failed: failed succeeded');
+  });
+
+  it('is one job to notifications', () => {
+    const driver = new PartsDriver();
+    const notification = { to: ['mailto:a'], on: ['failed'], queue: '', schedule: '', labels: {} } as const;
+    driver.command({ type: 'setNotification', name: 'ops', notification, keepsKey: true });
+    const jobId = driver.submitOne(anArray(2));
+    for (const index of [0, 1]) driver.run(jobId, index, 'failed');
+    expect(driver.machine.notifications.outbox()).toMatchObject([
+      { incident: { count: 1, facts: { job: { jobId, message: '2 of 2 failed' } } } },
+    ]);
+  });
+
+  it('in a full cluster goes on when there is room', () => {
+    const driver = new PartsDriver({ maxUnfinishedJobs: 2 });
+    const other = driver.submitOne();
+    const id = driver.submitOne(anArray(2));
+    driver.command({ type: 'cancelJob', jobId: other, reason: '' });
+    expect(driver.states(id)).toBe('running: waiting waiting');
+    driver.pass(1_000);
+    expect(driver.states(id)).toBe('running: ready waiting');
+  });
+});
+
+it('a broadcast has one part for each worker that matches, which fails when that worker goes', () => {
+  const driver = new PartsDriver();
+  for (const worker of [partsWorker('w2'), partsWorker('w3'), aWorker('old')]) driver.open(worker);
+  const id = driver.submitOne({ broadcast: true, ...anArray(0, 2) });
+  expect(() => driver.run(id, 1)).toThrow('workerUnfit');
+  for (const workerId of ['w3', 'w2']) driver.command({ type: 'closeWorker', workerId, incarnation: 1, cause: 'lost' });
+  driver.run(id, 0);
+  expect(driver.states(id)).toBe('failed: succeeded failed failed');
+});

@@ -1,0 +1,140 @@
+import { Heap } from '@synod/base';
+import type { JobSpec, Step } from '../jobs/job.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import type { SharedSpec } from '../jobs/state/shared-specs.js';
+import { hasEnded, ChildStates } from './child-states.js';
+import type { PartState } from './child-states.js';
+import type { PartNote, ChildrenRecord } from './records.js';
+import { graphOf, reachable, stepsOf } from './step-graph.js';
+
+/** Whether parts run in its place. */
+export function isParent({ task, array, broadcast }: JobSpec): boolean {
+  return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
+}
+
+interface StepOrder {
+  /** By step, how many of those that it needs have not ended, or were cancelled before their turn and it hasn't come. */
+  readonly unmet: number[];
+  /** Steps with none left, lowest first: the same order on a replica that restored an image. */
+  readonly due: Heap<number>;
+}
+
+/** The parts of one parent, as the state machine changes them. Fields are those of {@link ChildrenRecord}, or follow from the state. */
+export class PartsEntry {
+  readonly steps: readonly Step[];
+  states: ChildStates;
+  items: readonly string[];
+  failure: string;
+  resumeAtMs: number;
+  deadlineMs: number;
+  failedBefore: number;
+  /** Parts that are jobs and have not ended, by index. */
+  readonly live = new Map<number, JobEntry>();
+  resultUnits = 0;
+  /** What all indexes of an array share, once one was made. */
+  indexSpec: SharedSpec | undefined = undefined;
+  private readonly notes = new Map<number, PartNote>();
+  private order: StepOrder | undefined = undefined;
+
+  constructor(spec: JobSpec, record?: ChildrenRecord) {
+    this.steps = stepsOf(spec);
+    this.states = new ChildStates(record?.size ?? spec.array?.size ?? this.steps.length, record?.states);
+    this.items = record?.items ?? [];
+    this.failure = record?.failure ?? '';
+    this.resumeAtMs = record?.resumeAtMs ?? 0;
+    this.deadlineMs = record?.deadlineMs ?? 0;
+    this.failedBefore = record?.failedBefore ?? 0;
+    for (const note of record?.notes ?? []) this.note(note.index, note);
+  }
+
+  get nextDueMs(): number | undefined {
+    const dueMs = Math.min(this.resumeAtMs || Infinity, this.deadlineMs || Infinity);
+    return dueMs === Infinity ? undefined : dueMs;
+  }
+
+  /** One part for each. */
+  setItems(items: readonly string[]): void {
+    this.items = items;
+    this.states = new ChildStates(items.length);
+  }
+
+  noteOf(index: number): PartNote {
+    return this.notes.get(index) ?? { index, jobId: '', reason: '', result: '' };
+  }
+
+  note(index: number, changes: Partial<PartNote>): void {
+    const before = this.noteOf(index);
+    const after = { ...before, ...changes };
+    this.resultUnits += after.result.length - before.result.length;
+    this.notes.set(index, after);
+  }
+
+  /** The part has ended, or will never run. Reasons are kept of steps only. */
+  end(index: number, state: PartState, reason: string): void {
+    this.states.set(index, state);
+    this.live.delete(index);
+    if (reason !== '' && this.steps.length > 0) this.note(index, { reason });
+    if (this.order?.unmet[index] === 0) this.reach(this.order, [index]);
+  }
+
+  /** The first waiting step whose needs have all ended. */
+  dueStep(): number | undefined {
+    const { due } = (this.order ??= this.orderOfSteps());
+    while (due.first !== undefined && this.states.get(due.first) !== 'waiting') due.pop();
+    return due.first;
+  }
+
+  /** No more parts are made. */
+  close(): void {
+    this.states.replace('waiting', 'cancelled');
+    this.resumeAtMs = this.deadlineMs = 0;
+    this.order = this.indexSpec = undefined;
+  }
+
+  /** Parts wait again, with all steps behind them: the one at `from`, else those that didn't succeed, else all. */
+  reset(from: number | undefined): void {
+    const { states, steps } = this;
+    const again: readonly PartState[] =
+      states.counts.failed + states.counts.cancelled > 0 ? ['failed', 'cancelled'] : ['succeeded', 'skipped'];
+    this.failure = '';
+    if (steps.length === 0 && from === undefined) {
+      for (const state of again) states.replace(state, 'waiting');
+      this.failedBefore = 0;
+      return;
+    }
+    const first = from === undefined ? [...steps.keys()].filter((index) => again.includes(states.get(index))) : [from];
+    for (const index of reachable(graphOf(steps).behind, first)) {
+      states.set(index, 'waiting');
+      this.resultUnits -= this.noteOf(index).result.length;
+      this.notes.delete(index);
+    }
+    this.failedBefore = states.counts.failed;
+  }
+
+  toRecord(): ChildrenRecord {
+    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore } = this;
+    const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
+    return { size: states.size, states: states.write(), notes, items, failure, resumeAtMs, deadlineMs, failedBefore };
+  }
+
+  private orderOfSteps(): StepOrder {
+    const unmet = graphOf(this.steps).before.map(({ length }) => length);
+    const order = { unmet, due: new Heap<number>((left, right) => left < right) };
+    this.reach(
+      order,
+      [...unmet.keys()].filter((index) => unmet[index] === 0),
+    );
+    return order;
+  }
+
+  /** The turn of these steps has come. Those that have ended pass it on. */
+  private reach({ unmet, due }: StepOrder, reached: number[]): void {
+    const { behind } = graphOf(this.steps);
+    for (const index of reached) {
+      if (!hasEnded(this.states.get(index))) due.push(index);
+      else
+        for (const next of behind[index] ?? [])
+          if ((unmet[next] = (unmet[next] as number) - 1) === 0) reached.push(next);
+    }
+  }
+}

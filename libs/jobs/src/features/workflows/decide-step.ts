@@ -1,0 +1,84 @@
+import type { Step } from '../jobs/job.js';
+import { conditionHolds, parseCondition, parseResultPath } from './conditions.js';
+import type { ResultPath } from './conditions.js';
+import type { PartsEntry } from './children-entry.js';
+import { MAX_ITEMS } from './records.js';
+import { asJson, itemsOf, valueAt } from './result-values.js';
+import { graphOf } from './step-graph.js';
+
+interface NotRun {
+  readonly state: 'skipped' | 'cancelled' | 'failed';
+  readonly reason: string;
+}
+
+type Verdict = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
+
+/** What becomes of a step whose needs have all ended. */
+export function judgeStep(parts: PartsEntry, index: number): Verdict {
+  const step = parts.steps[index] as Step;
+  return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
+}
+
+/** The length of the results that its condition and its loop read. */
+export function readUnitsOf(parts: PartsEntry, index: number): number {
+  const { when, forEach } = parts.steps[index] as Step;
+  const lengthOf = (path: ResultPath | undefined): number =>
+    path === undefined ? 0 : parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
+  return (when ? lengthOf(parseCondition(when)) : 0) + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
+}
+
+/** A failure that it didn't ask for weighs more than one that it asked for in vain. */
+function byNeeds({ steps, states }: PartsEntry, { needs }: Step, index: number): NotRun | undefined {
+  let skipped: NotRun | undefined;
+  for (const needed of graphOf(steps).before[index] ?? []) {
+    const { name } = steps[needed] as Step;
+    const state = states.get(needed);
+    const wentWell = state === 'succeeded' || state === 'skipped';
+    if (needs[name] === 'succeeded' && !wentWell) {
+      return {
+        state: 'cancelled',
+        reason: `it needs ${name}, which ${state === 'failed' ? 'failed' : 'was cancelled'}`,
+      };
+    }
+    if (needs[name] === 'failed' && wentWell) skipped ??= { state: 'skipped', reason: `${name} did not fail` };
+  }
+  return skipped;
+}
+
+function byCondition(parts: PartsEntry, { when = '' }: Step): NotRun | undefined {
+  const condition = parseCondition(when);
+  if (condition === undefined) return undefined;
+  const value = read(parts, condition);
+  if (typeof value !== 'string') return value;
+  const holds = conditionHolds(condition, value);
+  if (holds === undefined) return { state: 'failed', reason: `${when} needs a number, not ${shown(value)}` };
+  return holds ? undefined : { state: 'skipped', reason: `${when} is not true of ${shown(value)}` };
+}
+
+function byItems(parts: PartsEntry, { forEach = '', items: listed }: Step): Verdict {
+  const path = parseResultPath(forEach);
+  if (path === undefined) return { state: 'ready', items: listed };
+  const value = read(parts, path);
+  if (typeof value !== 'string') return value;
+  const items = itemsOf(value);
+  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${shown(value)}` };
+  if (items.length <= MAX_ITEMS) return { state: 'ready', items };
+  return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
+}
+
+/** A field that a result lacks fails the step: a misspelt name must not pass for a condition that is false. */
+function read(parts: PartsEntry, { step, path }: ResultPath): string | NotRun {
+  const index = graphOf(parts.steps).indexOf.get(step) as number;
+  if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };
+  const result = asJson(parts.noteOf(index).result);
+  return (
+    valueAt(result, path) ?? {
+      state: 'failed',
+      reason: `the result of ${step} has no ${path.join('.')}: it is ${shown(result)}`,
+    }
+  );
+}
+
+function shown(json: string): string {
+  return json.length > 60 ? `${json.slice(0, 59)}…` : json;
+}

@@ -1,0 +1,58 @@
+import type { CommandEnvelope } from '../../state-machine/commands.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../jobs/job.js';
+import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
+import type { JobsOptions } from '../../state-machine/options.js';
+import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
+import { ChildStates } from './child-states.js';
+import { PARTS_LABEL } from './records.js';
+
+export const partsWorker = (workerId: string) => aWorker(workerId, { labels: { [PARTS_LABEL]: '' } });
+
+export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Step> = {}): Step {
+  return { name, needs, job: aSpec() as InnerSpec, ...more };
+}
+
+export const aWorkflow = (...steps: readonly Step[]): Pick<JobSpec, 'task'> => ({ task: { kind: 'workflow', steps } });
+export const anArray = (size: number, maxRunning = 0, maxFailed = 0) => ({ array: { size, maxRunning, maxFailed } });
+
+/** With the worker w1. Each entry is also applied to a machine restored from the image before it, which must do the same. */
+export class PartsDriver extends Driver {
+  constructor(options: Partial<JobsOptions> = {}) {
+    super(options);
+    this.raiseLevel();
+    this.open(partsWorker('w1'));
+  }
+
+  override apply(...envelopes: readonly CommandEnvelope[]): ReturnType<Driver['apply']> {
+    const { machine, options } = this;
+    if (machine.appliedSlot === 0) return super.apply(...envelopes);
+    const restored = restoreJobsStateMachine(options, machine.appliedSlot, machine.records(), machine.stateHash());
+    const applied = super.apply(...envelopes);
+    expect(restored.apply(applied.slot, envelopes).events).toEqual(applied.events);
+    expect(restored.stateHash()).toBe(machine.stateHash());
+    return applied;
+  }
+
+  part(parent: JobId, index: number): JobId {
+    const part = this.machine.livePart(parent, index);
+    if (part === undefined) throw new Error(`${parent}.${index} is no job: ${this.states(parent)}`);
+    return part.jobId;
+  }
+
+  run(parent: JobId, index: number, outcome: 'succeeded' | 'failed' = 'succeeded', result: string | Buffer = ''): void {
+    const end = anEnd(outcome, { result: Buffer.from(result).toString('base64'), stdoutTail: '' });
+    this.finish('w1', this.assign(this.part(parent, index), 'w1'), end);
+  }
+
+  pass(ms: number): void {
+    this.nowMs += ms;
+    this.command({ type: 'advanceTime' });
+  }
+
+  /** `running: succeeded ready waiting`. */
+  states(parent: JobId): string {
+    const { state, parts } = this.job(parent);
+    const states = new ChildStates(parts?.size ?? 0, parts?.states);
+    return `${state}: ${Array.from({ length: states.size }, (_, index) => states.get(index)).join(' ')}`;
+  }
+}

@@ -1,0 +1,52 @@
+import { assert, InvariantViolation, unreachable } from '@synod/base';
+import type { EntryContext } from './entry-context.js';
+import type { JobEntry } from '../features/jobs/state/job-entry.js';
+import type { JobsState } from './jobs-state.js';
+import type { QueueSetup } from '../features/queues/queue-setup.js';
+import type { StoredReply } from './replies.js';
+import type { Timed } from '../collections/timer-index.js';
+import { fireJobTimer } from '../features/jobs/transitions.js';
+import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
+
+/** Timers of one command: an apply stays short, however many are due. A change needs a feature level. */
+export const MAX_TIMERS_PER_COMMAND = 1_000;
+
+/**
+ * Time has passed: what is due happens, in order of its time, and one staged slice ends. The command's stamp is all that it says; what doesn't fit in one
+ * command is for the next, which the reply asks for.
+ */
+export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
+  const slice = state.staged.firstDue(entry.timeMs);
+  if (slice !== undefined) endSlice(state, entry, slice);
+  let fired = 0;
+  while (fired < MAX_TIMERS_PER_COMMAND) {
+    const timed = state.timers.firstDue(entry.timeMs);
+    if (timed === undefined) break;
+    fire(state, entry, timed);
+    fired += 1;
+    assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
+  }
+  // The slices of one submission are in no hurry: the leader rests between them, and others get their turn.
+  const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
+  return {
+    type: 'timeAdvanced',
+    fired,
+    moreDue: areSlicesPilingUp || state.timers.firstDue(entry.timeMs) !== undefined,
+  };
+}
+
+function fire(state: JobsState, entry: EntryContext, timed: Timed): void {
+  switch (timed.timerKind) {
+    case 'job':
+      fireJobTimer(state, entry, timed as JobEntry);
+      break;
+    case 'queue':
+      state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
+      break;
+    case 'schedule':
+    case 'key':
+      throw new InvariantViolation(`J10 no timer of kind ${timed.timerKind} is in the index`);
+    default:
+      unreachable(timed.timerKind);
+  }
+}

@@ -1,0 +1,121 @@
+import { unreachable } from '@synod/base';
+import { checkCaller } from '../features/access/check-caller.js';
+import { recordDeed } from '../features/access/record-audit-event.js';
+import type { CommandEnvelope } from './commands.js';
+import type { EntryContext } from './entry-context.js';
+import { neededFeatureLevel } from './feature-levels.js';
+import { createToken, revokeToken, setAccess } from '../features/access/handlers.js';
+import { advanceTime } from './advance-time.js';
+import { assignJobs } from '../features/placement/assign-jobs.js';
+import { cancelJob } from '../features/jobs/handlers/cancel-job.js';
+import { changeJob, retryJob } from '../features/jobs/handlers/change-job.js';
+import { pauseQueue, redriveQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
+import { closeWorker } from '../features/workers/close-worker.js';
+import { deregisterNode } from '../features/workers/deregister-node.js';
+import { evictWorker } from '../features/workers/evict-worker.js';
+import { fireSchedules } from '../features/schedules/fire-schedules.js';
+import { loseAttempts } from '../features/jobs/handlers/lose-attempts.js';
+import { applyNotificationCommand } from '../features/notifications/handlers.js';
+import { openAgentSession } from '../features/workers/open-agent-session.js';
+import { registerNode } from '../features/workers/register-node.js';
+import { isRefusedWhileHeld, release } from '../features/backup/release.js';
+import { reportAttempts } from '../features/jobs/handlers/report-attempts.js';
+import {
+  backfillSchedule,
+  deleteSchedule,
+  pauseSchedule,
+  setSchedule,
+  triggerSchedule,
+} from '../features/schedules/handlers.js';
+import { setFeatureLevel } from './set-feature-level.js';
+import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
+import { stageJobs } from '../features/jobs/handlers/staged-jobs.js';
+import { submitJobs } from '../features/jobs/handlers/submit-jobs.js';
+import { isNotificationCommand } from '../features/notifications/commands.js';
+import type { JobsState } from './jobs-state.js';
+import type { StoredReply } from './replies.js';
+
+/** Whether the command was applied before has been decided by its client session. */
+export function applyCommand(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
+  const { body } = envelope;
+  const needed = neededFeatureLevel(body);
+  if (needed > state.featureLevel) {
+    return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level: state.featureLevel } };
+  }
+  if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
+  const refusal = checkCaller(state, body, envelope.caller);
+  if (refusal !== undefined) return { type: 'refused', refusal };
+  return recordDeed(state, envelope, () => handle(state, entry, envelope));
+}
+
+/** One handler for each command. */
+function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
+  const { body } = envelope;
+  if (isNotificationCommand(body)) return applyNotificationCommand(state, body);
+  switch (body.type) {
+    case 'submitJobs':
+      return submitJobs(state, entry, body, envelope);
+    case 'stageJobs':
+      return stageJobs(state, entry, body);
+    case 'cancelJob':
+      return cancelJob(state, entry, body);
+    case 'openAgentSession':
+      return openAgentSession(state, entry, body, envelope);
+    case 'closeWorker':
+      return closeWorker(state, entry, body);
+    case 'loseAttempts':
+      return loseAttempts(state, entry, body);
+    case 'assignJobs':
+      return assignJobs(state, entry, body);
+    case 'reportAttempts':
+      return reportAttempts(state, entry, body);
+    case 'registerNode':
+      return registerNode(state, entry, body);
+    case 'deregisterNode':
+      return deregisterNode(state, entry, body);
+    case 'setFeatureLevel':
+      return setFeatureLevel(state, body);
+    case 'setWorkerScheduling':
+      return setWorkerScheduling(state, entry, body);
+    case 'evictWorker':
+      return evictWorker(state, entry, body);
+    case 'advanceTime':
+      return advanceTime(state, entry);
+    case 'release':
+      return release(state, entry, body);
+    case 'retryJob':
+      return retryJob(state, entry, body);
+    case 'changeJob':
+      return changeJob(state, entry, body);
+    case 'setQueue':
+      return setQueue(state, entry, body);
+    case 'pauseQueue':
+      return pauseQueue(state, entry, body);
+    case 'resetQueue':
+      return resetQueue(state, entry, body);
+    case 'redriveQueue':
+      return redriveQueue(state, entry, body, envelope.caller?.tokenId);
+    case 'setSchedule':
+      return setSchedule(state, entry, body, envelope);
+    case 'deleteSchedule':
+      return deleteSchedule(state, entry, body);
+    case 'pauseSchedule':
+      return pauseSchedule(state, entry, body);
+    case 'triggerSchedule':
+      return triggerSchedule(state, entry, body);
+    case 'backfillSchedule':
+      return backfillSchedule(state, entry, body);
+    case 'fireSchedules':
+      return fireSchedules(state, entry, body);
+    case 'setAccess':
+      return setAccess(state, body);
+    case 'createToken':
+      return createToken(state, body, envelope);
+    case 'revokeToken':
+      return revokeToken(state, body);
+    case 'noteRequest':
+      return { type: 'requestNoted' };
+    default:
+      return unreachable(body);
+  }
+}

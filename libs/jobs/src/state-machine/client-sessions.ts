@@ -1,0 +1,157 @@
+import { assert, SlidingWindow } from '@synod/base';
+import type { CommandOrigin } from './commands.js';
+import { CLIENT_SESSION_WINDOW, MAX_CLIENT_SESSIONS } from './options.js';
+import { count, text } from '../record-declarations/cells.js';
+import { list, record } from '../record-declarations/records.js';
+import type { ValueOf } from '../record-declarations/shape.js';
+import { storedReply } from './replies.js';
+import type { StoredReply } from './replies.js';
+import { compareText } from '../collections/compare.js';
+import { Row } from '../checkpoints/rows.js';
+import type { RowKind, RowTable } from '../checkpoints/rows.js';
+
+const answered = record({ sequence: count, reply: storedReply });
+
+const sessionRow = record({
+  nodeId: text,
+  incarnation: count,
+  /** Replies below this sequence are forgotten. */
+  forgottenBelow: count,
+  lastUsedSlot: count,
+  /** By rising sequence. */
+  replies: list(answered),
+});
+export type SessionRow = ValueOf<typeof sessionRow>;
+
+/** One incarnation of a node that sends commands, and the replies that it may ask for again. */
+export class ClientSession extends Row {
+  forgottenBelow = 1;
+  lastUsedSlot = 0;
+  readonly replies = new SlidingWindow<ValueOf<typeof answered>>();
+
+  constructor(
+    readonly nodeId: string,
+    readonly incarnation: number,
+  ) {
+    super();
+  }
+
+  toRow(): SessionRow {
+    const { nodeId, incarnation, forgottenBelow, lastUsedSlot } = this;
+    return { nodeId, incarnation, forgottenBelow, lastUsedSlot, replies: [...this.replies.values()] };
+  }
+}
+
+export const SESSION_ROWS: RowKind<ClientSession, SessionRow> = {
+  letter: 's',
+  shape: sessionRow,
+  valueOf: (session) => session.toRow(),
+  rowsPerPage: 1,
+};
+
+/** What a command's origin says: apply it, answer as before, or refuse it. */
+export type Admission =
+  | { readonly kind: 'new'; readonly store: (reply: StoredReply) => void }
+  | { readonly kind: 'repeated'; readonly reply: StoredReply }
+  | { readonly kind: 'evicted' };
+
+const EVICTED: Admission = { kind: 'evicted' };
+
+/**
+ * Client sessions of coordinators: each command is applied once, however often it is in the log (P9).
+ *
+ * A session is one incarnation of a node, and keeps the replies to its last sequences until they are acknowledged. The
+ * window is a span: commands may apply out of order within it, and one that is {@link CLIENT_SESSION_WINDOW} behind the
+ * newest is refused, applied or not, since nobody can tell any more. A refusal is safe; a second execution is not.
+ */
+export class ClientSessions {
+  private readonly byNode = new Map<string, ClientSession>();
+
+  constructor(private readonly rows: RowTable<ClientSession>) {}
+
+  admit(origin: CommandOrigin, slot: number): Admission {
+    const { sequence } = origin;
+    const session = this.sessionOf(origin, slot);
+    if (session === undefined) return EVICTED;
+    this.forgetBelow(session, Math.max(origin.acknowledgedBelow, sequence - CLIENT_SESSION_WINDOW + 1));
+    if (sequence < session.forgottenBelow) return EVICTED;
+    const stored = session.replies.get(sequence);
+    if (stored !== undefined) return { kind: 'repeated', reply: stored.reply };
+    return { kind: 'new', store: (reply) => session.replies.set(sequence, { sequence, reply }) };
+  }
+
+  /** A row of an image; undefined when the node has a session already, or a reply lies outside its window. */
+  restore(row: SessionRow): ClientSession | undefined {
+    if (this.byNode.has(row.nodeId)) return undefined;
+    const session = new ClientSession(row.nodeId, row.incarnation);
+    session.forgottenBelow = row.forgottenBelow;
+    session.lastUsedSlot = row.lastUsedSlot;
+    for (const reply of row.replies) session.replies.set(reply.sequence, reply);
+    this.byNode.set(row.nodeId, session);
+    return session.replies.size === row.replies.length && isWithinWindow(session) ? session : undefined;
+  }
+
+  clear(): void {
+    for (const session of this.byNode.values()) this.rows.remove(session);
+    this.byNode.clear();
+  }
+
+  check(): void {
+    assert(this.byNode.size <= MAX_CLIENT_SESSIONS, 'J8 client sessions are bounded');
+    for (const session of this.byNode.values()) {
+      assert(isWithinWindow(session), 'J8 stored replies are within the window', () => session.nodeId);
+    }
+  }
+
+  /** The session of this incarnation; undefined when a newer one evicted it. */
+  private sessionOf(origin: CommandOrigin, slot: number): ClientSession | undefined {
+    let session = this.byNode.get(origin.nodeId);
+    if (session !== undefined && origin.incarnation < session.incarnation) return undefined;
+    if (session === undefined || origin.incarnation > session.incarnation) {
+      if (session !== undefined) this.evict(session);
+      else if (this.byNode.size >= MAX_CLIENT_SESSIONS) this.evict(this.longestUnused());
+      session = new ClientSession(origin.nodeId, origin.incarnation);
+      this.byNode.set(origin.nodeId, session);
+      this.rows.add(session);
+    }
+    session.lastUsedSlot = slot;
+    this.rows.change(session);
+    return session;
+  }
+
+  private forgetBelow(session: ClientSession, below: number): void {
+    if (below <= session.forgottenBelow) return;
+    // All stored sequences lie within one window from `forgottenBelow`, however far it moves.
+    const end = Math.min(below, session.forgottenBelow + CLIENT_SESSION_WINDOW);
+    for (let sequence = session.forgottenBelow; sequence < end; sequence += 1) {
+      session.replies.delete(sequence);
+    }
+    session.forgottenBelow = below;
+  }
+
+  private evict(session: ClientSession): void {
+    this.rows.remove(session);
+    this.byNode.delete(session.nodeId);
+  }
+
+  private longestUnused(): ClientSession {
+    let oldest: ClientSession | undefined;
+    for (const session of this.byNode.values()) {
+      if (oldest === undefined || isLongerUnused(session, oldest)) oldest = session;
+    }
+    assert(oldest !== undefined, 'there is a session to evict');
+    return oldest;
+  }
+}
+
+function isLongerUnused(left: ClientSession, right: ClientSession): boolean {
+  if (left.lastUsedSlot !== right.lastUsedSlot) return left.lastUsedSlot < right.lastUsedSlot;
+  return compareText(left.nodeId, right.nodeId) < 0;
+}
+
+function isWithinWindow({ replies, forgottenBelow }: ClientSession): boolean {
+  for (const { sequence } of replies.values()) {
+    if (sequence < forgottenBelow || sequence >= forgottenBelow + CLIENT_SESSION_WINDOW) return false;
+  }
+  return true;
+}

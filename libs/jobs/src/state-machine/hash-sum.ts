@@ -1,0 +1,45 @@
+import { HashLanes } from '../record-declarations/hash-lanes.js';
+import { stateHashOf } from './state-hash.js';
+import type { Row, RowKind } from '../checkpoints/rows.js';
+
+/**
+ * The sum of all rows' hashes. It does not depend on the order of its terms, so equal states have equal sums however they came about, and a
+ * change costs the changed rows alone: the old term goes out, the new one comes in.
+ */
+export class HashSum {
+  private a = 0;
+  private b = 0;
+  private readonly lanes = new HashLanes();
+
+  /** The row's term is that of its present value. */
+  add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Row, value: Value): void {
+    const { a, b } = this.hashOf(kind, value);
+    this.replace(row, a, b);
+  }
+
+  /** Adds the row's hash without a note in the row. */
+  mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
+    const { a, b } = this.hashOf(kind, kind.valueOf(row));
+    this.a = (this.a + a) | 0;
+    this.b = (this.b + b) | 0;
+  }
+
+  replace(row: Row, a: number, b: number): void {
+    this.a = (this.a - row.summedA + a) | 0;
+    this.b = (this.b - row.summedB + b) | 0;
+    row.summedA = a;
+    row.summedB = b;
+  }
+
+  /** Over the sum and the counters that belong to no row. */
+  digest(counters: readonly number[]): string {
+    const lanes = new HashLanes().begin(0).word(this.a).word(this.b);
+    for (const counter of counters) lanes.integer(counter);
+    return stateHashOf(lanes.finish());
+  }
+
+  private hashOf<Entry extends Row, Value>({ letter, shape }: RowKind<Entry, Value>, value: Value): HashLanes {
+    shape.mix(this.lanes.begin(letter.charCodeAt(0)), value);
+    return this.lanes.finish();
+  }
+}

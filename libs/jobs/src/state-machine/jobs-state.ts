@@ -1,0 +1,271 @@
+import { FIRST_FEATURE_LEVEL, REVISIONS_RISE_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from './feature-levels.js';
+import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
+import type { FencingToken, JobState } from '../features/jobs/job.js';
+import {
+  incidentRecord,
+  notificationRecord,
+  outboxMessage,
+  placeOfIncident,
+} from '../features/notifications/records.js';
+import type { JobsOptions } from './options.js';
+import { Parents } from '../features/workflows/parents.js';
+import { count } from '../record-declarations/cells.js';
+import { record } from '../record-declarations/records.js';
+import { writeOne } from '../record-declarations/shape.js';
+import type { ValueOf } from '../record-declarations/shape.js';
+import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from '../features/access/access-table.js';
+import { ActiveByQueue } from '../features/placement/active-by-queue.js';
+import { AUDIT_ROWS, AuditTable } from '../features/access/audit-table.js';
+import { ClientSessions, SESSION_ROWS } from './client-sessions.js';
+import { HOLD_ROWS, HoldRow } from '../features/backup/hold-row.js';
+import type { Hold } from '../features/backup/hold-row.js';
+import { IdempotencyKeys, KEY_ROWS } from '../features/jobs/state/idempotency-keys.js';
+import { COUNTERS_KEY } from '../checkpoints/checkpoint-keys.js';
+import { JOB_ROWS } from '../features/jobs/state/job-entry.js';
+import { JobTable } from '../features/jobs/state/job-table.js';
+import { keyedRowKind, KeyedRows } from '../checkpoints/keyed-rows.js';
+import { MEMBERS_ROWS, MembersRow } from './members-row.js';
+import { NODE_ROWS, NodeTable } from '../features/workers/node-table.js';
+import { QUEUE_ROWS } from '../features/queues/queue-setup.js';
+import { QueueTable } from '../features/queues/queue-table.js';
+import { ReadyIndex } from '../features/queues/ready-index.js';
+import { HashSum } from './hash-sum.js';
+import { RowTable } from '../checkpoints/rows.js';
+import { SCHEDULE_ROWS } from '../features/schedules/schedule-entry.js';
+import { ScheduleTable } from '../features/schedules/schedule-table.js';
+import { SharedSpecs } from '../features/jobs/state/shared-specs.js';
+import { SpecPacker } from '../features/jobs/state/spec-packer.js';
+import { STAGED_ROWS, StagedJobs } from '../features/jobs/state/staged-jobs.js';
+import { TimerIndex } from '../collections/timer-index.js';
+import { WORKER_ROWS } from '../features/workers/worker-entry.js';
+import { WorkerTable } from '../features/workers/worker-table.js';
+
+/** What of the state belongs to no row. */
+export const stateCounters = record({
+  /** Records of one slot must never pass for those of another, though a no-op changes nothing else. */
+  slot: count,
+  groupId: count,
+  generation: count,
+  timeMs: count,
+  tokenCounter: count,
+  orderCounter: count,
+  featureLevel: count,
+  /** Succeeded and cancelled jobs that have left the state since feature level 4. */
+  leftSucceeded: count,
+  leftCancelled: count,
+});
+export type StateCounters = ValueOf<typeof stateCounters>;
+
+/** The whole replicated state, and the hash over it. */
+export class JobsState {
+  private readonly hash = new HashSum();
+  private readonly packer = new SpecPacker();
+  readonly rows = {
+    incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
+    jobs: new RowTable(JOB_ROWS, this.hash, (jobs) => this.packer.pack(jobs)),
+    keys: new RowTable(KEY_ROWS, this.hash),
+    hold: new RowTable(HOLD_ROWS, this.hash),
+    members: new RowTable(MEMBERS_ROWS, this.hash),
+    nodes: new RowTable(NODE_ROWS, this.hash),
+    outbox: new RowTable(keyedRowKind('o', outboxMessage), this.hash),
+    staged: new RowTable(STAGED_ROWS, this.hash),
+    queues: new RowTable(QUEUE_ROWS, this.hash),
+    sessions: new RowTable(SESSION_ROWS, this.hash),
+    schedules: new RowTable(SCHEDULE_ROWS, this.hash),
+    audit: new RowTable(AUDIT_ROWS, this.hash),
+    notifications: new RowTable(keyedRowKind('v', notificationRecord), this.hash),
+    workers: new RowTable(WORKER_ROWS, this.hash),
+    access: new RowTable(ACCESS_ROWS, this.hash),
+    tokens: new RowTable(TOKEN_ROWS, this.hash),
+  };
+  private readonly allRows: readonly Pick<
+    RowTable,
+    'settle' | 'prepare' | 'take' | 'records' | 'addAllTo' | 'changedCount'
+  >[] = Object.values(this.rows);
+
+  readonly specs = new SharedSpecs();
+  readonly staged = new StagedJobs(this.rows.staged);
+  readonly timers = new TimerIndex();
+  readonly ready = new ReadyIndex();
+  readonly queues: QueueTable;
+  readonly schedules: ScheduleTable;
+  readonly jobs: JobTable;
+  readonly workers: WorkerTable;
+  readonly nodes: NodeTable;
+  readonly sessions: ClientSessions;
+  readonly keys: IdempotencyKeys;
+  readonly activeByQueue = new ActiveByQueue();
+  readonly parents = new Parents();
+  readonly members: MembersRow;
+  readonly held: HoldRow;
+  readonly access = new AccessTable(this.rows.access, this.rows.tokens);
+  readonly audit = new AuditTable(this.rows.audit);
+  readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
+  readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
+  readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
+
+  /** An empty state is that right after the slot from which this group counts. */
+  appliedSlot: number;
+  timeMs = 0;
+  /** Which behaviour is in force; rises by a command, never falls. */
+  featureLevel = FIRST_FEATURE_LEVEL;
+  private tokenCounter: number;
+  /** Numbers what has to be put in order later: finishes, departures, registrations, and revisions of queues and schedules. */
+  private orderCounter = 0;
+  /** The slot of which an image has the counters. */
+  private imagedSlot = 0;
+
+  constructor(readonly options: JobsOptions) {
+    this.appliedSlot = options.base;
+    this.tokenCounter = options.base;
+    const { rows, timers, ready } = this;
+    this.queues = new QueueTable(ready, rows.queues, timers, (revision) => this.revisionAfter(revision));
+    this.schedules = new ScheduleTable(rows.schedules);
+    this.jobs = new JobTable(options.groupId, rows.jobs, timers, ready, this.queues, this.schedules);
+    this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);
+    this.nodes = new NodeTable(options.maxNodes, rows.nodes);
+    this.sessions = new ClientSessions(rows.sessions);
+    this.members = new MembersRow(rows.members);
+    this.held = new HoldRow(rows.hold);
+    this.keys = new IdempotencyKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, rows.keys);
+  }
+
+  /** There while the group starts nothing. */
+  get hold(): Hold | undefined {
+    return this.held.hold;
+  }
+
+  /** Jobs that have not finished, and those that are accepted and still to be made. */
+  get unfinishedCount(): number {
+    return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
+  }
+
+  /** When time has to pass next; undefined: nothing waits for it. */
+  get nextDueMs(): number | undefined {
+    const timerMs = this.timers.nextDueMs;
+    const sliceMs = this.staged.nextDueMs;
+    return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
+  }
+
+  /** Another life of the group begins after `base`, with other coordinators. */
+  beginNewGroup(base: number): void {
+    // The group before may have given out revisions that are unknown here: room for as many as it may have written entries.
+    this.orderCounter += base - this.appliedSlot;
+    this.appliedSlot = base;
+    this.tokenCounter = Math.max(this.tokenCounter, base);
+    this.members.clear();
+    this.sessions.clear();
+    for (const job of this.workers.beginNewGroup()) this.jobs.touch(job);
+  }
+
+  get lastTokenCounter(): number {
+    return this.tokenCounter;
+  }
+
+  /** Rises with each call: no two assignments share a token. */
+  mintFencingToken(): FencingToken {
+    this.tokenCounter += 1;
+    return { generation: this.options.generation, counter: this.tokenCounter };
+  }
+
+  nextOrder(): number {
+    this.orderCounter += 1;
+    return this.orderCounter;
+  }
+
+  /** For a queue that has changed: below that level each counted for itself, and anew after a reset. */
+  private revisionAfter(revision: number): number {
+    return this.featureLevel < REVISIONS_RISE_LEVEL ? revision + 1 : this.nextOrder();
+  }
+
+  /**
+   * The counter goes on above all revisions that queues have counted for themselves. What a queue had counted before a reset is forgotten: hardly
+   * more than the jobs that have ended since, which this counter has counted, too.
+   */
+  passOwnRevisions(): void {
+    for (const { revision } of this.queues.setupRecords()) this.orderCounter = Math.max(this.orderCounter, revision);
+  }
+
+  get lastOrder(): number {
+    return this.orderCounter;
+  }
+
+  /** From an image of the state right after `counters.slot`. */
+  restoreCounters(counters: StateCounters): void {
+    this.appliedSlot = counters.slot;
+    this.imagedSlot = counters.slot;
+    this.timeMs = counters.timeMs;
+    this.tokenCounter = counters.tokenCounter;
+    this.orderCounter = counters.orderCounter;
+    this.jobs.left = { succeeded: counters.leftSucceeded, cancelled: counters.leftCancelled };
+    this.raiseLevel(counters.featureLevel);
+  }
+
+  /** What begins with a level, begins. Levels never fall. */
+  raiseLevel(level: number): void {
+    this.featureLevel = Math.max(this.featureLevel, level);
+    if (this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL) this.jobs.letSettledLeave();
+  }
+
+  /** Jobs by state; those that succeeded or were cancelled, also when they have left. */
+  jobCounts(): Readonly<Record<JobState, number>> {
+    const counts = this.jobs.counts();
+    const { succeeded, cancelled } = this.jobs.left;
+    return { ...counts, succeeded: counts.succeeded + succeeded, cancelled: counts.cancelled + cancelled };
+  }
+
+  get changedCount(): number {
+    let count = this.imagedSlot === this.appliedSlot ? 0 : 1;
+    for (const { changedCount } of this.allRows) count += changedCount;
+    return count;
+  }
+
+  prepareChanges(rowCount: number): boolean {
+    let left = rowCount;
+    for (const rows of this.allRows) left -= rows.prepare(left);
+    return left > 0;
+  }
+
+  takeChanges(): readonly StateChange[] {
+    const changes: StateChange[] = [];
+    for (const rows of this.allRows) {
+      rows.settle();
+      rows.take(changes);
+    }
+    if (this.imagedSlot !== this.appliedSlot) changes.push(this.countersRecord());
+    this.imagedSlot = this.appliedSlot;
+    return changes;
+  }
+
+  /** In order of keys. */
+  *imageRecords(): IterableIterator<StateRecord> {
+    if (this.appliedSlot === 0) return;
+    yield this.countersRecord();
+    for (const rows of this.allRows) yield* rows.records();
+  }
+
+  digest(): string {
+    for (const rows of this.allRows) rows.settle();
+    return this.hash.digest(Object.values(this.counters()));
+  }
+
+  /** The same from nothing: each row hashed anew. */
+  recomputeDigest(): string {
+    const hash = new HashSum();
+    for (const rows of this.allRows) rows.addAllTo(hash);
+    return hash.digest(Object.values(this.counters()));
+  }
+
+  /** The slot is in the image alone: equal states of different slots have equal hashes. */
+  private counters(): Omit<StateCounters, 'slot'> {
+    const { groupId, generation } = this.options;
+    const { timeMs, tokenCounter, orderCounter, featureLevel } = this;
+    const { succeeded: leftSucceeded, cancelled: leftCancelled } = this.jobs.left;
+    const counters = { groupId, generation, timeMs, tokenCounter, orderCounter, featureLevel };
+    return { ...counters, leftSucceeded, leftCancelled };
+  }
+
+  private countersRecord(): StateRecord {
+    return { key: COUNTERS_KEY, value: writeOne(stateCounters, { slot: this.appliedSlot, ...this.counters() }) };
+  }
+}

@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isNotificationCommand } from '../features/notifications/commands.js';
+import { COMMANDS, unstampedEnvelope } from './commands.js';
+import type { CommandEnvelope } from './commands.js';
+import type { JobsOptions } from './options.js';
+import { readOne, writeOne } from '../record-declarations/shape.js';
+import type { CheckedJobsStateMachine } from './state-machine.js';
+import { createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';
+
+interface RecordedLog {
+  readonly options: Partial<JobsOptions>;
+  readonly entries: readonly {
+    /** `envelope` is the text of the record as it lies in the log. */
+    readonly commands: readonly { readonly stampMs: number; readonly envelope: string }[];
+    /** State hash after the entry. */
+    readonly stateHash: string;
+  }[];
+}
+
+/** Recorded once: a change of these hashes is a change of replicated behaviour, which needs a feature level. */
+const recorded = JSON.parse(
+  readFileSync(join(__dirname, '..', '..', 'testdata', 'recorded-log.json'), 'utf8'),
+) as RecordedLog;
+const { options } = recorded;
+const hashes = recorded.entries.map(({ stateHash }) => stateHash);
+const entries = recorded.entries.map(({ commands }) =>
+  commands.map(({ stampMs, envelope }): CommandEnvelope => {
+    return { ...readOne(unstampedEnvelope, JSON.parse(envelope)), stampMs };
+  }),
+);
+
+/** Applies the entries above the machine's slot; returns the hash after each. */
+function replay(machine: CheckedJobsStateMachine): readonly string[] {
+  return entries.slice(machine.appliedSlot).map((commands) => {
+    machine.apply(machine.appliedSlot + 1, commands);
+    return machine.stateHash();
+  });
+}
+
+describe('the recorded log', () => {
+  it('replays to the state hashes that it had', () => {
+    const machine = createJobsStateMachine(options);
+    expect(replay(machine)).toEqual(hashes);
+    machine.checkInvariants();
+  });
+
+  it('replays to the same hashes from an image of any slot', () => {
+    const machine = createJobsStateMachine(options);
+    for (const [at, commands] of entries.entries()) {
+      machine.apply(at + 1, commands);
+      const image = JSON.parse(JSON.stringify([...machine.records()])) as ReturnType<typeof machine.takeChanges>;
+      const restored = restoreJobsStateMachine(options, at + 1, image, hashes[at]);
+      restored.checkInvariants();
+      expect(replay(restored)).toEqual(hashes.slice(at + 1));
+    }
+  });
+
+  it('is written today as it was then', () => {
+    const texts = entries
+      .flat()
+      .map(({ stampMs: _, ...envelope }) => JSON.stringify(writeOne(unstampedEnvelope, envelope)));
+    expect(texts).toEqual(recorded.entries.flatMap(({ commands }) => commands.map(({ envelope }) => envelope)));
+  });
+
+  it('holds commands of every type that a running group has, at level 3 and at level 4', () => {
+    const rise = entries.findIndex((commands) => commands.some(({ body }) => body.type === 'setFeatureLevel'));
+    const typesOf = (part: typeof entries): string[] => [...new Set(part.flat().map(({ body }) => body.type))].sort();
+    const later = ['stageJobs', 'release', 'setAccess', 'createToken', 'revokeToken', 'noteRequest'];
+    const others = Object.keys(COMMANDS)
+      .filter((type) => type !== 'setFeatureLevel' && !later.includes(type) && !isNotificationCommand({ type }))
+      .sort();
+    expect(typesOf(entries.slice(0, rise))).toEqual(others);
+    expect(typesOf(entries.slice(rise + 1))).toEqual(others);
+  });
+});

@@ -1,0 +1,365 @@
+import { assert } from '@synod/base';
+import { accessView } from '../features/access/access-view.js';
+import { applyCommand } from './apply-command.js';
+import type { CommandEnvelope } from './commands.js';
+import { advanceParents } from '../features/workflows/advance-parents.js';
+import { partInput } from '../features/workflows/child-input.js';
+import type { PartInput } from '../features/workflows/child-input.js';
+import type { ChildPlace } from '../features/workflows/records.js';
+import { stepsOf } from '../features/workflows/step-graph.js';
+import type { CommandReply, StoredReply } from './replies.js';
+import { COMMAND_VERSION, isCommandType } from './commands.js';
+import type { EntryContext } from './entry-context.js';
+import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
+import { StateRestore } from '../checkpoints/restore-state.js';
+import { checkInvariants } from './invariants.js';
+import { mintJobId, parseJobId } from '../features/jobs/job-id.js';
+import { FINAL_JOB_STATES } from '../features/jobs/job.js';
+import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
+import { levelUnsupported } from './jobs-error.js';
+import type { GroupMembers } from './members.js';
+import type { NotificationsView } from '../features/notifications/records.js';
+import type { JobsOptions } from './options.js';
+import { resolveJobsOptions } from './options.js';
+import type { Placement } from '../features/placement/placement.js';
+import type { QueueRecord } from '../features/queues/queue.js';
+import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type {
+  ActiveAttempt,
+  AppliedEntry,
+  FoundJobs,
+  JobFilter,
+  JobsStateMachine,
+  ReadyClass,
+  ReadyPlace,
+} from './state-machine-port.js';
+import { JobsState } from './jobs-state.js';
+import type { Hold } from '../features/backup/hold-row.js';
+import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
+
+/** The state machine with what tests and the simulator ask of it besides. */
+export interface CheckedJobsStateMachine extends JobsStateMachine {
+  /** The state hash from nothing, in time of the whole state: must equal `stateHash()`. */
+  recomputeStateHash(): string;
+  /** Throws `InvariantViolation` unless every invariant holds, in time of the whole state. */
+  checkInvariants(): void;
+}
+
+/** An empty state machine, before slot 1. `options` must be the same on all members of the group. */
+export function createJobsStateMachine(options: Partial<JobsOptions> = {}): CheckedJobsStateMachine {
+  const resolved = resolveJobsOptions(options);
+  return new StateMachine(resolved, new JobsState(resolved));
+}
+
+/** A state machine in the making, from the records of an image, a portion at a time. */
+export interface JobsRestore {
+  /** In any order; an image's own order of keys is the quickest. Throws `imageDamaged`; then this is of no more use. */
+  add(records: Iterable<StateRecord>): void;
+  /**
+   * The state machine, once all records are in. Throws `imageDamaged` when some are missing or don't go together, and when the
+   * hash over them isn't `stateHash`. Undefined skips that last check, which alone tells records of one state from a mixture.
+   */
+  finish(stateHash: string | undefined): CheckedJobsStateMachine;
+}
+
+/**
+ * Begins to restore the state right after `slot`. `options` must be those under which it came about. `add` throws
+ * `featureLevelUnsupported` for the image of a newer program.
+ */
+export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
+  const resolved = resolveJobsOptions(options);
+  const restore = new StateRestore(resolved, slot);
+  return {
+    add(records) {
+      for (const record of records) restore.add(record);
+    },
+    finish: (stateHash) => new StateMachine(resolved, restore.finish(stateHash)),
+  };
+}
+
+/** All of {@link beginJobsRestore} in one step. */
+export function restoreJobsStateMachine(
+  options: Partial<JobsOptions>,
+  slot: number,
+  records: Iterable<StateRecord>,
+  stateHash?: string,
+): CheckedJobsStateMachine {
+  const restore = beginJobsRestore(options, slot);
+  restore.add(records);
+  return restore.finish(stateHash);
+}
+
+class StateMachine implements CheckedJobsStateMachine {
+  readonly access = accessView(() => this.state);
+  readonly notifications: NotificationsView = {
+    get: (name) => this.state.notifications.get(name),
+    all: () => this.state.notifications.all(),
+    incidents: () => this.state.incidents.all(),
+    outbox: () => this.state.outbox.all(),
+  };
+
+  constructor(
+    private readonly options: JobsOptions,
+    private state: JobsState,
+  ) {}
+
+  become(later: JobsStateMachine): void {
+    assert(later instanceof StateMachine, 'a state machine takes over the state of one of its kind');
+    assert(later.appliedSlot > this.appliedSlot, 'I5 a state is replaced by a later one only');
+    this.state = later.state;
+  }
+
+  get appliedSlot(): number {
+    return this.state.appliedSlot;
+  }
+
+  get lastFencingToken(): FencingToken {
+    return { generation: this.options.generation, counter: this.state.lastTokenCounter };
+  }
+
+  get timeMs(): number {
+    return this.state.timeMs;
+  }
+
+  get featureLevel(): number {
+    return this.state.featureLevel;
+  }
+
+  get nextDueMs(): number | undefined {
+    return this.state.hold === undefined ? this.state.nextDueMs : undefined;
+  }
+
+  get members(): GroupMembers | undefined {
+    return this.state.members.inForce;
+  }
+
+  get hold(): Hold | undefined {
+    return this.state.hold;
+  }
+
+  get changedCount(): number {
+    return this.state.changedCount;
+  }
+
+  get onlineWorkers(): number {
+    return this.state.workers.online;
+  }
+
+  get workersRevision(): number {
+    return this.state.workers.revision;
+  }
+
+  apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry {
+    const { state } = this;
+    assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
+    // All are looked at before the first is applied: a replica that can't apply an entry must stop without a trace of it.
+    for (const envelope of commands) assertApplicable(envelope, this.options);
+    const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0 };
+    const replies = commands.map((envelope) => this.applyOnce(entry, envelope));
+    const retired = state.jobs.retire(this.options);
+    state.appliedSlot = slot;
+    return { slot, timeMs: state.timeMs, replies, events: entry.events, retired };
+  }
+
+  applyMembers(slot: number, set: GroupMembers): AppliedEntry {
+    const { state } = this;
+    assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
+    state.members.set(set);
+    state.appliedSlot = slot;
+    return { slot, timeMs: state.timeMs, replies: [], events: [], retired: [] };
+  }
+
+  beginNewGroup(base: number, restoredAtMs?: number): void {
+    const { state } = this;
+    assert(base > state.appliedSlot, 'a group begins anew above all that it used', () => `${base}`);
+    state.beginNewGroup(base);
+    if (restoredAtMs === undefined) return;
+    let lostAfterMs = 0;
+    const mayRun = (spec: JobSpec): void => {
+      lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs);
+      for (const { job } of stepsOf(spec)) lostAfterMs = Math.max(lostAfterMs, job.lostAfterMs);
+    };
+    for (const job of state.jobs.values()) {
+      if (FINAL_JOB_STATES.has(job.state)) continue;
+      if (job.parts === undefined) lostAfterMs = Math.max(lostAfterMs, job.terms.lostAfterMs);
+      else mayRun(job.spec);
+    }
+    for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) specs.forEach(mayRun);
+    state.held.begin({ backupMs: state.timeMs, restoredAtMs, lostAfterMs });
+  }
+
+  stateHash(): string {
+    return this.state.digest();
+  }
+
+  prepareChanges(rowCount: number): boolean {
+    return this.state.prepareChanges(rowCount);
+  }
+
+  takeChanges(): readonly StateChange[] {
+    return this.state.takeChanges();
+  }
+
+  records(): IterableIterator<StateRecord> {
+    return this.state.imageRecords();
+  }
+
+  recomputeStateHash(): string {
+    return this.state.recomputeDigest();
+  }
+
+  checkInvariants(): void {
+    checkInvariants(this.state);
+  }
+
+  job(jobId: JobId): JobRecord | undefined {
+    return this.state.jobs.find(jobId)?.toRecord();
+  }
+
+  knowsKey(idempotencyKey: string): boolean {
+    return this.state.keys.has(idempotencyKey, this.state.timeMs);
+  }
+
+  isStillStaged(jobId: JobId): boolean {
+    const id = this.state.staged.acceptedJobCount === 0 ? undefined : parseJobId(jobId);
+    return id !== undefined && this.state.staged.awaits(id.slot, id.index);
+  }
+
+  listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[] {
+    return this.state.jobs.index.find(filter, beforeJobId, limit, Infinity).jobs;
+  }
+
+  findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxLooked: number): FoundJobs {
+    return this.state.jobs.index.find(filter, beforeJobId, limit, maxLooked);
+  }
+
+  counts(): Readonly<Record<JobState, number>> {
+    return this.state.jobCounts();
+  }
+
+  worker(workerId: string): WorkerRecord | undefined {
+    return this.state.workers.get(workerId)?.toRecord();
+  }
+
+  workers(): readonly WorkerRecord[] {
+    return this.state.workers.records();
+  }
+
+  activeAttempts(workerId: string): readonly ActiveAttempt[] {
+    return this.state.workers.get(workerId)?.activeAttempts() ?? [];
+  }
+
+  activeAttempt(jobId: JobId): ActiveAttempt | undefined {
+    const job = this.state.jobs.find(jobId);
+    return job?.activeAttempt?.toActive(job);
+  }
+
+  partInput(part: ChildPlace): PartInput {
+    return partInput(this.state.parents, part);
+  }
+
+  livePart(parent: JobId, index: number): JobRecord | undefined {
+    return this.state.parents.running.get(parent)?.parts.live.get(index)?.toRecord();
+  }
+
+  activeInQueue(queue: string): ReadonlyMap<string, number> {
+    return this.state.activeByQueue.of(queue);
+  }
+
+  queuePlacement(queue: string): Placement | undefined {
+    return this.state.queues.find(queue)?.setup?.settings.placement;
+  }
+
+  queueRoom(queue: string): number {
+    return this.state.queues.room(queue, this.state.timeMs);
+  }
+
+  readyPlace(jobId: JobId): ReadyPlace | undefined {
+    const job = this.state.jobs.find(jobId);
+    if (job === undefined || (job.state !== 'ready' && job.state !== 'waiting')) return undefined;
+    const { queue, limitKey } = job.spec;
+    const classesBefore = this.state.jobs.ready.before(job);
+    let jobsBefore = 0;
+    for (const ofClass of classesBefore) if (ofClass.queue === queue) jobsBefore += ofClass.count;
+    const { keys } = this.state.queues.of(job);
+    return { jobsBefore, classesBefore, key: limitKey === undefined ? undefined : keys?.placeOf(limitKey, job) };
+  }
+
+  oldestReady(queue: string): JobRecord | undefined {
+    return this.state.jobs.index.oldestReady(queue)?.toRecord();
+  }
+
+  queue(queue: string): QueueRecord | undefined {
+    return this.state.queues.find(queue)?.toRecord(this.state.timeMs);
+  }
+
+  queues(): readonly QueueRecord[] {
+    return this.state.queues.records(this.state.timeMs);
+  }
+
+  readyClasses(): IterableIterator<ReadyClass> {
+    return this.state.jobs.ready.classes();
+  }
+
+  readyCount(): number {
+    return this.state.jobs.ready.size;
+  }
+
+  schedule(scheduleId: string): ScheduleRecord | undefined {
+    return this.state.schedules.get(scheduleId)?.toRecord();
+  }
+
+  scheduleIds(): IterableIterator<string> {
+    return this.state.schedules.idsInNoOrder();
+  }
+
+  listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[] {
+    return this.state.schedules.list(afterScheduleId, limit);
+  }
+
+  scheduleJobs(scheduleId: string): ScheduleJobs {
+    return this.state.schedules.jobsOf(scheduleId);
+  }
+
+  nodes(): readonly NodeRecord[] {
+    return this.state.nodes.records();
+  }
+
+  private applyOnce(entry: EntryContext, envelope: CommandEnvelope): CommandReply {
+    const { state } = this;
+    if (state.hold === undefined) state.timeMs = Math.max(state.timeMs, envelope.stampMs);
+    entry.timeMs = state.timeMs;
+    const admission = state.sessions.admit(envelope.origin, entry.slot);
+    switch (admission.kind) {
+      case 'evicted':
+        return { type: 'refused', refusal: { code: 'sessionEvicted' } };
+      case 'repeated':
+        return this.expand(admission.reply);
+      case 'new': {
+        const reply = applyCommand(state, entry, envelope);
+        advanceParents(state, entry);
+        admission.store(reply);
+        return this.expand(reply);
+      }
+    }
+  }
+
+  private expand(reply: StoredReply): CommandReply {
+    if (reply.type !== 'submittedRange') return reply;
+    const { slot, firstIndex, count, replayed } = reply;
+    const jobIds: JobId[] = [];
+    for (let at = 0; at < count; at += 1) jobIds.push(mintJobId(this.options.groupId, slot, firstIndex + at));
+    return { type: 'jobsSubmitted', jobIds, replayed };
+  }
+}
+
+function assertApplicable(envelope: CommandEnvelope, { groupId, maxFeatureLevel }: JobsOptions): void {
+  const { body, version } = envelope;
+  assert(envelope.groupId === groupId, 'a command belongs to the group of its log', () => `${envelope.groupId}`);
+  assert(Number.isSafeInteger(envelope.stampMs) && envelope.stampMs >= 0, 'a stamp is a time');
+  const isKnown = isCommandType(body.type) && version === COMMAND_VERSION;
+  assert(isKnown, 'command type and version are known', () => `${body.type} version ${version}`);
+  if (body.type !== 'setFeatureLevel') return;
+  assert(Number.isInteger(body.level) && body.level >= 1, 'a feature level is a number from 1', () => `${body.level}`);
+  if (body.level > maxFeatureLevel) throw levelUnsupported(body.level, maxFeatureLevel);
+}
