@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import type { PlanOverrides } from './world.js';
+import type { PlanOverrides } from './common/world.js';
 
 export const USAGE = `Runs Synod's consensus core in simulated clusters: every run's topology, faults, load and clocks follow from its seed.
 

@@ -1,7 +1,7 @@
-import { consensusWorld } from './consensus/world.js';
+import { overridePlan } from './common/world.js';
+import type { PlanOverrides, RunReport } from './common/world.js';
 import type { RunModules } from './consensus/run.js';
-import { overridePlan } from './world.js';
-import type { PlanOverrides, RunReport } from './world.js';
+import { consensusWorld } from './consensus/world.js';
 
 export { ACCEPTANCE, runCampaign, RUNS_TO_REACH_ALL } from './campaign/campaign.js';
 export type { CampaignOptions, CampaignReport } from './campaign/campaign.js';
@@ -10,11 +10,11 @@ export { simulateHere } from './campaign/simulators.js';
 export type { Simulators } from './campaign/simulators.js';
 export type { RunModules } from './consensus/run.js';
 export { consensusWorld } from './consensus/world.js';
-export type { BasePlan, Failure, Injection, PlanOverrides, RunReport, World } from './world.js';
+export type { BasePlan, Failure, Injection, PlanOverrides, RunReport, World } from './common/world.js';
 
 /** One run of the consensus core. `{ onlyFaults: [] }` is one without any fault or noise. */
 export function simulate(seed: number, modules: RunModules = {}, overrides: PlanOverrides = {}): RunReport {
   const world = consensusWorld(modules);
   return world.simulate(overridePlan(world, seed, overrides));
 }
-export { workflowsWorld } from './workflows/world.js';
+export { workflowsWorld } from './scheduler/workflows-world.js';

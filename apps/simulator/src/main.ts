@@ -9,8 +9,8 @@ import { command, formatMarkdown, formatReport } from './campaign/report.js';
 import { shrink } from './campaign/shrink.js';
 import { simulateHere } from './campaign/simulators.js';
 import { runThread, simulateInThreads } from './campaign/threads.js';
-import { overridePlan } from './world.js';
-import type { BasePlan, World } from './world.js';
+import { overridePlan } from './common/world.js';
+import type { BasePlan, World } from './common/world.js';
 import { WORLDS, worldOf } from './worlds.js';
 
 const MAX_SHRINK_ATTEMPTS = 600;
@@ -125,4 +125,4 @@ if (isMainThread) {
     if (error.code !== 'EPIPE') throw error;
   });
   void main(process.argv.slice(2)).then((status) => (process.exitCode = status));
-} else runThread();
+} else runThread(worldOf);

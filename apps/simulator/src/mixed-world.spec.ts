@@ -1,6 +1,6 @@
+import { overridePlan } from './common/world.js';
+import type { BasePlan, RunReport, World } from './common/world.js';
 import { mixedWorld } from './mixed-world.js';
-import { overridePlan } from './world.js';
-import type { BasePlan, RunReport, World } from './world.js';
 
 function world(name: string): World {
   return {

@@ -1,4 +1,4 @@
-import type { BasePlan, World } from './world.js';
+import type { BasePlan, World } from './common/world.js';
 
 /** One world of several, and how many of the seeds are its own. */
 export interface Part {

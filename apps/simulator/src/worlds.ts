@@ -1,9 +1,9 @@
+import type { World } from './common/world.js';
 import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
+import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
-import { workflowsWorld } from './workflows/world.js';
-import type { World } from './world.js';
 
 const consensus = consensusWorld() as World;
 const scheduler = schedulerWorld() as World;

@@ -1,6 +1,6 @@
 // The consensus core alone, bundled with a mutant in it.
-import { Checker } from '../../../apps/simulator/src/consensus/checker.ts';
-import { DurabilityChecker } from '../../../apps/simulator/src/consensus/durability.ts';
+import { Checker } from '../../../apps/simulator/src/consensus/cluster/checker.ts';
+import { DurabilityChecker } from '../../../apps/simulator/src/consensus/cluster/durability.ts';
 import { consensusWorld } from '../../../apps/simulator/src/consensus/world.ts';
 import { runSeeds } from './run-seeds.mjs';
 

@@ -1,5 +1,5 @@
 // What a bundled driver does: runs seeds of its world in order until one fails, and says each outcome in a line of JSON.
-import { overridePlan } from '../../../apps/simulator/src/world.ts';
+import { overridePlan } from '../../../apps/simulator/src/common/world.ts';
 
 /**
  * Arguments of the process: FIRST LAST [faultFree]. `lookFromOutside` is called before fault-free runs: a fault-free test sees answers,

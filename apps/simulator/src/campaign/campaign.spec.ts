@@ -1,9 +1,9 @@
-import { fakeWorld } from '../fake-world.spec-support.js';
-import type { PlanOverrides } from '../world.js';
-import { overridePlan } from '../world.js';
+import { bucketMs, latencyBucket, LatencyHistogram } from '../common/latency.js';
+import type { PlanOverrides } from '../common/world.js';
+import { overridePlan } from '../common/world.js';
 import { ACCEPTANCE, runCampaign } from './campaign.js';
 import type { CampaignOptions } from './campaign.js';
-import { bucketMs, latencyBucket, LatencyHistogram } from './latency.js';
+import { fakeWorld } from './fake-world.spec-support.js';
 import { runRegressions } from './regressions.js';
 import { command, formatMarkdown, formatReport, shrinkCommand } from './report.js';
 import { simulateHere } from './simulators.js';

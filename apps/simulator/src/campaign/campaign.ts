@@ -1,6 +1,6 @@
-import { Digest } from '../digest.js';
-import type { Failure, RunReport, World } from '../world.js';
-import { LatencyHistogram } from './latency.js';
+import { Digest } from '../common/digest.js';
+import { LatencyHistogram } from '../common/latency.js';
+import type { Failure, RunReport, World } from '../common/world.js';
 import type { Simulators } from './simulators.js';
 
 /** What a campaign of 1,000 runs or more must show, or it proves too little. */

@@ -1,5 +1,5 @@
-import type { World } from '../world.js';
-import { overridePlan } from '../world.js';
+import type { World } from '../common/world.js';
+import { overridePlan } from '../common/world.js';
 
 /** A seed that once failed, and whose failure is repaired. */
 export interface RegressionSeed {
@@ -31,14 +31,14 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 1630,
     planVersion: 3,
     found:
-      'a member that installed a snapshot had no image meanwhile: with the disk of one other gone, chosen slots were lost; consensus/parts.spec.ts',
+      'a member that installed a snapshot had no image meanwhile: with the disk of one other gone, chosen slots were lost; consensus/cluster/components.spec.ts',
   },
   {
     world: 'consensus',
     seed: 1752,
     planVersion: 3,
     found:
-      'a damaged record that all others had trimmed was waited for: nobody needs it, the next trim takes it along; consensus/parts.spec.ts',
+      'a damaged record that all others had trimmed was waited for: nobody needs it, the next trim takes it along; consensus/cluster/components.spec.ts',
   },
   {
     world: 'consensus',

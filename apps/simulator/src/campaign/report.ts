@@ -1,4 +1,4 @@
-import type { World } from '../world.js';
+import type { World } from '../common/world.js';
 import type { CampaignReport } from './campaign.js';
 
 type Told = Pick<World, 'mustReach' | 'faultDescriptions'>;

@@ -1,5 +1,5 @@
-import { fakeWorld } from '../fake-world.spec-support.js';
-import type { FakePlan } from '../fake-world.spec-support.js';
+import { fakeWorld } from './fake-world.spec-support.js';
+import type { FakePlan } from './fake-world.spec-support.js';
 import { shrink } from './shrink.js';
 
 const salts = ({ injections }: FakePlan): number[] => injections.map(({ salt }) => salt);

@@ -1,4 +1,4 @@
-import type { BasePlan, Failure, Injection, RunReport, World } from '../world.js';
+import type { BasePlan, Failure, Injection, RunReport, World } from '../common/world.js';
 
 export interface Shrunk<P> {
   readonly plan: P;

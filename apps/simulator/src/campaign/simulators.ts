@@ -1,5 +1,5 @@
-import type { BasePlan, PlanOverrides, RunReport, World } from '../world.js';
-import { overridePlan } from '../world.js';
+import type { BasePlan, PlanOverrides, RunReport, World } from '../common/world.js';
+import { overridePlan } from '../common/world.js';
 
 /** What a campaign runs seeds with: this thread, or others. */
 export interface Simulators {

@@ -1,7 +1,6 @@
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import type { PlanOverrides, RunReport } from '../world.js';
-import { overridePlan } from '../world.js';
-import { worldOf } from '../worlds.js';
+import type { PlanOverrides, RunReport, World } from '../common/world.js';
+import { overridePlan } from '../common/world.js';
 import { RunWatch } from './run-watch.js';
 import type { RunReading } from './run-watch.js';
 import { lostRun } from './simulators.js';
@@ -144,7 +143,7 @@ class Thread {
 }
 
 /** The life of a thread: a seed in, a report out. */
-export function runThread(): void {
+export function runThread(worldOf: (name: string) => World | undefined): void {
   const { world: name, overrides } = workerData as ThreadData;
   const world = worldOf(name);
   if (world === undefined) throw new Error(`no world ${name}`);

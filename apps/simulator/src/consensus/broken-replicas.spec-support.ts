@@ -1,7 +1,7 @@
 import type { Effect, Input, MemberSet, Message, Replica } from '@synod/consensus';
-import { diskOf } from './identity.js';
-import { KeyValueMachine, perform } from './key-value.js';
-import type { KvCommand } from './key-value.js';
+import { diskOf } from './cluster/identity.js';
+import { KeyValueMachine, perform } from './cluster/key-value.js';
+import type { KvCommand } from './cluster/key-value.js';
 import type { RunModules } from './run.js';
 
 type Wrap = NonNullable<RunModules['wrapReplica']>;

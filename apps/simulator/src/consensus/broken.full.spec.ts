@@ -1,8 +1,8 @@
-import { simulateHere } from '../campaign/simulators.js';
 import { runCampaign } from '../campaign/campaign.js';
 import type { FailedRun } from '../campaign/campaign.js';
+import { simulateHere } from '../campaign/simulators.js';
 import * as broken from './broken-replicas.spec-support.js';
-import { KeyValueMachine } from './key-value.js';
+import { KeyValueMachine } from './cluster/key-value.js';
 import type { RunModules } from './run.js';
 import { consensusWorld } from './world.js';
 

@@ -10,26 +10,26 @@ import type {
 } from '@synod/consensus';
 import { PERFECT_DISK, PERFECT_LINK, SeededRandom, SimulatedNetwork, VirtualClock } from '@synod/testkit';
 import type { MessageCodec } from '@synod/testkit';
-import { Digest } from '../digest.js';
-import { Counts } from '../events.js';
-import type { Failure, RunReport } from '../world.js';
-import { Clients } from './clients.js';
-import { mustBeRepaired } from './durability.js';
-import { checkOutcome } from './outcome.js';
+import { Counts } from '../common/counts.js';
+import { Digest } from '../common/digest.js';
+import { expectThat, Violation } from '../common/violation.js';
+import type { Failure, RunReport } from '../common/world.js';
+import { Clients } from './cluster/clients.js';
+import { mustBeRepaired } from './cluster/durability.js';
+import type { Fleet } from './cluster/fleet.js';
+import { founded, Group } from './cluster/group.js';
+import type { Beginning } from './cluster/group-origin.js';
+import type { SimulatedHost } from './cluster/host.js';
+import type { HostListener } from './cluster/host-modules.js';
+import { KeyValueMachine } from './cluster/key-value.js';
+import type { StateMachineFactory } from './cluster/key-value.js';
+import { Lives } from './cluster/lineage.js';
+import { countChanges } from './cluster/member-events.js';
+import { checkOutcome } from './cluster/outcome.js';
+import { jsonCodec, packetCodec } from './cluster/packet.js';
+import type { Packet } from './cluster/packet.js';
 import { Faults } from './faults/faults.js';
-import type { Fleet } from './fleet.js';
-import { founded, Group } from './group.js';
-import type { Beginning } from './group.js';
-import type { SimulatedHost } from './host.js';
-import type { HostListener } from './host-modules.js';
-import { KeyValueMachine } from './key-value.js';
-import type { StateMachineFactory } from './key-value.js';
-import { countChanges } from './member-events.js';
-import { Lives } from './lives.js';
-import { jsonCodec, packetCodec } from './packet.js';
-import type { Packet } from './packet.js';
-import type { RunPlan } from './plan.js';
-import { expectThat, Violation } from './violation.js';
+import type { RunPlan } from './plan/plan.js';
 
 /** What may be put in place of the usual parts, to see that the simulator notices. */
 export interface RunModules {

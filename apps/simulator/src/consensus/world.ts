@@ -1,9 +1,9 @@
 import { PERFECT_LINK } from '@synod/testkit';
-import type { RunReport, SyncWorld } from '../world.js';
-import { FAULT_DESCRIPTIONS, INJECTED_KINDS, NOISE_KINDS } from './faults/kinds.js';
+import type { RunReport, SyncWorld } from '../common/world.js';
 import { MUST_REACH } from './must-reach.js';
-import { planRun } from './plan.js';
-import type { RunPlan } from './plan.js';
+import { FAULT_DESCRIPTIONS, INJECTED_KINDS, NOISE_KINDS } from './plan/fault-kinds.js';
+import { planRun } from './plan/plan.js';
+import type { RunPlan } from './plan/plan.js';
 import { Run } from './run.js';
 import type { RunModules } from './run.js';
 

@@ -11,12 +11,12 @@ import type {
   ReportOutcome,
 } from '@synod/jobs';
 import { FINAL_JOB_STATES } from '@synod/jobs';
-import { Violation } from '../consensus/violation.js';
-import { Digest } from '../digest.js';
-import { PartsChecker } from '../workflows/parts-checker.js';
-import { ScheduleChecker } from './schedule-checker.js';
+import { Digest } from '../common/digest.js';
+import { Violation } from '../common/violation.js';
 import type { JobProcess } from './process-table.js';
 import { QueueChecker } from './queue-checker.js';
+import { ScheduleChecker } from './schedule-checker.js';
+import { PartsChecker } from './workflow-checker.js';
 
 /** What the checker knows of a job: from the log, whose entries it sees once each, in order. */
 export interface KnownJob {

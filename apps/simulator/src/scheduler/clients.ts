@@ -6,18 +6,18 @@ import type { RpcError } from '@synod/rpc';
 import { toRpcError } from '@synod/rpc';
 import { SeededRandom } from '@synod/testkit';
 import type { VirtualClock } from '@synod/testkit';
-import { LatencyHistogram } from '../campaign/latency.js';
-import { runWorkflowClients } from '../workflows/workflow-clients.js';
+import { LatencyHistogram } from '../common/latency.js';
 import { unaryCall } from './calls.js';
 import type { MethodCodec } from './calls.js';
 import type { SchedulerChecker } from './checker.js';
 import { METHODS } from './methods.js';
 import { Operators } from './operators.js';
 import type { SchedulerPlan } from './plan.js';
-import { commandLine } from './process-table.js';
 import { MachineClock, SimulatedProcess } from './process.js';
+import { commandLine } from './process-table.js';
 import { ScheduleClients } from './schedule-clients.js';
 import type { Streams } from './streams.js';
+import { runWorkflowClients } from './workflow-clients.js';
 
 export interface ClientModules {
   /** A promise of the scheduler was broken. */

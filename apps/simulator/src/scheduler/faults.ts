@@ -1,10 +1,10 @@
 import { SeededRandom } from '@synod/testkit';
 import type { VirtualClock } from '@synod/testkit';
-import type { Counts } from '../events.js';
-import type { Injection } from '../world.js';
+import type { Counts } from '../common/counts.js';
+import type { Injection } from '../common/world.js';
 import type { SimulatedCoordinator } from './coordinator.js';
-import type { Links } from './links.js';
 import type { SchedulerFault } from './kinds.js';
+import type { Links } from './links.js';
 import type { SchedulerPlan } from './plan.js';
 import type { WorkerMachine } from './worker-machine.js';
 

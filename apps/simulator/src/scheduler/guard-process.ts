@@ -11,8 +11,8 @@ import type {
 import type { Logger } from '@synod/base';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import { reportGuardEnded } from './final-report.js';
-import type { ProcessTable } from './process-table.js';
 import type { SimulatedProcess } from './process.js';
+import type { ProcessTable } from './process-table.js';
 import type { Streams } from './streams.js';
 import type { WorkerFiles } from './worker-files.js';
 

@@ -1,4 +1,4 @@
-import type { BasePlan, Injection } from '../world.js';
+import type { BasePlan, Injection } from '../common/world.js';
 import { SeededRandom } from '@synod/testkit';
 import type { LinkFaults } from '@synod/testkit';
 import { SCHEDULER_FAULTS } from './kinds.js';

@@ -1,5 +1,5 @@
 import { FINAL_JOB_STATES } from '@synod/jobs';
-import type { RunReport, World } from '../world.js';
+import type { RunReport, World } from '../common/world.js';
 import type { KnownJob } from './checker.js';
 import { planScheduler } from './plan.js';
 import type { SchedulerPlan } from './plan.js';

@@ -6,9 +6,9 @@ import { PERFECT_LINK, SeededRandom, SimulatedNetwork, VirtualClock } from '@syn
 import { services } from '@synod/wire';
 import { Guard } from '@synod/worker-agent';
 import type { GuardModules } from '@synod/worker-agent';
-import { Violation } from '../consensus/violation.js';
-import { Counts } from '../events.js';
-import type { Failure, RunReport } from '../world.js';
+import { Counts } from '../common/counts.js';
+import { Violation } from '../common/violation.js';
+import type { Failure, RunReport } from '../common/world.js';
 import { SchedulerChecker } from './checker.js';
 import { SchedulerClients } from './clients.js';
 import { SimulatedCoordinator } from './coordinator.js';

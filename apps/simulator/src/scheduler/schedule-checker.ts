@@ -8,7 +8,7 @@ import type {
   OverlapPolicy,
   ScheduleSpec,
 } from '@synod/jobs';
-import { Violation } from '../consensus/violation.js';
+import { Violation } from '../common/violation.js';
 import { intervalOf } from './schedules.js';
 
 /** A schedule as the events of the log tell of it. */

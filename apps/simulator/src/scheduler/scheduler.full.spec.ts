@@ -1,4 +1,4 @@
-import { overridePlan } from '../world.js';
+import { overridePlan } from '../common/world.js';
 import { BROKEN_PARTS } from './broken-parts.spec-support.js';
 import { schedulerWorld } from './world.js';
 

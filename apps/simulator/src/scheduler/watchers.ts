@@ -2,7 +2,7 @@ import { compareEventPositions, cursorFromWire, cursorToWire, eventToWire } from
 import type { EventPosition } from '@synod/contracts';
 import type { AppliedEntry } from '@synod/jobs';
 import { toRpcError } from '@synod/rpc';
-import { Violation } from '../consensus/violation.js';
+import { Violation } from '../common/violation.js';
 import { serverStreamCall } from './calls.js';
 import type { Caller } from './calls.js';
 import { METHODS } from './methods.js';

@@ -12,16 +12,16 @@ import { ballotFromWire } from '@synod/contracts';
 import { CoordinatorAddresses, FollowedCluster, Heartbeats, WorkerSession } from '@synod/rpc';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireHeartbeatRequestInput, WireHeartbeatResponse } from '@synod/wire';
-import { OFFERED } from '../workflows/shapes.js';
 import { ClientCall } from './calls.js';
-import { METHODS } from './methods.js';
 import { GuardProcess } from './guard-process.js';
 import type { GuardProcessModules, LocalSocket } from './guard-process.js';
-import { ProcessTable } from './process-table.js';
-import type { ProcessListener } from './process-table.js';
+import { METHODS } from './methods.js';
 import { SimulatedProcess } from './process.js';
 import type { MachineClock } from './process.js';
+import { ProcessTable } from './process-table.js';
+import type { ProcessListener } from './process-table.js';
 import { SimulatedSpool, WorkerFiles } from './worker-files.js';
+import { OFFERED } from './workflow-shapes.js';
 
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];

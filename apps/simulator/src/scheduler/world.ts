@@ -1,5 +1,5 @@
 import { PERFECT_LINK } from '@synod/testkit';
-import type { RunReport, World } from '../world.js';
+import type { RunReport, World } from '../common/world.js';
 import { FAULT_DESCRIPTIONS, MUST_REACH, NOISE_KINDS, SCHEDULER_FAULTS } from './kinds.js';
 import { planScheduler, SCHEDULER_WORLD } from './plan.js';
 import type { SchedulerPlan } from './plan.js';

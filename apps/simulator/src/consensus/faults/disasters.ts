@@ -1,6 +1,6 @@
-import type { SimulatedHost } from '../host.js';
-import type { Begin } from './faults.js';
-import type { DISASTERS } from './kinds.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { DISASTERS } from '../plan/fault-kinds.js';
+import type { Begin } from './context.js';
 import { lossyCrash } from './process-faults.js';
 
 const WATCH_EVERY_MS = 1;

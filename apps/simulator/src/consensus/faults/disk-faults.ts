@@ -1,6 +1,6 @@
 import type { FlushFailure } from '@synod/testkit';
-import type { SimulatedHost } from '../host.js';
-import type { Begin, FaultContext } from './faults.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { Begin, FaultContext } from './context.js';
 import { anyone, on, present, victim } from './targets.js';
 
 type DiskKind =

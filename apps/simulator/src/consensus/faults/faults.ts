@@ -1,53 +1,15 @@
-import type { SeededRandom, SimulatedNetwork, VirtualClock } from '@synod/testkit';
-import { SeededRandom as Random } from '@synod/testkit';
-import type { Counts } from '../../events.js';
-import type { Injection } from '../../world.js';
-import type { Checker } from '../checker.js';
-import type { DurabilityChecker } from '../durability.js';
-import type { SimulatedHost } from '../host.js';
-import type { Disaster, Lives } from '../lives.js';
-import type { MemberOperator } from '../member-operator.js';
-import type { Packet } from '../packet.js';
-import type { RunPlan } from '../plan.js';
+import { SeededRandom } from '@synod/testkit';
+import type { Injection } from '../../common/world.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { InjectedKind } from '../plan/fault-kinds.js';
 import { CLOCK_FAULTS } from './clock-faults.js';
+import type { Begin, FaultModules } from './context.js';
 import { DISASTER_FAULTS } from './disasters.js';
 import { DISK_FAULTS } from './disk-faults.js';
-import type { InjectedKind } from './kinds.js';
 import { MEMBER_FAULTS } from './member-faults.js';
 import { NETWORK_FAULTS } from './network-faults.js';
 import { PROCESS_FAULTS } from './process-faults.js';
 import { REQUESTS } from './requests.js';
-
-export interface FaultModules {
-  readonly plan: RunPlan;
-  readonly clock: VirtualClock;
-  readonly lives: Lives;
-  readonly network: SimulatedNetwork<Packet>;
-  readonly counts: Counts;
-  readonly events: Counts;
-  /** For what isn't part of one injection, such as who notices a broken connection. */
-  readonly random: SeededRandom;
-  /** Sends a node many commands at once, so that much is open when it crashes. */
-  readonly surge: (host: SimulatedHost) => void;
-  /** A disk that lied comes back without what it had acknowledged, as if nothing were wrong: outside of what the protocol promises. */
-  readonly liarsReturn: boolean;
-}
-
-/** What one injection works with: its own source of randomness, and the node that it is about, if the plan names one. */
-export interface FaultContext extends FaultModules, Disaster {
-  /** Those of the present group; so are all who look after it. */
-  readonly hosts: readonly SimulatedHost[];
-  readonly checker: Checker;
-  readonly operator: MemberOperator;
-  readonly durability: DurabilityChecker;
-  readonly named: SimulatedHost | undefined;
-  readonly durationMs: number;
-  /** Some of those that lost a connection notice it after a moment. */
-  notice(lost: SimulatedHost, hosts: readonly SimulatedHost[]): void;
-}
-
-/** Breaks something; gives what repairs it, or undefined when there is nothing to break, or the fault budget forbids it. */
-export type Begin = (context: FaultContext) => (() => void) | undefined;
 
 const FAULTS: Readonly<Record<InjectedKind, Begin>> = {
   ...PROCESS_FAULTS,
@@ -78,7 +40,7 @@ export class Faults {
       // What can't strike now, for want of a leader say, may strike a little later.
       const patienceMs = WATCH_CLOSELY.has(injection.kind) ? WATCH_FOR_MS : Math.max(500, injection.durationMs);
       const lastTryMs = injection.atMs + patienceMs;
-      clock.after(injection.atMs, () => this.tryToInject(injection, new Random(injection.salt), lastTryMs));
+      clock.after(injection.atMs, () => this.tryToInject(injection, new SeededRandom(injection.salt), lastTryMs));
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Begin, FaultContext } from './faults.js';
+import type { Begin, FaultContext } from './context.js';
 import { cutOff } from './network-faults.js';
 import { crash } from './process-faults.js';
 import { leaders, victim } from './targets.js';

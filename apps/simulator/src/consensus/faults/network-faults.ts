@@ -1,5 +1,5 @@
-import type { SimulatedHost } from '../host.js';
-import type { Begin, FaultContext } from './faults.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { Begin, FaultContext } from './context.js';
 import { anyone, leaders } from './targets.js';
 
 type NetworkKind = 'isolate' | 'isolateLeader' | 'split' | 'oneWay' | 'hub' | 'chain' | 'clog';

@@ -1,5 +1,5 @@
-import type { SimulatedHost } from '../host.js';
-import type { Begin, FaultContext } from './faults.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { Begin, FaultContext } from './context.js';
 import { anyone, leaders, on, present } from './targets.js';
 
 type ProcessKind = 'crash' | 'crashLeader' | 'lossyLeaderCrash' | 'crashAll' | 'pause' | 'unhealthy' | 'crashServer';

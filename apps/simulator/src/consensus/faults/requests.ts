@@ -1,10 +1,10 @@
 import { MESSAGE_FORMAT_VERSION } from '@synod/consensus';
 import type { Ballot, Message, MessageBody, MessageHeader } from '@synod/consensus';
 import type { SeededRandom } from '@synod/testkit';
-import type { SimulatedHost } from '../host.js';
-import { GROUP_ID } from '../identity.js';
-import { changesMembers } from '../plan.js';
-import type { Begin, FaultContext } from './faults.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import { GROUP_ID } from '../cluster/identity.js';
+import { changesMembers } from '../plan/plan.js';
+import type { Begin, FaultContext } from './context.js';
 import { leaders, present } from './targets.js';
 
 type RequestKind = 'transfer' | 'strangers';

@@ -1,5 +1,5 @@
-import type { SimulatedHost } from '../host.js';
-import type { FaultContext } from './faults.js';
+import type { SimulatedHost } from '../cluster/host.js';
+import type { FaultContext } from './context.js';
 
 /** Hosts that are still part of the cluster. */
 export function present({ hosts }: FaultContext): SimulatedHost[] {

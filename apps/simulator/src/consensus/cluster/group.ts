@@ -1,33 +1,17 @@
 import { memberSet } from '@synod/consensus';
-import type { MemberSet, NodeId, Slot, Succession } from '@synod/consensus';
+import type { NodeId, Slot, Succession } from '@synod/consensus';
 import type { SeededRandom } from '@synod/testkit';
+import type { RunPlan } from '../plan/plan.js';
 import { Checker } from './checker.js';
+import { hashOf } from './checkpoint-store.js';
 import { DurabilityChecker } from './durability.js';
 import { Fleet } from './fleet.js';
 import type { FleetModules } from './fleet.js';
+import type { Beginning } from './group-origin.js';
 import type { SimulatedHost } from './host.js';
-import { hashOf } from './image-store.js';
-import type { StoredCheckpoint } from './image-store.js';
 import { CLUSTER_ID, diskOf, firstMembers } from './identity.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { MemberOperator } from './member-operator.js';
-import type { RunPlan } from './plan.js';
-
-/** With what a group begins: nothing, or the state of another one that was recovered or restored. */
-export interface Beginning {
-  readonly clusterId: string;
-  /** As its members know them. */
-  readonly formerClusterIds: readonly string[];
-  /** The group counts its slots from here. */
-  readonly base: Slot;
-  readonly members: MemberSet;
-  /** What its one member has on the disk, as the slot after the base. */
-  readonly inherited: StoredCheckpoint | undefined;
-  /** The group whose state it is. */
-  readonly parent: Beginning | undefined;
-  /** What a copy without any fault has done by then. */
-  readonly truth: KeyValueMachine | undefined;
-}
 
 export function founded(plan: RunPlan): Beginning {
   const members = firstMembers(plan);

@@ -1,9 +1,9 @@
 import { createReplica, memberSet } from '@synod/consensus';
 import type { DurableState, Member, MemberSet, NodeId, Replica } from '@synod/consensus';
 import { NodeClock } from '@synod/testkit';
+import { MAX_PRIORITY } from '../plan/plan.js';
 import { SimulatedHost } from './host.js';
 import type { HostModules } from './host-modules.js';
-import { MAX_PRIORITY } from './plan.js';
 import { diskOf, GROUP_ID } from './identity.js';
 
 export interface FleetModules extends Omit<HostModules, 'ownClock' | 'createReplica'> {

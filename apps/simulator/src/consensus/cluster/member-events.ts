@@ -1,4 +1,4 @@
-import type { Counts } from '../events.js';
+import type { Counts } from '../../common/counts.js';
 import type { Checker } from './checker.js';
 import type { GoverningSet } from './governing-sets.js';
 

@@ -1,5 +1,5 @@
-import { simulate } from '../index.js';
-import { consensusWorld } from './world.js';
+import { consensusWorld } from './consensus/world.js';
+import { simulate } from './index.js';
 
 const world = consensusWorld();
 

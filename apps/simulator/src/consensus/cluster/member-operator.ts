@@ -5,8 +5,8 @@ import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { Checker } from './checker.js';
 import type { DurabilityChecker } from './durability.js';
 import type { Fleet } from './fleet.js';
+import type { Beginning } from './group-origin.js';
 import type { SimulatedHost } from './host.js';
-import type { Beginning } from './group.js';
 import { diskOf } from './identity.js';
 
 export interface OperatorModules {

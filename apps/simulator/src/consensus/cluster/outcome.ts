@@ -1,9 +1,9 @@
 import type { Slot } from '@synod/consensus';
 import { checkLinearizable } from '@synod/testkit';
+import { expectThat } from '../../common/violation.js';
 import type { Clients } from './clients.js';
 import type { Group } from './group.js';
 import { commandName, decodeCommand, KEY_VALUE_MODEL, KeyValueMachine } from './key-value.js';
-import { expectThat } from './violation.js';
 
 const COMMANDS_PER_SLOT = 100_000;
 /** Enough for any history that the search is told the order of, with room for a few wrong turns. */

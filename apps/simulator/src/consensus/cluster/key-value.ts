@@ -1,7 +1,7 @@
 import { commandsOf } from '@synod/consensus';
 import type { Entry, MemberSet, Slot } from '@synod/consensus';
 import type { SequentialModel } from '@synod/testkit';
-import { Digest } from '../digest.js';
+import { Digest } from '../../common/digest.js';
 
 /** What clients ask: of one key each, so that their histories fall apart by key. */
 export type KvInput =

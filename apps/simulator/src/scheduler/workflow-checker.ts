@@ -1,9 +1,9 @@
 import { isParent, partName } from '@synod/jobs';
 import type { JobEvent, JobSpec, ChildPlace } from '@synod/jobs';
-import type { JobProcess } from '../scheduler/process-table.js';
-import type { QueueCheckerModules } from '../scheduler/queue-checker.js';
 import { isBad, ParentModel } from './parent-model.js';
-import { OFFERED } from './shapes.js';
+import type { JobProcess } from './process-table.js';
+import type { QueueCheckerModules } from './queue-checker.js';
+import { OFFERED } from './workflow-shapes.js';
 
 /** An attempt that holds resources, by the log. */
 interface Holder {

@@ -2,7 +2,7 @@ import { jobSpecToWire } from '@synod/contracts';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobSpec, JobState } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
-import { randomArray, randomWorkflow } from './shapes.js';
+import { randomArray, randomWorkflow } from './workflow-shapes.js';
 
 export interface WorkflowClientModules {
   readonly random: SeededRandom;

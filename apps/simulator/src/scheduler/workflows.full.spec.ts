@@ -1,4 +1,4 @@
-import { workflowsWorld } from './world.js';
+import { workflowsWorld } from './workflows-world.js';
 
 it('a workflow of 200 steps, arrays and resources keep their rules under several leaders', async () => {
   const world = workflowsWorld();

@@ -1,17 +1,18 @@
 import type { NodeId } from '@synod/consensus';
 import { FollowedCluster } from '@synod/rpc';
 import type { SeededRandom, SimulatedNetwork, VirtualClock } from '@synod/testkit';
-import type { Counts } from '../events.js';
+import type { Counts } from '../../common/counts.js';
+import { expectThat } from '../../common/violation.js';
+import type { RunPlan } from '../plan/plan.js';
 import type { Clients } from './clients.js';
-import type { Beginning, Group } from './group.js';
+import type { Group } from './group.js';
+import type { Beginning } from './group-origin.js';
 import type { SimulatedHost } from './host.js';
 import { CLUSTER_ID } from './identity.js';
 import { checkOutcome, truthAt } from './outcome.js';
 import type { Packet } from './packet.js';
-import type { RunPlan } from './plan.js';
 import { disagree, hasLastChosen, hasState, recovered, restored } from './recovery.js';
 import type { Backup, Naming } from './recovery.js';
-import { expectThat } from './violation.js';
 
 export interface LivesModules {
   readonly plan: RunPlan;

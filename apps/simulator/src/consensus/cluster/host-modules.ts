@@ -9,23 +9,28 @@ import type {
   TransferOutcome,
 } from '@synod/consensus';
 import type { NodeClock, SeededRandom, VirtualClock } from '@synod/testkit';
-import type { Counts } from '../events.js';
+import type { Counts } from '../../common/counts.js';
+import type { RunPlan } from '../plan/plan.js';
 import type { Checker } from './checker.js';
 import type { DurabilityChecker } from './durability.js';
-import type { Beginning } from './group.js';
-import type { SimulatedHost } from './host.js';
+import type { Beginning } from './group-origin.js';
 import type { StateMachineFactory } from './key-value.js';
 import type { Packet } from './packet.js';
-import type { RunPlan } from './plan.js';
 
 /** Makes the replica of a node; tests put broken ones here. `inForce`: the members that its state names, if any. */
 export type ReplicaFactory = (storageId: string, durable: DurableState, inForce: MemberSet | undefined) => Replica;
+
+/** A host whose state machine can answer reads. */
+export interface ReadableHost {
+  readonly nodeId: NodeId;
+  read(key: string): string;
+}
 
 export interface HostListener {
   onPacket(from: NodeId, to: NodeId, packet: Packet): void;
   onAnswered(proposalIds: readonly number[], slot: Slot, replies: readonly string[]): void;
   onRefused(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void;
-  onReadReady(readIds: readonly number[], appliedSlot: Slot, host: SimulatedHost): void;
+  onReadReady(readIds: readonly number[], appliedSlot: Slot, host: ReadableHost): void;
   onReadsRefused(readIds: readonly number[], leader: NodeId | undefined): void;
   onLeader(ballot: Ballot): void;
   onTransferEnded(outcome: TransferOutcome): void;

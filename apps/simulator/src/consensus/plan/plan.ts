@@ -2,7 +2,7 @@ import { DEFAULT_REPLICA_OPTIONS } from '@synod/consensus';
 import type { ReplicaOptions } from '@synod/consensus';
 import { PERFECT_DISK, PERFECT_LINK, SeededRandom } from '@synod/testkit';
 import type { ClockSkew, DiskFaults, LinkFaults } from '@synod/testkit';
-import type { BasePlan, Injection } from '../world.js';
+import type { BasePlan, Injection } from '../../common/world.js';
 import {
   DISASTERS,
   INJECTED_KINDS,
@@ -11,8 +11,8 @@ import {
   MEMBER_KINDS,
   NEEDS_PEERS,
   SELDOM_POSSIBLE,
-} from './faults/kinds.js';
-import type { InjectedKind } from './faults/kinds.js';
+} from './fault-kinds.js';
+import type { InjectedKind } from './fault-kinds.js';
 
 /** Rises when a seed no longer means the same run. Plans kept in files don't mind. */
 export const PLAN_VERSION = 5;

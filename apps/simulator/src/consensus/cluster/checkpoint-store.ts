@@ -1,6 +1,6 @@
 import type { Slot } from '@synod/consensus';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
-import { Digest } from '../digest.js';
+import { Digest } from '../../common/digest.js';
 
 /** A durable image of applied state. */
 export interface StoredCheckpoint {

@@ -18,16 +18,16 @@ import type {
 import { SimulatedDisk } from '@synod/testkit';
 import type { NodeClock } from '@synod/testkit';
 import type { CancelTimer } from '@synod/base';
+import { expectThat } from '../../common/violation.js';
+import type { SimulatedCheckpointStore, StoredCheckpoint } from './checkpoint-store.js';
 import type { DurableView } from './durability.js';
+import { LogCheckpoint } from './durable-log.js';
 import { HostHealthMonitor } from './host-health.js';
 import type { HostModules } from './host-modules.js';
 import { HostState } from './host-state.js';
-import type { SimulatedCheckpointStore, StoredCheckpoint } from './image-store.js';
 import type { SimulatedStateMachine } from './key-value.js';
-import { LogCheckpoint } from './log-image.js';
 import type { Packet, SnapshotBody } from './packet.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
-import { expectThat } from './violation.js';
 
 /** What is left of a member whose group is gone. */
 export interface Remains {

@@ -10,10 +10,10 @@ import type {
   Slot,
   SlotEntry,
 } from '@synod/consensus';
-import { Digest } from '../digest.js';
+import { Digest } from '../../common/digest.js';
+import { Violation } from '../../common/violation.js';
+import type { LogCheckpoint } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
-import type { LogCheckpoint } from './log-image.js';
-import { Violation } from './violation.js';
 
 /** The one value of a ballot at some slot (I3). */
 interface Proposed {

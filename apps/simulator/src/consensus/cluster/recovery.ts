@@ -1,13 +1,14 @@
 import { compareBallots, succeed, survivingEntries } from '@synod/consensus';
 import type { NodeId, Slot, SlotEntry } from '@synod/consensus';
-import type { Counts } from '../events.js';
+import type { Counts } from '../../common/counts.js';
+import { expectThat } from '../../common/violation.js';
 import { digestOf } from './checker.js';
 import { succeeded } from './group.js';
-import type { Beginning, Group } from './group.js';
+import type { Group } from './group.js';
+import type { Beginning } from './group-origin.js';
 import type { Remains, SimulatedHost } from './host.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
-import { expectThat } from './violation.js';
 
 /** A slot above what its finders know chosen is hardly ever higher. */
 const OPEN_SLOTS = 64;

@@ -1,9 +1,9 @@
 import type { NodeId, Slot } from '@synod/consensus';
+import { expectThat } from '../../common/violation.js';
 import type { Checker } from './checker.js';
 import { digestOf } from './checker.js';
+import type { LogCheckpoint } from './durable-log.js';
 import type { GoverningSet } from './governing-sets.js';
-import type { LogCheckpoint } from './log-image.js';
-import { expectThat } from './violation.js';
 
 /** A member's durable state as the all-seeing checker looks at it. */
 export interface DurableView {

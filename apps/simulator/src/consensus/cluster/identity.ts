@@ -1,6 +1,6 @@
 import { memberSet } from '@synod/consensus';
 import type { MemberSet, NodeId } from '@synod/consensus';
-import type { RunPlan } from './plan.js';
+import type { RunPlan } from '../plan/plan.js';
 
 export const CLUSTER_ID = 'simulated';
 export const GROUP_ID = 0;

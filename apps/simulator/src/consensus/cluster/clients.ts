@@ -1,11 +1,11 @@
 import type { NodeId, Proposal, RefusalReason, Slot } from '@synod/consensus';
 import type { Operation, SeededRandom, VirtualClock } from '@synod/testkit';
-import { LatencyHistogram } from '../campaign/latency.js';
+import { LatencyHistogram } from '../../common/latency.js';
+import type { RunPlan } from '../plan/plan.js';
 import type { Checker } from './checker.js';
 import type { Group } from './group.js';
 import { commandName, encodeCommand, KeyValueMachine } from './key-value.js';
 import type { KvInput } from './key-value.js';
-import type { RunPlan } from './plan.js';
 
 /** What clients may do with a node. */
 export interface Gateway {

@@ -1,5 +1,5 @@
 import type { JobSpec, Step } from '@synod/jobs';
-import type { SimulatedResult } from './shapes.js';
+import type { SimulatedResult } from './workflow-shapes.js';
 
 /** `due`: it is to become a job. `open`: it, or something that it needs, has not ended. */
 export type Standing = 'open' | 'due' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';

@@ -1,6 +1,6 @@
 import type { InnerSpec, JobSpec, Resources, Step } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
-import { commandLine } from '../scheduler/process-table.js';
+import { commandLine } from './process-table.js';
 
 /** What each simulated worker offers: little enough to be taken before its capacity is. */
 export const OFFERED: Resources = { cpu: 2, gpu: 2, licence: 1 };

@@ -1,10 +1,10 @@
 import type { Entry, Input, MemberSet, NodeId, Slot, SlotEntry } from '@synod/consensus';
+import { expectThat } from '../../common/violation.js';
+import { SimulatedCheckpointStore } from './checkpoint-store.js';
+import type { StoredCheckpoint } from './checkpoint-store.js';
+import type { LogCheckpoint } from './durable-log.js';
 import type { HostModules } from './host-modules.js';
-import { SimulatedCheckpointStore } from './image-store.js';
-import type { StoredCheckpoint } from './image-store.js';
 import type { SimulatedStateMachine } from './key-value.js';
-import type { LogCheckpoint } from './log-image.js';
-import { expectThat } from './violation.js';
 
 /** The process whose state it is. */
 export interface StateOwner {

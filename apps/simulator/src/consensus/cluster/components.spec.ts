@@ -1,13 +1,13 @@
 import { MESSAGE_FORMAT_VERSION } from '@synod/consensus';
 import { SeededRandom, VirtualClock } from '@synod/testkit';
-import { Counts } from '../events.js';
+import { Counts } from '../../common/counts.js';
+import { SimulatedCheckpointStore } from './checkpoint-store.js';
+import type { StoredCheckpoint } from './checkpoint-store.js';
+import { hashOf } from './checkpoint-store.js';
 import { mustBeRepaired } from './durability.js';
-import { SimulatedCheckpointStore } from './image-store.js';
-import type { StoredCheckpoint } from './image-store.js';
-import { hashOf } from './image-store.js';
+import { LogCheckpoint } from './durable-log.js';
 import { decodeCommand, encodeCommand, KeyValueMachine } from './key-value.js';
 import type { KvInput } from './key-value.js';
-import { LogCheckpoint } from './log-image.js';
 import { jsonCodec, packetCodec } from './packet.js';
 import type { SnapshotBody } from './packet.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';

@@ -1,8 +1,8 @@
 import type { NodeId, Slot } from '@synod/consensus';
 import type { VirtualClock } from '@synod/testkit';
-import type { Counts } from '../events.js';
-import type { StoredCheckpoint } from './image-store.js';
-import { hashOf } from './image-store.js';
+import type { Counts } from '../../common/counts.js';
+import type { StoredCheckpoint } from './checkpoint-store.js';
+import { hashOf } from './checkpoint-store.js';
 import { latin1 } from './key-value.js';
 import type { SnapshotBody } from './packet.js';
 

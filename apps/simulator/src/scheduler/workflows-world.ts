@@ -1,6 +1,6 @@
-import type { SchedulerPlan } from '../scheduler/plan.js';
-import { schedulerWorld } from '../scheduler/world.js';
-import type { World } from '../world.js';
+import type { World } from '../common/world.js';
+import type { SchedulerPlan } from './plan.js';
+import { schedulerWorld } from './world.js';
 
 const NAME = 'workflows';
 

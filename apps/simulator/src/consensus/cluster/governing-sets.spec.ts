@@ -3,8 +3,8 @@ import type { Ballot, Entry, MemberSet, NodeId } from '@synod/consensus';
 import { Checker } from './checker.js';
 import { DurabilityChecker } from './durability.js';
 import type { DurableView } from './durability.js';
+import { LogCheckpoint } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
-import { LogCheckpoint } from './log-image.js';
 
 const FIRST = memberSet(['a', 'b', 'c']);
 const SECOND = memberSet(['a', 'd', 'e'], [], 1);

@@ -1,4 +1,4 @@
-import type { BasePlan, Injection, RunReport, World } from './world.js';
+import type { BasePlan, Injection, RunReport, World } from '../common/world.js';
 
 export interface FakePlan extends BasePlan {
   readonly noise: number;
