@@ -17,26 +17,26 @@ import {
 } from '@synod/rpc';
 import { lockDirectory, openSpool } from '@synod/storage';
 import { services, type WireWorkerLoadInput } from '@synod/wire';
-import { AgentProcess } from './agent/agent-process.js';
-import { AttemptFiles } from './agent/attempt-files.js';
-import { Discovery, openNodeStore } from './agent/discovery.js';
-import { GuardLink, type GuardListener } from './agent/guard-link.js';
-import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './agent/host-health.js';
-import { hostResources } from './agent/host-resources.js';
-import type { HostResources } from './agent/host-resources.js';
-import { followedCluster, nextIncarnation } from './agent/identity.js';
-import { FileLogReading } from './agent/log-reading.js';
-import { endOrphans } from './agent/orphans.js';
-import { Pruner } from './agent/pruner.js';
-import { AgentSessionOwner } from './agent/session-owner.js';
-import { AttemptSpool } from './agent/spool-records.js';
-import type { WorkerRules } from './agent/start-order.js';
-import { WorkerAgent, type WorkerAgentModules } from './agent/worker-agent.js';
-import { workerRules } from './agent/worker-rules.js';
+import { AgentProcess } from './lifecycle/agent-process.js';
+import { AttemptFiles } from './storage/attempt-files.js';
+import { Discovery, openNodeStore } from './session/discovery.js';
+import { GuardLink, type GuardListener } from './guard/guard-link.js';
+import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './health/host-health.js';
+import { hostResources } from './resources/host-resources.js';
+import type { HostResources } from './resources/host-resources.js';
+import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
+import { FileLogReading } from './output/log-reading.js';
+import { endOrphans } from './guard/orphans.js';
+import { Pruner } from './storage/pruner.js';
+import { AgentSessionOwner } from './session/session-owner.js';
+import { AttemptSpool } from './storage/spool-records.js';
+import type { WorkerRules } from './assignments/start-order.js';
+import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
+import { workerRules } from './assignments/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
-import { dataDirectory, makeDataDirectory, type DataDirectory } from './shared/data-directory.js';
-import type { ReportTarget } from './shared/guard-protocol.js';
-import { hostClock, messageOf } from './shared/platform.js';
+import { dataDirectory, makeDataDirectory, type DataDirectory } from './storage/data-directory.js';
+import type { ReportTarget } from './guard/guard-protocol.js';
+import { hostClock, messageOf } from './platform/platform.js';
 
 export interface AgentEnvironment {
   /** Aborts when the process is told to stop before the agent is usable. */

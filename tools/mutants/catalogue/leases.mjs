@@ -3,8 +3,8 @@ import { edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SCHEDULER, SCHEDULER, tests, testsNamed } from '../places.mjs';
 
 const COORDINATOR = 'apps/coordinator';
-const HUB = `${COORDINATOR}/src/agents/heartbeat-hub.ts`;
-const DECLARER = `${COORDINATOR}/src/leader/lost-declarer.ts`;
+const HUB = `${COORDINATOR}/src/features/workers/heartbeat-hub.ts`;
+const DECLARER = `${COORDINATOR}/src/features/workers/lost-declarer.ts`;
 const GUARD = 'apps/worker-agent/src/guard/guard.ts';
 const HEARTBEATS = 'libs/rpc/src/worker/heartbeats.ts';
 const LEASE = 'libs/rpc/src/worker/lease.ts';
@@ -18,7 +18,7 @@ const IN_GROUP = [tests(COORDINATOR, 'heartbeat-hub.spec', 'planner-loop.spec', 
 const IN_WORKER = [tests('libs/rpc', 'worker/'), tests('libs/client', 'worker/')];
 const IN_AGENT = [
   tests('libs/rpc', 'worker/lease.spec'),
-  tests('apps/worker-agent', 'guard/lease.spec', 'agent/worker-agent.spec'),
+  tests('apps/worker-agent', 'guard/lease.spec', 'assignments/worker-agent.spec'),
   SCHEDULER,
 ];
 const QUIET_AGENT = [FAULT_FREE_SCHEDULER];
@@ -70,7 +70,7 @@ export const LEASE_MUTANTS = [
     quietBecause: 'no leader is paused',
     edits: [
       edit(
-        `${COORDINATOR}/src/agents/worker-liveness.ts`,
+        `${COORDINATOR}/src/features/workers/worker-liveness.ts`,
         'for (const known of this.heard.values()) known.atMs = Math.min(now, known.atMs + awayMs);',
         '',
       ),

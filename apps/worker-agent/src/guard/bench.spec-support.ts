@@ -1,12 +1,12 @@
 import type { Logger, Timers } from '@synod/base';
-import { dataDirectory } from '../shared/data-directory.js';
+import { dataDirectory } from '../storage/data-directory.js';
 import {
   GUARD_PROTOCOL_VERSION,
   type AttemptEnding,
   type GuardMessage,
   type StartOrder,
   type StopOrder,
-} from '../shared/guard-protocol.js';
+} from './guard-protocol.js';
 import { Guard, type AgentLink } from './guard.js';
 
 const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: () => log };

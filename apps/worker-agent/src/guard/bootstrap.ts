@@ -1,11 +1,11 @@
 import { writeSync } from 'node:fs';
-import { dataDirectory, guardSocketPath } from '../shared/data-directory.js';
-import { hostClock, hostTimers, jsonLogger, messageOf } from '../shared/platform.js';
-import { localHost } from './attempt-host.js';
-import { Cgroups } from './cgroups.js';
-import { FifoPool } from './fifo-pool.js';
-import { givenFileLimit } from './file-limit.js';
-import { httpRequester } from './http/requester.js';
+import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
+import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
+import { localHost } from '../execution/attempt-host.js';
+import { Cgroups } from '../resources/cgroups.js';
+import { FifoPool } from '../output/fifo-pool.js';
+import { givenFileLimit } from '../resources/file-limit.js';
+import { httpRequester } from '../http-tasks/requester.js';
 import { Guard } from './guard.js';
 import { lockGuardDirectory } from './lock.js';
 import type { GuardArguments } from './options.js';

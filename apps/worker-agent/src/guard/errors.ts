@@ -1,5 +1,5 @@
 import { TypedError } from '@synod/base';
-import { errnoOf } from '../shared/platform.js';
+import { errnoOf } from '../platform/platform.js';
 
 export type GuardFacts =
   /** Another guard serves this data directory. */

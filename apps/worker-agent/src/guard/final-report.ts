@@ -5,10 +5,10 @@ import { AddressRotation, callUnary, ClientPool, rpcError, toRpcError, withFailo
 import type { RpcError, RpcSecurity } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { AgentServiceClient, WireSessionResponse } from '@synod/wire';
-import { endReport, tailsIn } from '../shared/attempt-report.js';
-import { attemptDirectory, type DataDirectory } from '../shared/data-directory.js';
-import { messageOf } from '../shared/platform.js';
-import type { AttemptSnapshot } from '../shared/guard-protocol.js';
+import { endReport, tailsIn } from '../assignments/attempt-report.js';
+import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
+import { messageOf } from '../platform/platform.js';
+import type { AttemptSnapshot } from './guard-protocol.js';
 import type { FinalReport } from './guard.js';
 
 /** How long the guard tries. After that the cluster has counted the agent as lost by itself, unless jobs allow for more. */

@@ -7,16 +7,10 @@ import {
   dataDirectory,
   guardSocketPath,
   makeDataDirectory,
-} from '../shared/data-directory.js';
-import type {
-  AgentMessage,
-  AttemptEnding,
-  AttemptProcess,
-  GuardMessage,
-  StartOrder,
-} from '../shared/guard-protocol.js';
-import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from '../shared/guard-protocol.js';
-import { hostClock } from '../shared/platform.js';
+} from '../storage/data-directory.js';
+import type { AgentMessage, AttemptEnding, AttemptProcess, GuardMessage, StartOrder } from './guard-protocol.js';
+import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from './guard-protocol.js';
+import { hostClock } from '../platform/platform.js';
 import {
   endLater,
   eventually,
@@ -24,8 +18,8 @@ import {
   temporaryFolder,
   TOO_SLOW,
   withEnoughTime,
-} from '../shared/process.spec-support.js';
-import { readStream } from '../shared/segments.js';
+} from '../platform/process.spec-support.js';
+import { readStream } from '../output/segments.js';
 import { guardArguments, type GuardArguments } from './options.js';
 
 /** An agent's end of the guard's socket, driven by a test. */

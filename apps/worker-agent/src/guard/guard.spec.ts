@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { attemptDirectory, dataDirectory, guardSocketPath, readJsonFile } from '../shared/data-directory.js';
-import { hostClock } from '../shared/platform.js';
-import { isSameProcess, processIdentity } from '../shared/process-table.js';
+import { attemptDirectory, dataDirectory, guardSocketPath, readJsonFile } from '../storage/data-directory.js';
+import { hostClock } from '../platform/platform.js';
+import { isSameProcess, processIdentity } from '../platform/process-table.js';
 import {
   bundleEntry,
   cleanUp,
@@ -15,9 +15,9 @@ import {
   temporaryFolder,
   TOO_SLOW,
   withEnoughTime,
-} from '../shared/process.spec-support.js';
-import { readTimes } from '../shared/log-times.js';
-import { listSegments, readStream } from '../shared/segments.js';
+} from '../platform/process.spec-support.js';
+import { readTimes } from '../output/log-times.js';
+import { listSegments, readStream } from '../output/segments.js';
 import {
   outputOf,
   shellOrder,

@@ -1,5 +1,5 @@
 import type { CancelTimer } from '@synod/base';
-import { attemptDirectory, type DataDirectory } from '../shared/data-directory.js';
+import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import {
   GUARD_FEATURES,
   GUARD_PROTOCOL_VERSION,
@@ -11,10 +11,10 @@ import {
   type ReportTarget,
   type StartOrder,
   type StopOrder,
-} from '../shared/guard-protocol.js';
-import { GuardedAttempt, type AttemptModules } from './attempt.js';
-import type { GuardedWork } from './guarded-work.js';
-import { GuardedRequest, type Requester } from './request-attempt.js';
+} from './guard-protocol.js';
+import { GuardedAttempt, type AttemptModules } from '../execution/attempt.js';
+import type { GuardedWork } from '../execution/guarded-work.js';
+import { GuardedRequest, type Requester } from '../http-tasks/request-attempt.js';
 import type { LeaseWatch, WatchedLease } from './watchdog.js';
 
 /** A connection to an agent. */

@@ -1,8 +1,8 @@
 import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readJsonFile } from '../shared/data-directory.js';
-import { errnoOf } from '../shared/platform.js';
-import { isSameProcess, processIdentity } from '../shared/process-table.js';
+import { readJsonFile } from '../storage/data-directory.js';
+import { errnoOf } from '../platform/platform.js';
+import { isSameProcess, processIdentity } from '../platform/process-table.js';
 import { GuardError } from './errors.js';
 
 interface Holder {

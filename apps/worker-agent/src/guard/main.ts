@@ -1,4 +1,4 @@
-import { messageOf } from '../shared/platform.js';
+import { messageOf } from '../platform/platform.js';
 import { runGuard } from './bootstrap.js';
 import { GuardError } from './errors.js';
 import { parseGuardArguments } from './options.js';

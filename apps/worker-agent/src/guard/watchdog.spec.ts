@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
-import { hostClock } from '../shared/platform.js';
-import { processIdentity } from '../shared/process-table.js';
-import { cleanUp, endLater, eventually, exitOf, temporaryFolder } from '../shared/process.spec-support.js';
+import { hostClock } from '../platform/platform.js';
+import { processIdentity } from '../platform/process-table.js';
+import { cleanUp, endLater, eventually, exitOf, temporaryFolder } from '../platform/process.spec-support.js';
 import { Watchdog } from './watchdog.js';
 
 afterAll(cleanUp);

@@ -2,10 +2,10 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
-import type { AttemptProcess } from '../shared/guard-protocol.js';
-import { messageOf } from '../shared/platform.js';
-import { familyMark } from '../shared/process-family.js';
-import { signalGroup } from '../shared/process-table.js';
+import type { AttemptProcess } from './guard-protocol.js';
+import { messageOf } from '../platform/platform.js';
+import { familyMark } from '../execution/process-family.js';
+import { signalGroup } from '../platform/process-table.js';
 
 /** An attempt that has to end at a time by the host's clock. */
 export interface WatchedLease {

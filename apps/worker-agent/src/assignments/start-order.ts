@@ -1,0 +1,90 @@
+import { join } from 'node:path';
+import { assert } from '@synod/base';
+import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
+import type { AttemptRef, ExecTask, FencingToken, HttpTask } from '@synod/jobs';
+import { namesSecrets, secretValues } from '@synod/jobs';
+import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protocol.js';
+import type { AssignedSpec } from './assigned-spec.js';
+import type { HeldAttempt } from './held-attempt.js';
+
+/** The token as jobs see it: one number of 64 bits. */
+export function tokenText(token: FencingToken): string {
+  return fencingTokenToString(token);
+}
+
+export function refFromProcess(it: { jobId: string; attempt: number; fencingToken: string }): AttemptRef {
+  return { jobId: it.jobId, attempt: it.attempt, fencingToken: fencingTokenFromString(it.fencingToken) };
+}
+
+/** What this host allows to be run. Each order carries it, so that a guard that outlives its agent keeps no old rules. */
+export interface WorkerRules {
+  readonly http: HttpRules;
+  /** Absolute paths; absent: any command. */
+  readonly allowCommands?: readonly string[];
+  /** Absolute path of the directory of secrets; absent: it has none. */
+  readonly secrets?: string | undefined;
+  /** Of jobs that name no user; absent: the agent's own. */
+  readonly jobUser?: string | undefined;
+  /** Others that jobs may name; absent: any. */
+  readonly allowUsers?: readonly string[] | undefined;
+  /** As in a {@link StartOrder}. */
+  readonly workDirectory?: string | undefined;
+}
+
+export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };
+
+/** Why this host doesn't run the job; undefined: it does. */
+export function refusalOf({ task }: AssignedSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
+  if (task.kind === 'workflow') return 'a workflow is run by its steps';
+  if (task.kind === 'handler') return 'this worker calls no handlers';
+  if (namesSecrets(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
+  if (task.kind === 'http' || allowUsers === undefined || ['', jobUser, ...allowUsers].includes(task.user))
+    return undefined;
+  return `this host runs no jobs as '${task.user}'; its --allow-users are: ${allowUsers.join(', ')}`;
+}
+
+export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: string, rules: WorkerRules): StartOrder {
+  const { task } = spec;
+  assert(task.kind === 'exec' || task.kind === 'http', 'only commands and requests are given to the guard');
+  const process = task.kind === 'exec' ? task : NO_PROCESS;
+  return {
+    key: held.key,
+    jobId: held.ref.jobId,
+    attempt: held.ref.attempt,
+    fencingToken: tokenText(held.ref.fencingToken),
+    workerId,
+    command: process.command,
+    args: process.args,
+    env: process.env,
+    cwd: process.cwd,
+    stdin: process.stdin,
+    user: process.user || (rules.jobUser ?? ''),
+    timeoutMs: spec.startToCloseTimeoutMs,
+    killGraceMs: spec.killGraceMs,
+    leaseMs: held.leaseMs,
+    ...(rules.allowCommands === undefined ? {} : { allowCommands: rules.allowCommands }),
+    ...(task.kind === 'exec' && task.limits !== undefined ? { limits: task.limits } : {}),
+    ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
+    ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
+    ...secretsOf(task, rules),
+    ...(spec.results === undefined ? {} : { results: spec.results }),
+    ...(task.kind === 'http' ? { request: requestOf(task, rules.http) } : {}),
+  };
+}
+
+function secretsOf(task: ExecTask | HttpTask, { secrets }: WorkerRules): Pick<StartOrder, 'secretFiles' | 'hidden'> {
+  const { texts, content } = secretValues(task);
+  const values = [...texts.map((text) => Buffer.from(text).toString('base64')), content].filter((it) => it !== '');
+  const hidden = values.length === 0 ? {} : { hidden: values };
+  if (task.secrets === undefined) return hidden;
+  assert(secrets !== undefined, 'a job that names secrets is refused where there are none');
+  const files = Object.entries(task.secrets).map(([name, file]) => [name, join(secrets, file)] as const);
+  return { ...hidden, secretFiles: Object.fromEntries(files) };
+}
+
+const NO_PROCESS = { command: '', args: [], env: {}, cwd: '', stdin: '', user: '' };
+
+function requestOf(task: HttpTask, rules: HttpRules): RequestOrder {
+  const { method, url, headers, body, expectedStatuses, requestTimeoutMs, maxRedirects } = task;
+  return { method, url, headers, body, expectedStatuses, requestTimeoutMs, maxRedirects, rules };
+}

@@ -1,0 +1,75 @@
+import { readdirSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { Logger } from '@synod/base';
+import { UsageError } from '@synod/config';
+import type { RpcSecurity } from '@synod/rpc';
+import { GuardError } from '../guard/errors.js';
+import { findUser } from '../execution/user.js';
+import type { AgentOptions } from '../options.js';
+import { errnoOf } from '../platform/platform.js';
+import type { WorkerRules } from './start-order.js';
+
+const UNPRIVILEGED_USER = 'nobody';
+
+/** What the options allow on this host. Says in the log what jobs can reach that they should not. Throws UsageError. */
+export async function workerRules(
+  options: AgentOptions,
+  { tlsKeyFile, clusterKeyFile }: RpcSecurity,
+  log: Logger,
+): Promise<WorkerRules> {
+  const { allowCommands, allowUsers, httpPrivateRedirects, httpForbidPrivate } = options;
+  const secrets = directoryOf('--secrets', options.secrets);
+  const keys = [tlsKeyFile, clusterKeyFile].filter((file) => file !== undefined);
+  const protects = keys.length > 0 || secrets !== undefined;
+  const isCareful = process.getuid?.() === 0 && (protects || allowUsers !== undefined);
+  const jobUser = await otherUser(options.jobUser ?? (isCareful ? UNPRIVILEGED_USER : undefined));
+  if (jobUser !== undefined) log.info({ jobUser }, 'jobs that name no user run as this one: see --job-user');
+  else if (protects) log.info({}, 'jobs run as the agent’s own user, and can read its keys and secrets');
+  const ofSecrets = secrets === undefined ? [] : readdirSync(secrets).map((name) => join(secrets, name));
+  const files = [...keys, ...ofSecrets].filter(isPublic);
+  if (files.length > 0) log.warn({ files }, 'every user of this host can read these, jobs too: chmod o-r them');
+  return {
+    http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate },
+    ...(allowCommands === undefined ? {} : { allowCommands }),
+    secrets,
+    jobUser,
+    workDirectory: directoryOf('--work-dir', options.workDir),
+    allowUsers: allowUsers && [...allowUsers, ...(options.jobUser === undefined ? [] : [options.jobUser])],
+  };
+}
+
+/** Undefined for the agent's own. */
+async function otherUser(name: string | undefined): Promise<string | undefined> {
+  if (name === undefined) return undefined;
+  try {
+    return (await findUser(name)).uid === process.getuid?.() ? undefined : name;
+  } catch (error) {
+    if (!(error instanceof GuardError)) throw error;
+    throw new UsageError({ code: 'invalidValue', option: '--job-user' }, `--job-user: ${error.message}`);
+  }
+}
+
+function directoryOf(option: string, path: string | undefined): string | undefined {
+  if (path === undefined) return undefined;
+  try {
+    readdirSync(path);
+    return resolve(path);
+  } catch (error) {
+    throw new UsageError(
+      { code: 'invalidValue', option },
+      `${option}: ${path} is no directory that this agent can read (${errnoOf(error)})`,
+    );
+  }
+}
+
+/** Whether everybody may read the file, and pass through all directories above it. */
+function isPublic(file: string): boolean {
+  try {
+    let path = realpathSync(file);
+    if ((statSync(path).mode & 0o004) === 0) return false;
+    for (; path !== dirname(path); path = dirname(path)) if ((statSync(dirname(path)).mode & 0o001) === 0) return false;
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,253 @@
+import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import type { AttemptDirectory } from '../storage/data-directory.js';
+import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StartOrder, StopOrder } from '../guard/guard-protocol.js';
+import { messageOf } from '../platform/platform.js';
+import { familyMark } from './process-family.js';
+import type { AttemptHost, StartedProcess } from './attempt-host.js';
+import { AttemptProcesses } from './attempt-processes.js';
+import type { Containment } from '../resources/cgroups.js';
+import type { AttemptListener, GuardedWork } from './guarded-work.js';
+import type { LaunchRefused } from './launch.js';
+import type { OutputLoss } from '../output/output-file.js';
+import type { LeftResult } from './result-files.js';
+
+export interface AttemptModules {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Logger;
+  readonly host: AttemptHost;
+}
+
+/** For everything of a service that is being stopped to get its signal. */
+const UNIT_STOP_MS = 2_000;
+
+/** What service managers stop a service by, and the exit statuses by which shells pass on that a command ended by it. */
+const STOP_SIGNALS: ReadonlySet<unknown> = new Set(['SIGTERM', 'SIGINT', 'SIGHUP', 143, 130, 129]);
+
+/** How the command ended. */
+interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/** Whether this may have been the service manager's doing, and more is to be heard of it. `unitStops`: the guard knows that it stops all. */
+function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
+  return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
+}
+
+/** A command whose result can't be taken has not succeeded: steps behind it would run without it. */
+function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
+  if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
+  return ending.outcome === 'succeeded'
+    ? { ...ending, outcome: left.byHost ? 'lost' : 'failed', exitCode: null, message: left.problem }
+    : ending;
+}
+
+/** The outcome stays that of the command: it has done its work, and must not do it again for the sake of its output. */
+function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
+  if (losses.length === 0) return ending;
+  const told = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
+  return {
+    ...ending,
+    message: [ending.message, ...told].filter((part) => part !== '').join('; '),
+    tails: Object.fromEntries(losses.map(({ stream, tail }) => [stream, tail.toString('base64')])),
+  };
+}
+
+/**
+ * One attempt: starting, running, ending (its command has exited or is being ended), ended. It has ended when none of its processes
+ * lives (except daemons, if the command ended by itself), its output is in its files and `ended.json` says how; only then does the
+ * listener hear of it, because the job may run elsewhere from that moment on.
+ */
+export class GuardedAttempt implements GuardedWork {
+  #process: AttemptProcess | null = null;
+  #ending: AttemptEnding | null = null;
+  #processes: AttemptProcesses | undefined;
+  #contained: Containment | undefined;
+  #stop: StopOrder | undefined;
+  #exit: Exit | undefined;
+  #unitStops = false;
+  #hungUpUntilMs = -Infinity;
+  /** Set while an ending waits for {@link stop} or {@link unitStops}. */
+  #explained: (() => void) | undefined;
+  #timeout: CancelTimer | undefined;
+  #resolveEnded: () => void = () => undefined;
+
+  /** Resolves when the attempt has ended. */
+  readonly untilEnded = new Promise<void>((resolve) => (this.#resolveEnded = resolve));
+
+  constructor(
+    readonly order: StartOrder,
+    readonly files: AttemptDirectory,
+    readonly modules: AttemptModules,
+    readonly listener: AttemptListener,
+  ) {}
+
+  get ended(): boolean {
+    return this.#ending !== null;
+  }
+
+  snapshot(): AttemptSnapshot {
+    const { key, jobId, attempt, fencingToken, leaseMs } = this.order;
+    return { key, jobId, attempt, fencingToken, leaseMs, process: this.#process, ending: this.#ending };
+  }
+
+  /** Resolves when the attempt has ended; never rejects. */
+  async run(): Promise<void> {
+    let ending: AttemptEnding;
+    try {
+      const launched = this.#stop === undefined ? await this.#launch() : undefined;
+      if (launched === undefined) ending = this.#never({ outcome: 'lost', exitCode: null, message: '' });
+      else if (launched.kind === 'refused') ending = this.#never(launched);
+      else ending = await this.#watch(launched);
+    } catch (error) {
+      // Such as a full disk while `started.json` was written. What was started has to go before anything is said.
+      this.#processes?.kill();
+      await this.#processes?.gone;
+      await this.#contained?.end();
+      const message = `the guard failed: ${messageOf(error)}`;
+      ending = this.#never({ outcome: 'lost', exitCode: null, message, errorType: 'hostFailed' });
+    }
+    this.#ending = ending;
+    this.#keep(ending);
+    this.listener.ended(this.order.key, ending);
+    this.#resolveEnded();
+  }
+
+  /**
+   * Ends the attempt. The first order says how it ended; a later one can only make it faster. After the command's own
+   * exit the outcome stands, unless a service manager may have caused it, and what it left behind is ended.
+   */
+  stop(order: StopOrder): void {
+    if (this.ended) return;
+    if (this.#exit === undefined || isInDoubt(this.#exit, this.#unitStops)) this.#stop ??= order;
+    this.#explained?.();
+    if (order.immediate) {
+      this.#processes?.kill();
+      this.#contained?.kill();
+    } else {
+      this.#processes?.terminate();
+    }
+  }
+
+  /**
+   * The guard was sent a stop signal, and so, it seems, was this command: if it fails from now on, that is not its own fault. After SIGHUP,
+   * which ends neither agent nor guard, that holds for a moment only.
+   */
+  unitStops(signal: NodeJS.Signals): void {
+    if (signal === 'SIGHUP' && this.#exit === undefined) {
+      this.#hungUpUntilMs = this.modules.clock.monotonicMs() + UNIT_STOP_MS;
+      return;
+    }
+    this.#unitStops = true;
+    this.#explained?.();
+  }
+
+  #launch(): Promise<StartedProcess | LaunchRefused> {
+    return this.modules.host.launch(this.order, this.files);
+  }
+
+  async #watch(launched: StartedProcess): Promise<AttemptEnding> {
+    const exit = new Promise<Exit>((resolve) => {
+      launched.child.once('exit', (code, signal) => {
+        if (signal === 'SIGKILL') this.listener.killed();
+        this.#unitStops ||= this.modules.clock.monotonicMs() < this.#hungUpUntilMs;
+        this.#exit = { code, signal };
+        this.#timeout?.();
+        this.#processes?.commandEnded();
+        resolve(this.#exit);
+      });
+    });
+    const { host } = this.modules;
+    const family = { leader: launched.pid, mark: familyMark(this.files.root) };
+    const processes = new AttemptProcesses(family, this.order.killGraceMs, { ...this.modules, signals: host.signals });
+    this.#processes = processes;
+    this.#contained = launched.contained;
+    const outputs = host.keepOutput(launched, this.files);
+    this.#announce(launched.pid);
+    const how = await exit;
+    await processes.gone;
+    if (processes.everybody) await launched.contained?.end();
+    else launched.contained?.release();
+    const left = launched.takeResult?.() ?? { result: '' };
+    launched.tidy?.();
+    for (const output of outputs) output.finish();
+    await Promise.all(outputs.map((output) => output.closed));
+    const finishedAtMs = this.modules.clock.wallMs();
+    await this.#explanation(how);
+    const losses = outputs.flatMap(({ loss }) => loss ?? []);
+    return withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
+  }
+
+  /**
+   * A service manager that stops a whole unit signals agent, guard and commands, one after the other. A command that ended by it may
+   * be the first: then the guard's own signal or an order of the agent follows, and says that the command didn't fail.
+   */
+  async #explanation(exit: Exit): Promise<void> {
+    if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;
+    await new Promise<void>((resolve) => {
+      const cancel = this.modules.timers.after(UNIT_STOP_MS, resolve);
+      this.#explained = () => {
+        cancel();
+        resolve();
+      };
+    });
+    this.#explained = undefined;
+  }
+
+  #announce(pid: number): void {
+    const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
+    const startedAtMs = this.modules.clock.wallMs();
+    const identity = this.modules.host.identity(pid);
+    const cgroup = this.#contained?.path;
+    const named = cgroup === undefined ? {} : { cgroup };
+    this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid, identity, startedAtMs, ...named };
+    this.modules.host.writeFile(this.files.startedFile, this.#process);
+    // An order to stop may have come while the command was being started.
+    if (this.#stop !== undefined) this.stop(this.#stop);
+    if (timeoutMs > 0) {
+      const message = `it ran longer than ${timeoutMs} ms`;
+      this.#timeout = this.modules.timers.after(timeoutMs, () =>
+        this.stop({ outcome: 'timedOut', message, immediate: false }),
+      );
+    }
+    this.listener.started(this.#process);
+  }
+
+  #ended({ code, signal }: Exit, finishedAtMs: number): AttemptEnding {
+    const facts = {
+      exitCode: code,
+      signal: signal ?? '',
+      startedAtMs: this.#process?.startedAtMs ?? null,
+      finishedAtMs,
+    };
+    if (this.#stop !== undefined) return { outcome: this.#stop.outcome, message: this.#stop.message, ...facts };
+    if (this.#unitStops && code !== 0) return { outcome: 'lost', message: 'its host stopped it', ...facts };
+    if (signal !== null) return { outcome: 'failed', message: `ended by ${signal}`, ...facts };
+    if (code !== 0) return { outcome: 'failed', message: `exit status ${code}`, ...facts };
+    return { outcome: 'succeeded', message: '', ...facts };
+  }
+
+  #never(why: Pick<AttemptEnding, 'outcome' | 'exitCode' | 'message' | 'errorType'>): AttemptEnding {
+    const { outcome, message } = this.#stop ?? why;
+    const finishedAtMs = this.modules.clock.wallMs();
+    const startedAtMs = this.#process?.startedAtMs ?? null;
+    return {
+      outcome,
+      message,
+      exitCode: this.#stop === undefined ? why.exitCode : null,
+      signal: '',
+      startedAtMs,
+      finishedAtMs,
+      ...(this.#stop === undefined && why.errorType !== undefined ? { errorType: why.errorType } : {}),
+    };
+  }
+
+  #keep(ending: AttemptEnding): void {
+    try {
+      this.modules.host.writeFile(this.files.endedFile, ending);
+    } catch (error) {
+      this.modules.log.error({ key: this.order.key, error: messageOf(error) }, 'an ending could not be written');
+    }
+  }
+}

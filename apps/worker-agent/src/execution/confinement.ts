@@ -1,0 +1,44 @@
+import { GuardError } from '../guard/errors.js';
+
+/** A process to start. */
+export interface Invocation {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly cwd: string;
+}
+
+const SHELL_NAME = /^[A-Za-z_]\w*$/;
+
+/**
+ * The same, for a command that root starts as another user. The tools that set it up run as root, and must take nothing from the job: its
+ * LD_PRELOAD would run in them, and its working directory might lie behind a closed one. So the variables of the job (`names`) travel under other
+ * names, and a shell that already is the user enters the directory and sets them. Throws `variableUnusable`.
+ */
+export function confined({ command, args, env, cwd }: Invocation, names: readonly string[]): Invocation {
+  const carried = names.map((name, at) => ({ name, carrier: `SYNOD_ENV_${at}` }));
+  // What a shell can't set, `env` does. That shows in the list of processes, and so secrets have no such names.
+  const odd = names.find((name) => !SHELL_NAME.test(name));
+  if (odd !== undefined && command.includes('=')) {
+    const message = `a command with "=" in its path can't be given the variable ${odd} on this host: rename one of them`;
+    throw new GuardError({ code: 'variableUnusable', variable: odd }, message);
+  }
+  const script = [
+    'cd -P "$1" || exit 126; shift',
+    ...carried.map(({ name, carrier }) => {
+      const set = SHELL_NAME.test(name) ? `command export "$${carrier}"` : `set -- "$${carrier}" "$@"`;
+      return `${set}; unset ${carrier}`;
+    }),
+    odd === undefined ? 'exec "$@"' : 'exec /usr/bin/env -- "$@"',
+  ];
+  const ofJob = new Set(names);
+  return {
+    command: '/bin/sh',
+    args: ['-c', script.join('\n'), 'synod', cwd, command, ...args],
+    env: {
+      ...Object.fromEntries(Object.entries(env).filter(([name]) => !ofJob.has(name))),
+      ...Object.fromEntries(carried.map(({ name, carrier }) => [carrier, `${name}=${env[name]}`])),
+    },
+    cwd: '/',
+  };
+}

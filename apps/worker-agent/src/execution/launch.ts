@@ -1,0 +1,286 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { chownSync, closeSync, fchownSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { dirname, join, resolve } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { Logger } from '@synod/base';
+import type { AttemptDirectory } from '../storage/data-directory.js';
+import type { StartOrder } from '../guard/guard-protocol.js';
+import { errnoOf, messageOf } from '../platform/platform.js';
+import { familyVariable } from './process-family.js';
+import { HANDED_DIRECTORY, lendWorkDirectory, takeBackWorkDirectory } from './work-directory.js';
+import type { FifoPool, PipeEnds } from '../output/fifo-pool.js';
+import type { Cgroups, Containment } from '../resources/cgroups.js';
+import { cgroupLimits } from '../resources/cgroups.js';
+import { commandLine, type CommandLine, type Setting } from './command-line.js';
+import { confined, type Invocation } from './confinement.js';
+import { isShortage } from '../guard/errors.js';
+import { findExecutable, isAllowed, missingInterpreter } from './executable.js';
+import { ResultFiles } from './result-files.js';
+import type { LeftResult } from './result-files.js';
+import { readSecrets } from '../secrets/secrets.js';
+import { findUser, type HostUser } from './user.js';
+
+/** A process that runs. */
+export interface Launched {
+  readonly kind: 'launched';
+  readonly child: ChildProcess;
+  readonly pid: number;
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+  readonly contained: Containment | undefined;
+  /** Values that its output must not show. */
+  readonly hidden: readonly Buffer[];
+  readonly tidy: (() => void) | undefined;
+  readonly takeResult: () => LeftResult;
+}
+
+/** A command that could not be started: with the exit status that a shell would give, or `lost` when the host is to blame. */
+export interface LaunchRefused {
+  readonly kind: 'refused';
+  readonly outcome: 'failed' | 'lost';
+  readonly exitCode: number | null;
+  readonly message: string;
+  readonly errorType?: 'notStarted';
+}
+
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
+
+export interface LaunchModules {
+  readonly fifos: FifoPool;
+  readonly cgroups: Cgroups | undefined;
+  /** Soft limit of open files for commands; undefined: the guard's own. */
+  readonly openFiles: Promise<string | undefined>;
+  readonly log: Logger;
+}
+
+/** Starts the command of an order as the leader of a session and process group of its own. */
+export async function launch(
+  given: StartOrder,
+  files: AttemptDirectory,
+  { fifos, cgroups, openFiles, log }: LaunchModules,
+): Promise<Launched | LaunchRefused> {
+  const handedOver: number[] = [];
+  const outputs: Output[] = [];
+  let launched: Launched | undefined;
+  let contained: Containment | undefined;
+  try {
+    const { values, hidden } = await readSecrets(given);
+    const order = { ...given, env: { ...given.env, ...values } };
+    const user = order.user === '' ? undefined : await findUser(order.user);
+    // Only root becomes another; anybody else is asked for as himself only.
+    const becomes = process.getuid?.() === 0 ? user : undefined;
+    const work = makeDirectories(order, files, becomes);
+    const results = await resultFiles(order, work, files, becomes);
+    const cwd = order.cwd || work;
+    const badCwd = refuseCwd(cwd);
+    if (badCwd !== undefined) return badCwd;
+    const env = { ...attemptEnvironment(process.env, order, user, files), ...results.variables };
+    const forbidden = refuseCommand(order, env, cwd);
+    if (forbidden !== undefined) return forbidden;
+    const group = cgroups?.create(order.key, order.limits);
+    contained = group?.group;
+    const missing = group?.missing ?? cgroupLimits(order.limits).map(({ name }) => name);
+    const unlimited = refuseMissing(order, missing, log);
+    if (unlimited !== undefined) return unlimited;
+    const line = lineOf(order, env, cwd, { user: becomes, cgroup: contained?.path, openFiles: await openFiles });
+    if ('kind' in line) return line;
+    for (let stream = 0; stream < 2; stream++) outputs.push(openOutput(await fifos.take(), handedOver));
+    if (becomes !== undefined) for (const fd of handedOver) fchownSync(fd, becomes.uid, becomes.gid);
+    const child = spawn(line.command, line.args, {
+      cwd: line.cwd,
+      env: line.env,
+      stdio: [openStdin(order, files, handedOver, becomes), ...outputs.map((it) => it.stdio)],
+      detached: true,
+      ...(becomes === undefined || line.becomesUser ? {} : { uid: becomes.uid, gid: becomes.gid }),
+    });
+    if (child.pid === undefined) {
+      return refusedBy(await new Promise<Error>((resolve) => child.once('error', resolve)), order.command);
+    }
+    // Later errors (a signal that could not be sent) are of no interest: exits are what counts.
+    child.on('error', () => undefined);
+    const stdout = outputs[0]?.reader ?? (child.stdout as Readable);
+    const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
+    const tidy = becomes && (() => takeBackWorkDirectory(files));
+    const takeResult = () => results.take(hidden);
+    launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy, takeResult };
+    return launched;
+  } catch (error) {
+    return refusedBy(error, given.command);
+  } finally {
+    for (const fd of handedOver) closeSync(fd);
+    if (launched === undefined) {
+      for (const output of outputs) output.reader?.destroy();
+      void contained?.end();
+      takeBackWorkDirectory(files);
+    }
+  }
+}
+
+/** An agent that allows some commands only allows no preloaded code either. */
+function refuseCommand(order: StartOrder, env: NodeJS.ProcessEnv, cwd: string): LaunchRefused | undefined {
+  const { allowCommands: allowed, command } = order;
+  if (allowed === undefined) return undefined;
+  const preloads = Object.keys(order.env).find((name) => name.startsWith('LD_'));
+  const file = findExecutable(command, env.PATH, cwd);
+  if (file === undefined) return undefined;
+  const message = !isAllowed(file, allowed)
+    ? `this host does not allow ${file}; allowed are: ${allowed.join(', ')}`
+    : preloads === undefined
+      ? undefined
+      : `this host allows some commands only, and so no ${preloads} in their environment`;
+  return message === undefined ? undefined : notExecutable(message);
+}
+
+function refuseMissing(
+  { key, limits }: StartOrder,
+  missing: readonly string[],
+  log: Logger,
+): LaunchRefused | undefined {
+  if (missing.length === 0 || limits === undefined) return undefined;
+  if (limits.policy === 'require') {
+    return notExecutable(
+      `this host can't limit ${missing.join(' and ')}: its agent has no control group that can (--cgroup)`,
+    );
+  }
+  log.warn({ key, missing }, 'an attempt runs without limits that it would rather have');
+  return undefined;
+}
+
+/** What can't be found is refused here: the tools before it would say so by a status only. */
+function lineOf(
+  order: StartOrder,
+  env: NodeJS.ProcessEnv,
+  cwd: string,
+  setting: Pick<Setting, 'user' | 'cgroup' | 'openFiles'>,
+): (CommandLine & Invocation) | LaunchRefused {
+  const { command, args, limits } = order;
+  const asGiven = { command, args, env, cwd };
+  const inner = order.confined && setting.user !== undefined ? confined(asGiven, Object.keys(order.env)) : asGiven;
+  const line = commandLine(inner.command, inner.args, { ...setting, limits, path: process.env.PATH });
+  if ('missing' in line) return notExecutable(`this host has no ${line.missing}, which limits need`);
+  const found = findExecutable(command, env.PATH, cwd);
+  if (found === undefined) return refusedBy(Object.assign(new Error(command), { code: whyNot(command, cwd) }), command);
+  const interpreter = missingInterpreter(found);
+  if (interpreter === undefined) return { ...inner, ...line };
+  const message = `cannot execute ${command}: its first line asks for ${JSON.stringify(interpreter)}, which is not there`;
+  const why = interpreter.endsWith('\r') ? '; the file has the line ends of Windows' : '';
+  return { kind: 'refused', outcome: 'failed', exitCode: NOT_FOUND, message: `${message}${why}` };
+}
+
+function whyNot(command: string, cwd: string): 'EACCES' | 'ENOENT' {
+  return command.includes('/') && statSync(resolve(cwd, command), { throwIfNoEntry: false }) ? 'EACCES' : 'ENOENT';
+}
+
+function notExecutable(message: string): LaunchRefused {
+  return { kind: 'refused', outcome: 'failed', exitCode: NOT_EXECUTABLE, message };
+}
+
+interface Output {
+  readonly stdio: number | 'pipe';
+  /** Undefined: Node makes a socket for the child. */
+  readonly reader: Readable | undefined;
+}
+
+function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
+  if (ends === undefined) return { stdio: 'pipe', reader: undefined };
+  handedOver.push(ends.writeFd);
+  return { stdio: ends.writeFd, reader: new Socket({ fd: ends.readFd, readable: true, writable: false }) };
+}
+
+/** Of the agent's environment these are not for jobs. */
+const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH)$/;
+
+/** The agent's environment, the user's, the task's, and what no task may change. */
+function attemptEnvironment(
+  base: NodeJS.ProcessEnv,
+  order: StartOrder,
+  user: HostUser | undefined,
+  files: AttemptDirectory,
+): NodeJS.ProcessEnv {
+  return {
+    ...Object.fromEntries(Object.entries(base).filter(([name]) => !AGENT_SECRETS.test(name))),
+    ...(user === undefined ? {} : { HOME: user.home, USER: user.name, LOGNAME: user.name }),
+    ...order.env,
+    SYNOD_JOB_ID: order.jobId,
+    SYNOD_ATTEMPT: String(order.attempt),
+    SYNOD_FENCING_TOKEN: order.fencingToken,
+    SYNOD_WORKER_ID: order.workerId,
+    ...familyVariable(files.root),
+  };
+}
+
+/** They lie beside the attempt's own working directory, where another user can reach them too. */
+async function resultFiles(
+  { results }: StartOrder,
+  work: string,
+  files: AttemptDirectory,
+  user: HostUser | undefined,
+): Promise<ResultFiles> {
+  const owner = work === files.work ? undefined : user;
+  const directory = owner === undefined ? files.root : join(dirname(work), HANDED_DIRECTORY);
+  if (owner !== undefined) mkdirSync(directory, { mode: 0o700 });
+  const made = new ResultFiles(directory, owner);
+  if (results !== undefined) await made.provide(results);
+  if (owner !== undefined) chownSync(directory, owner.uid, owner.gid);
+  return made;
+}
+
+/** Gives the attempt's own working directory. */
+function makeDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
+  mkdirSync(files.work, { recursive: true, mode: 0o700 });
+  if (user === undefined || user.uid === 0) return files.work;
+  try {
+    return lendWorkDirectory(files, user, order.workDirectory);
+  } catch (cause) {
+    // A job that names its directory and is no step runs without one. It only can't leave a result.
+    if (order.cwd !== '' && order.results === undefined) return files.work;
+    // As it is, it would be taken for a command that isn't there.
+    throw isShortage(cause) ? cause : new Error(`no working directory could be made: ${messageOf(cause)}`, { cause });
+  }
+}
+
+function refuseCwd(cwd: string): LaunchRefused | undefined {
+  const stat = statSync(cwd, { throwIfNoEntry: false });
+  if (stat?.isDirectory() === true) return undefined;
+  const what = stat === undefined ? 'does not exist' : 'is not a directory';
+  return { kind: 'refused', outcome: 'failed', exitCode: NOT_EXECUTABLE, message: `working directory ${cwd} ${what}` };
+}
+
+/** A file rather than a pipe: it needs nobody to feed it, and `/dev/stdin` can be opened. */
+function openStdin(
+  order: StartOrder,
+  files: AttemptDirectory,
+  open: number[],
+  user: HostUser | undefined,
+): 'ignore' | number {
+  if (order.stdin === '') return 'ignore';
+  const path = join(files.root, 'stdin');
+  writeFileSync(path, Buffer.from(order.stdin, 'base64'), { mode: 0o600 });
+  const fd = openSync(path, 'r');
+  open.push(fd);
+  if (user !== undefined) fchownSync(fd, user.uid, user.gid);
+  unlinkSync(path);
+  return fd;
+}
+
+function refusedBy(error: unknown, command: string): LaunchRefused {
+  if (isShortage(error)) {
+    return {
+      kind: 'refused',
+      outcome: 'lost',
+      exitCode: null,
+      message: `the host could not start it: ${messageOf(error)}`,
+      errorType: 'notStarted',
+    };
+  }
+  const code = errnoOf(error);
+  const [exitCode, message] =
+    code === 'ENOENT' || code === 'ENOTDIR'
+      ? [NOT_FOUND, `command not found: ${command}`]
+      : code === 'EACCES' || code === 'EPERM' || code === 'ENOEXEC'
+        ? [NOT_EXECUTABLE, `cannot execute ${command}: ${messageOf(error)}`]
+        : [NOT_EXECUTABLE, messageOf(error)];
+  return { kind: 'refused', outcome: 'failed', exitCode, message };
+}

@@ -1,0 +1,79 @@
+import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, rmSync } from 'node:fs';
+import { chown, mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { RESULT_MAX_BYTES } from '@synod/wire';
+import { errnoOf } from '../platform/platform.js';
+import { isShortage } from '../guard/errors.js';
+import { masked } from '../secrets/masker.js';
+
+/** What a command left as its result, in base64; or why that is none, and whether the host is to blame. */
+export type LeftResult = { readonly result: string } | { readonly problem: string; readonly byHost?: true };
+
+interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** `$SYNOD_RESULT` and `$SYNOD_RESULTS` of one attempt. */
+export class ResultFiles {
+  private readonly own: string;
+  private readonly earlier: string;
+  private hasEarlier = false;
+
+  /** `directory` is the attempt's alone, and its command may write there. `owner`: who that runs as, if not as the guard. */
+  constructor(
+    directory: string,
+    private readonly owner: Owner | undefined,
+  ) {
+    this.own = join(directory, 'result');
+    this.earlier = join(directory, 'results');
+  }
+
+  get variables(): Readonly<Record<string, string>> {
+    return { SYNOD_RESULT: this.own, ...(this.hasEarlier ? { SYNOD_RESULTS: this.earlier } : {}) };
+  }
+
+  /** Before the command starts, while nobody else can write to the directory. */
+  async provide(results: Readonly<Record<string, string>>): Promise<void> {
+    this.hasEarlier = true;
+    await mkdir(this.earlier, { recursive: true, mode: 0o700 });
+    for (const [name, text] of Object.entries(results)) {
+      const path = join(this.earlier, encodeURIComponent(name));
+      await writeFile(path, text, { mode: 0o600 });
+      await this.handOver(path);
+    }
+    await this.handOver(this.earlier);
+  }
+
+  /** When the command has ended. It reads no link, no pipe and no file of another user: the guard may be root. Never throws. */
+  take(hidden: readonly Buffer[]): LeftResult {
+    let fd: number | undefined;
+    try {
+      // Most commands leave none. To see that takes no descriptor, of which the host may be short.
+      if (lstatSync(this.own, { throwIfNoEntry: false }) === undefined) return { result: '' };
+      fd = openSync(this.own, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+      const stat = fstatSync(fd);
+      if (!stat.isFile() || stat.uid !== (this.owner?.uid ?? stat.uid)) return { problem: NO_FILE };
+      const bytes = Buffer.alloc(Math.min(stat.size, RESULT_MAX_BYTES));
+      const result = masked(bytes.subarray(0, readSync(fd, bytes)), hidden);
+      const size = Math.max(stat.size, result.length);
+      // As it lies there, it may show secrets.
+      if (hidden.length > 0) rmSync(this.own);
+      if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
+      return {
+        problem: `its result has ${size} bytes, more than ${RESULT_MAX_BYTES}: store it, and write where to $SYNOD_RESULT`,
+      };
+    } catch (error) {
+      if (isShortage(error)) return { problem: `the host could not read its result (${errnoOf(error)})`, byHost: true };
+      return errnoOf(error) === 'ENOENT' ? { result: '' } : { problem: `${NO_FILE} (${errnoOf(error)})` };
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+  }
+
+  private async handOver(path: string): Promise<void> {
+    if (this.owner !== undefined) await chown(path, this.owner.uid, this.owner.gid);
+  }
+}
+
+const NO_FILE = '$SYNOD_RESULT is no plain file of the command: write the result into it';

@@ -1,0 +1,42 @@
+import { Bench, settled } from '../guard/bench.spec-support.js';
+
+async function running(): Promise<Bench> {
+  const bench = new Bench();
+  await bench.start(bench.nowMs);
+  return bench;
+}
+
+describe('a command that ends by SIGTERM', () => {
+  test('ended as its agent orders, though the order comes while its output is still being read', async () => {
+    const bench = await running();
+    bench.exit(null, 'SIGTERM');
+    bench.stop({ outcome: 'lost', message: 'its agent stops', immediate: false });
+    await settled();
+    expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its agent stops' });
+  });
+
+  test('is lost when the guard has its own SIGTERM, however long before', async () => {
+    const bench = await running();
+    bench.guard.unitStops('SIGTERM');
+    bench.nowMs += 60_000;
+    bench.exit(1, null);
+    await settled();
+    expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it' });
+  });
+});
+
+describe('after a SIGHUP to the guard, which goes on', () => {
+  test.each([
+    ['at once by SIGHUP', 100, null, 'SIGHUP', 'lost'],
+    ['at once with status 1', 100, 1, null, 'lost'],
+    ['later with status 1', 5_000, 1, null, 'failed'],
+    ['later with status 0', 5_000, 0, null, 'succeeded'],
+  ] as const)('a command that ends %s', async (_how, afterMs, code, signal, outcome) => {
+    const bench = await running();
+    bench.guard.unitStops('SIGHUP');
+    bench.nowMs += afterMs;
+    bench.exit(code, signal);
+    await settled();
+    expect(bench.ending?.outcome).toBe(outcome);
+  });
+});

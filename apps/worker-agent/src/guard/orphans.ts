@@ -1,0 +1,53 @@
+import type { Logger } from '@synod/base';
+import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
+import type { AttemptProcess } from './guard-protocol.js';
+import { killCgroup } from '../resources/cgroups.js';
+import { messageOf } from '../platform/platform.js';
+import { familyMark, ProcessSnapshot } from '../execution/process-family.js';
+import { isSameProcess, signalGroup } from '../platform/process-table.js';
+
+const POLL_MS = 20;
+
+/** Longer than the kernel needs for any process that isn't stuck in a device. */
+const MAX_POLLS = 250;
+
+/** An attempt whose guard died; `process` null when no trace of its process is on disk. */
+export interface Orphan {
+  readonly key: string;
+  readonly process: AttemptProcess | null;
+}
+
+export interface OrphanModules {
+  readonly directory: DataDirectory;
+  readonly log: Logger;
+}
+
+/**
+ * Kills what a dead guard left behind, daemons too, and resolves when it is gone. A pid may belong to somebody else by now, so the
+ * command is known by its pid only if it is the very process that the guard noted.
+ */
+export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModules): Promise<void> {
+  for (let poll = 0; poll < MAX_POLLS; poll++) {
+    try {
+      if (!killOnce(orphans, modules.directory)) return;
+    } catch (error) {
+      modules.log.warn({ error: messageOf(error) }, 'the processes of this host could not be looked at');
+    }
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+  modules.log.error({ attempts: orphans.map((it) => it.key) }, 'processes of a dead guard could not be ended');
+}
+
+/** False when nobody was left. */
+function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean {
+  for (const { process: command } of orphans) if (command?.cgroup !== undefined) killCgroup(command.cgroup);
+  const snapshot = new ProcessSnapshot();
+  const left = orphans.flatMap(({ key, process: command }) => {
+    const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
+    return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
+  });
+  // Not this agent's own children: an attempt may have started this very agent, and then its new guard bears the mark as well.
+  const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
+  for (const group of groups) signalGroup(group, 'SIGKILL');
+  return groups.size > 0;
+}

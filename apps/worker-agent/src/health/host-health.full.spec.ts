@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process';
+import { renameSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { endLater, eventually } from '../platform/process.spec-support.js';
+import { agentFile, endAll, guardPid, startCoordinator, startUsable, stop } from '../lifecycle/agent.spec-support.js';
+import type { FakeSession } from '../session/fake-coordinator.spec-support.js';
+
+afterAll(endAll);
+
+/** Soft limit of open files; what is open stays so. */
+function limitFiles(pid: number, most: number): void {
+  execFileSync('prlimit', ['--pid', String(pid), `--nofile=${most}:`]);
+}
+
+const said = (session: FakeSession, what: RegExp): Promise<string> =>
+  eventually(`the agent says ${String(what)}`, () => session.story.find((it) => what.test(it)));
+
+describe('an agent whose host can run nothing', () => {
+  test.each(['guard', 'agent'] as const)(
+    'for want of files in the %s says so before it gives the job back, and comes back by itself',
+    async (who) => {
+      const only = await startCoordinator();
+      const { agent, session, data } = await startUsable([only]);
+      const pid = who === 'guard' ? guardPid(data) : (agent.process.pid ?? 0);
+      session.assign('first', 1, 'exit 3');
+      expect((await only.ended('first')).end?.exitCode).toBe(3);
+      limitFiles(pid, 5);
+      // The agent trusts its last look at the host for 50 ms. Waiting longer than that does no harm.
+      await delay(100);
+      session.assign('second', 2, 'exit 4');
+      await said(session, /^second is lost/);
+      expect(session.story[0]).toMatch(/^can't run jobs: .*EMFILE/);
+      expect(session.story.at(-1)).toBe('second is lost: notStarted');
+      limitFiles(pid, 1_000);
+      await said(session, /^ready$/);
+      session.assign('third', 3, 'exit 5');
+      expect((await only.ended('third')).end?.exitCode).toBe(5);
+      await stop(agent);
+    },
+  );
+
+  test('as no guard can be started says so, and is back with the next guard', async () => {
+    const only = await startCoordinator();
+    const { agent, session, data } = await startUsable([only]);
+    const guard = join(dirname(agentFile()), 'guard.cjs');
+    renameSync(guard, `${guard}.away`);
+    process.kill(guardPid(data), 'SIGKILL');
+    await said(session, /^can't run jobs: its guard died/);
+    session.assign('job', 1, 'exit 3');
+    await said(session, /^job is lost: notStarted/);
+    renameSync(`${guard}.away`, guard);
+    await said(session, /^ready$/);
+    endLater(guardPid(data));
+    session.assign('next', 2, 'exit 4');
+    expect((await only.ended('next')).end?.exitCode).toBe(4);
+    await stop(agent);
+  });
+});

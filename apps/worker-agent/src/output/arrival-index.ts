@@ -1,0 +1,55 @@
+import { open, type FileHandle } from 'node:fs/promises';
+import { encodeTime, TIME_RECORD_BYTES, timesGapMs, timesPath } from './log-times.js';
+
+/** Bytes of a stream that arrived together. */
+export interface Arrived {
+  readonly data: Buffer;
+  readonly atMs: number;
+  /** How much of the other stream had arrived before. */
+  readonly otherPosition: number;
+}
+
+/** An index takes an eighth of its segment, and so much at least. */
+const MIN_BYTES = 16 * 1024;
+
+/** Writes down when the bytes of a segment arrived, and behind how much of the other stream: coarser the fuller it is. */
+export class ArrivalIndex {
+  #bytes = 0;
+  #lastTimeMs = 0;
+  #lastOtherPosition = 0;
+
+  private constructor(
+    readonly file: FileHandle,
+    readonly maxBytes: number,
+  ) {}
+
+  /** For the segment that begins at this position. `base` is `…/stdout`. */
+  static async create(base: string, position: number, segmentBytes: number): Promise<ArrivalIndex> {
+    return new ArrivalIndex(await open(timesPath(base, position), 'w', 0o600), Math.max(MIN_BYTES, segmentBytes / 8));
+  }
+
+  /** These parts follow one another from `position` on. */
+  async add(position: number, parts: readonly Arrived[]): Promise<void> {
+    const records: Buffer[] = [];
+    let partPosition = position;
+    for (const { data, atMs, otherPosition } of parts) {
+      if (this.#bytes === 0 || this.#isTold(atMs, otherPosition)) {
+        records.push(encodeTime({ position: partPosition, timeMs: atMs, otherPosition }));
+        this.#bytes += TIME_RECORD_BYTES;
+        this.#lastTimeMs = atMs;
+        this.#lastOtherPosition = otherPosition;
+      }
+      partPosition += data.length;
+    }
+    if (records.length > 0) await this.file.writeFile(Buffer.concat(records));
+  }
+
+  close(): Promise<void> {
+    return this.file.close();
+  }
+
+  #isTold(atMs: number, otherPosition: number): boolean {
+    const isTurn = otherPosition > this.#lastOtherPosition && this.#bytes < this.maxBytes / 2;
+    return isTurn || Math.abs(atMs - this.#lastTimeMs) >= timesGapMs(this.#bytes, this.maxBytes);
+  }
+}

@@ -1,0 +1,120 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { dirname } from 'node:path';
+import { systemTimers } from '@synod/observability';
+import { callOnOwnConnection, LogPusher } from '@synod/rpc';
+import { services } from '@synod/wire';
+import { attemptDirectory, attemptKey, dataDirectory } from '../storage/data-directory.js';
+import { cleanUp, eventually, temporaryFolder } from '../platform/process.spec-support.js';
+import { segmentPath } from './segments.js';
+import { FakeCoordinator } from '../session/fake-coordinator.spec-support.js';
+import { FileLogReading } from './log-reading.js';
+
+const SECURITY = { insecure: false };
+let coordinator: FakeCoordinator;
+let door: Door;
+
+/** Before the coordinator: takes connections at once, and passes on what they say once it is opened. */
+class Door {
+  address = '';
+  readonly standing = new Set<Socket>();
+  private readonly waiting: (() => void)[] = [];
+  private readonly server = createServer((front) => {
+    this.standing.add(front);
+    front.on('error', () => undefined).on('close', () => this.standing.delete(front));
+    this.waiting.push(() => {
+      const back = connect(Number(coordinator.address.split(':')[1]), '127.0.0.1');
+      back.on('error', () => front.destroy());
+      front.on('close', () => back.destroy());
+      front.pipe(back).pipe(front);
+    });
+  });
+
+  async listen(): Promise<this> {
+    await new Promise<void>((resolve) => this.server.listen(0, '127.0.0.1', resolve));
+    this.address = `127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+    return this;
+  }
+
+  open(): void {
+    for (const pass of this.waiting.splice(0)) pass();
+  }
+
+  close(): void {
+    this.server.close();
+    for (const socket of this.standing) socket.destroy();
+  }
+}
+
+beforeEach(async () => {
+  coordinator = await new FakeCoordinator().start();
+  door = await new Door().listen();
+});
+
+afterEach(() => {
+  door.close();
+  coordinator.kill();
+  cleanUp();
+});
+
+/** A pusher of a job that has printed `text` and ended. `looks`: how often it has looked whether more may come. */
+function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; looks: number } {
+  const directory = dataDirectory(temporaryFolder());
+  const path = segmentPath(`${attemptDirectory(directory, attemptKey(jobId, 1)).root}/stdout`, 0);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+  const isActive = (): boolean => {
+    made.looks += 1;
+    return false;
+  };
+  const made = {
+    looks: 0,
+    pusher: new LogPusher({
+      read: (request) => new FileLogReading(request, { timers: systemTimers, directory, isActive }),
+      open: (address, over) =>
+        callOnOwnConnection(services.AgentService, address, SECURITY, (client) => client.pushLogs(over)),
+    }),
+  };
+  return made;
+}
+
+const ALL = { follow: true, stdoutPosition: '0', stderrPosition: '0', attempt: 1, lossless: false, endsOnly: false };
+
+describe('a pushed log', () => {
+  test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
+    const made = pusherOf('short', 'all of it\n');
+    made.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, door.address);
+    // Pusher and reading look once each for what there is, and once each to find that nothing is left.
+    await eventually('all was read and written', () => made.looks === 4 && door.standing.size === 1);
+    expect(coordinator.logs).toEqual([]);
+    door.open();
+    await eventually('the log arrives and ends', () => coordinator.logsOver === 1);
+    expect(coordinator.text('LOG_STREAM_STDOUT')).toBe('all of it\n');
+    await eventually('its connection is closed', () => door.standing.size === 0);
+  });
+
+  test('is given up when the session ends before it was read, and leaves no connection', async () => {
+    coordinator.readsLogs = false;
+    const made = pusherOf('long', 'x'.repeat(3_000_000));
+    made.pusher.push({ tailId: 't1', jobId: 'long', ...ALL }, door.address);
+    await eventually('it connects', () => door.standing.size === 1);
+    door.open();
+    await eventually('its beginning arrives', () => coordinator.logs.length > 0);
+    made.pusher.stop();
+    await eventually('its connection is closed', () => door.standing.size === 0);
+    expect(coordinator.logsOver).toBe(0);
+  });
+
+  test('that nobody reads holds up no other one to the same coordinator', async () => {
+    coordinator.readsLogs = false;
+    const made = pusherOf('long', 'x'.repeat(3_000_000));
+    made.pusher.push({ tailId: 'stands', jobId: 'long', ...ALL }, coordinator.address);
+    await eventually('its beginning arrives', () => coordinator.logs.length > 0);
+    coordinator.readsLogs = true;
+    made.pusher.push({ tailId: 'flows', jobId: 'long', ...ALL }, coordinator.address);
+    await eventually('the other one arrives whole', () => coordinator.logsOver === 1);
+    expect(coordinator.logCalls[0]?.isPaused()).toBe(true);
+    made.pusher.stop();
+  });
+});

@@ -1,0 +1,67 @@
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { heldFrom, OutputHold } from './output-holds.js';
+import { cleanUp, temporaryFolder } from '../platform/process.spec-support.js';
+
+afterEach(cleanUp);
+
+describe('output is held for readers who want all of it', () => {
+  let root: string;
+  /** A second goes by for each reader. */
+  let tick: () => void;
+  const timers = {
+    after: () => () => undefined,
+    every: (_intervalMs: number, callback: () => void) => {
+      const earlier = tick;
+      tick = () => {
+        earlier();
+        callback();
+      };
+      return () => undefined;
+    },
+  };
+
+  beforeEach(() => {
+    root = join(temporaryFolder(), 'attempt');
+    mkdirSync(root);
+    tick = () => undefined;
+  });
+
+  test('from where the slowest of them is', () => {
+    expect(heldFrom(root, Date.now())).toBeUndefined();
+    new OutputHold(root, 'c1/1', timers).readsOn({ stdout: 5_000_000, stderr: 0 });
+    new OutputHold(root, 'c2/1', timers).readsOn({ stdout: 4_000_000, stderr: 90 });
+    expect(heldFrom(root, Date.now())).toEqual({ stdout: 4_000_000, stderr: 0 });
+  });
+
+  test('and no longer than 10 s for one who has gone', () => {
+    const beforeMs = Date.now();
+    new OutputHold(root, 'gone', timers).readsOn({ stdout: 0, stderr: 0 });
+    expect(heldFrom(root, beforeMs + 9_000)).toEqual({ stdout: 0, stderr: 0 });
+    expect(heldFrom(root, Date.now() + 11_000)).toBeUndefined();
+  });
+
+  test('nor than 10 minutes for one who takes nothing, until that one goes on', () => {
+    const hold = new OutputHold(root, 'paused', timers);
+    hold.readsOn({ stdout: 0, stderr: 0 });
+    const isRenewed = (): boolean => {
+      for (const name of readdirSync(root)) rmSync(join(root, name));
+      tick();
+      return heldFrom(root, Date.now()) !== undefined;
+    };
+    for (let second = 1; second < 600; second += 1) tick();
+    expect(isRenewed()).toBe(true);
+    expect(isRenewed()).toBe(false);
+    hold.readsOn({ stdout: 10, stderr: 0 });
+    expect(isRenewed()).toBe(true);
+  });
+
+  test('also when the reader is there before the attempt has its directory', () => {
+    rmSync(root, { recursive: true });
+    new OutputHold(root, 'early', timers).readsOn({ stdout: 0, stderr: 0 });
+    expect(heldFrom(root, Date.now())).toBeUndefined();
+    mkdirSync(root);
+    tick();
+    expect(heldFrom(root, Date.now())).toEqual({ stdout: 0, stderr: 0 });
+  });
+});

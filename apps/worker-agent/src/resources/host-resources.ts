@@ -1,0 +1,52 @@
+import { readdirSync } from 'node:fs';
+import { availableParallelism, totalmem } from 'node:os';
+import { decodeSize, UsageError } from '@synod/config';
+import { resourceProblem } from '@synod/contracts';
+import type { Resources } from '@synod/jobs';
+import type { AgentOptions } from '../options.js';
+import type { HostDevices } from '../assignments/assigned-spec.js';
+
+export interface HostResources extends HostDevices {
+  readonly resources: Resources;
+}
+
+/** What this host offers: what `--resources` says, else what is found. Throws UsageError. */
+export function hostResources(
+  { resources = {}, cgroup }: Pick<AgentOptions, 'resources' | 'cgroup'>,
+  env: NodeJS.ProcessEnv,
+): HostResources {
+  const gpuNames = env['CUDA_VISIBLE_DEVICES']
+    ?.split(',')
+    .map((name) => name.trim())
+    .filter((name) => /^(\d|GPU-|MIG-)/.test(name));
+  const found = {
+    cpu: availableParallelism(),
+    memory: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    gpu: gpuNames?.length ?? nvidiaDevices(),
+  };
+  const said = Object.entries(resources).map(([name, text]) => [name, amountOf(name, text)] as const);
+  if (gpuNames !== undefined && said.some(([name, amount]) => name === 'gpu' && amount > gpuNames.length)) {
+    const message = `--resources: gpu is more than the ${gpuNames.length} that CUDA_VISIBLE_DEVICES names: correct one of them`;
+    throw new UsageError({ code: 'invalidValue', option: '--resources' }, message);
+  }
+  return {
+    resources: { ...found, ...Object.fromEntries(said) },
+    gpuNames: gpuNames ?? [],
+    canLimit: cgroup !== undefined,
+  };
+}
+
+function amountOf(name: string, text: string): number {
+  const amount = name === 'memory' ? decodeSize(text) : /^[\d.]+$/.test(text) ? Number(text) : text;
+  const problem = resourceProblem(name, amount);
+  if (problem === undefined) return amount as number;
+  throw new UsageError({ code: 'invalidValue', option: '--resources' }, `--resources: ${name} ${problem}`);
+}
+
+function nvidiaDevices(): number {
+  try {
+    return readdirSync('/dev').filter((name) => /^nvidia\d+$/.test(name)).length;
+  } catch {
+    return 0;
+  }
+}

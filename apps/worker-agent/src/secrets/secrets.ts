@@ -1,0 +1,46 @@
+import { isUtf8 } from 'node:buffer';
+import { readFile, stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import type { StartOrder } from '../guard/guard-protocol.js';
+import { errnoOf } from '../platform/platform.js';
+import { GuardError, isShortage } from '../guard/errors.js';
+
+/** Half of what Linux lets a variable hold. */
+const MAX_SECRET_BYTES = 64 * 1024;
+
+export interface AttemptSecrets {
+  /** Of the files, by variable or header. */
+  readonly values: Readonly<Record<string, string>>;
+  /** Those, and what the job has marked. */
+  readonly hidden: readonly Buffer[];
+}
+
+/** Reads the files anew for each attempt, so that a secret is replaced by replacing its file. Throws `secretUnusable`. */
+export async function readSecrets({ secretFiles = {}, hidden = [] }: StartOrder): Promise<AttemptSecrets> {
+  const read: [string, string][] = [];
+  for (const [name, path] of Object.entries(secretFiles)) read.push([name, await readSecret(path)]);
+  return {
+    values: Object.fromEntries(read),
+    hidden: [...read.map(([, value]) => Buffer.from(value)), ...hidden.map((value) => Buffer.from(value, 'base64'))],
+  };
+}
+
+async function readSecret(path: string): Promise<string> {
+  const secret = basename(path);
+  const unusable = (why: string) => new GuardError({ code: 'secretUnusable', secret }, `the secret '${secret}' ${why}`);
+  const failed = (error: unknown): never => {
+    if (isShortage(error)) throw error;
+    const code = errnoOf(error);
+    throw unusable(
+      code === 'ENOENT' ? `is not on this host: put it into ${dirname(path)}` : `can't be read by the agent (${code})`,
+    );
+  };
+  const found = await stat(path).catch(failed);
+  if (!found.isFile()) throw unusable('is no file');
+  if (found.size > MAX_SECRET_BYTES) throw unusable(`is larger than ${MAX_SECRET_BYTES} bytes`);
+  const bytes = await readFile(path).catch(failed);
+  if (bytes.includes(0) || !isUtf8(bytes)) throw unusable('is no text: keep it in base64');
+  const value = bytes.toString().replace(/\r?\n$/, '');
+  if (value === '') throw unusable('is empty');
+  return value;
+}

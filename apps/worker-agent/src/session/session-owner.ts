@@ -1,0 +1,108 @@
+import type { Logger } from '@synod/base';
+import { attemptRefFromWire, attemptRefToWire, jobSpecFromWire } from '@synod/contracts';
+import type { AttemptRef } from '@synod/jobs';
+import { toRpcError, type Heartbeats, type LogPusher, type SessionOwner } from '@synod/rpc';
+import type { WireAssignment, WireAttemptRef, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
+import { messageOf } from '../platform/platform.js';
+import { assignedSpec } from '../assignments/assigned-spec.js';
+import type { HostResources } from '../resources/host-resources.js';
+import type { Assignment, WorkerAgent } from '../assignments/worker-agent.js';
+
+/** What this worker says of itself in each Hello. */
+export interface WorkerFacts {
+  readonly workerId: string;
+  readonly incarnation: number;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly capacity: number;
+  readonly version: string;
+  readonly host: string;
+}
+
+export interface SessionOwnerModules {
+  readonly agent: WorkerAgent;
+  readonly heartbeats: Heartbeats;
+  readonly log: Logger;
+  /** Whether its guard makes requests; asked with each Hello. Without it: no. */
+  readonly runsHttp?: () => boolean;
+  /** Likewise, whether it hands results from step to step. */
+  readonly runsParts?: () => boolean;
+  /** Without it: the host offers no resources. */
+  readonly host?: HostResources;
+  /** A session stands, and heartbeats have begun. */
+  readonly onWelcome: () => void;
+  readonly logs: Pick<LogPusher, 'push' | 'stop'>;
+  /** A newer incarnation of this worker has registered. */
+  readonly onOutdated: () => void;
+}
+
+/** An agent as its session knows it: what comes from the wire is given to the {@link WorkerAgent} in the domain's terms. */
+export class AgentSessionOwner implements SessionOwner {
+  #failures = 0;
+
+  constructor(
+    readonly facts: WorkerFacts,
+    readonly modules: SessionOwnerModules,
+  ) {}
+
+  hello(): WireHelloInput {
+    const { labels, ...facts } = this.facts;
+    const abilities = {
+      runsExec: true,
+      runsHttp: this.modules.runsHttp?.() ?? false,
+      handlers: [],
+      runsParts: this.modules.runsParts?.() ?? false,
+      resources: this.modules.host?.resources,
+    };
+    return { ...facts, ...abilities, labels: { ...labels }, held: this.modules.agent.held().map(attemptRefToWire) };
+  }
+
+  welcomed(welcome: WireWelcome, address: string): void {
+    const { clusterId, coordinatorId, outdated } = welcome;
+    const { agent, heartbeats, log, onWelcome } = this.modules;
+    this.#failures = 0;
+    log.info({ address, coordinatorId }, 'session open');
+    agent.welcomed(clusterId, refsOf(outdated));
+    heartbeats.start(welcome, address);
+    onWelcome();
+  }
+
+  received({ assignments, cancellations, evictions, tailLogs }: WireSessionResponse, address: string): void {
+    const { agent, heartbeats, logs } = this.modules;
+    if (assignments) {
+      agent.assigned(assignments.assignments.map((it) => this.#assignment(it)));
+      heartbeats.assigned();
+    }
+    if (evictions) agent.evicted(refsOf(evictions.attempts));
+    if (cancellations) agent.cancelled(refsOf(cancellations.attempts), refsOf(cancellations.withoutGrace));
+    if (tailLogs) logs.push(tailLogs, address);
+  }
+
+  closed(cause: unknown, address: string): void {
+    const { log, logs, onOutdated } = this.modules;
+    logs.stop();
+    if (cause === undefined) return;
+    const { status, reason, message } = toRpcError(cause);
+    if (reason === 'INCARNATION_OUTDATED') return onOutdated();
+    this.#failures += 1;
+    // The first tries, and now and then: an agent may wait for its coordinators for hours.
+    const level = this.#failures <= 3 || this.#failures % 30 === 0 ? 'warn' : 'debug';
+    log[level]({ address, status, error: message }, 'no session');
+  }
+
+  #assignment(wire: WireAssignment): Assignment {
+    const ref = attemptRefFromWire(wire);
+    try {
+      return {
+        ref,
+        spec: wire.spec === null ? undefined : assignedSpec(jobSpecFromWire(wire.spec), wire, this.modules.host),
+      };
+    } catch (error) {
+      this.modules.log.error({ jobId: ref.jobId, error: messageOf(error) }, 'a job was not understood');
+      return { ref, spec: undefined };
+    }
+  }
+}
+
+function refsOf(refs: readonly WireAttemptRef[]): AttemptRef[] {
+  return refs.map((it) => attemptRefFromWire(it));
+}
