@@ -14,7 +14,7 @@ const ENTRY = `
 export { COORDINATOR_OPTIONS as coordinator } from './apps/coordinator/src/options.ts';
 export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts';
 export { REGISTRY_OPTIONS as registry } from './apps/registry/src/options.ts';
-export { GLOBAL_OPTIONS } from './apps/cli/src/session.ts';
+export { GLOBAL_OPTIONS } from './apps/cli/src/session/session.ts';
 export { buildCommands } from './apps/cli/src/bootstrap.ts';
 export { InformationRequested } from './libs/config/src/index.ts';
 export { listOptions } from './libs/config/src/list-options.ts';

@@ -1,13 +1,14 @@
 import { VERSION } from '@synod/base';
 import { addFlags, InformationRequested, UsageCommand } from '@synod/config';
 import type { Command } from 'commander';
+import { addLetters, refuseForeignLetters, withFlagAdvice } from './aliases/flag-aliases.js';
+import { typedCommand } from './aliases/resolve-aliases.js';
 import { addAuditCommand } from './commands/audit.js';
 import { addBulkCommand } from './commands/bulk.js';
 import { addClusterCommand } from './commands/cluster.js';
 import { addCompletionCommand } from './commands/completion.js';
 import { addDevCommand, REAL_MODULES, type DevCommandModules } from './commands/dev.js';
 import { addEventsCommand } from './commands/events.js';
-import { addFigureCommands } from './commands/figures.js';
 import { addImportCommand } from './commands/import.js';
 import { addJobCommand } from './commands/job.js';
 import { addJobsCommand } from './commands/jobs.js';
@@ -19,18 +20,17 @@ import { addQueueCommand } from './commands/queue.js';
 import { addRunCommand } from './commands/run.js';
 import { addScheduleCommand } from './commands/schedule.js';
 import { addSetupCommand } from './commands/setup.js';
+import { addFigureCommands } from './commands/stats.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addTokenCommand } from './commands/token.js';
 import { addWorkerCommand } from './commands/worker.js';
 import { addWorkflowCommand } from './commands/workflow.js';
-import { addLetters, refuseForeignLetters, withFlagAdvice } from './elsewhere/flags.js';
-import { typedCommand } from './elsewhere/typed-command.js';
 import { isUnreachable, unreachableLine } from './connection/advice.js';
-import { apartFromKey, describeFailure } from './failure.js';
-import { foldChoices, trimIds } from './flags.js';
-import { writeOut, type CliIo } from './io.js';
-import { CliSession, GLOBAL_OPTIONS } from './session.js';
+import { apartFromKey, describeFailure } from './errors/failure.js';
+import { foldChoices, trimIds } from './flags/flags.js';
+import { writeOut, type CliIo } from './io/io.js';
+import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
 
 const EXIT_STATUSES = `
 Exit statuses:

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { useCli } from './cli-bench.spec-support.js';
+import { useCli } from './testing/cli-bench.spec-support.js';
 
 const cli = useCli();
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from './bootstrap.js';
-import { FakeIo } from './fake-io.spec-support.js';
+import { FakeIo } from './testing/fake-io.spec-support.js';
 
 const ROOT = join(__dirname, '../../..');
 const PAGES = [

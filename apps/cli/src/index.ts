@@ -1,2 +1,2 @@
 export { runCli } from './bootstrap.js';
-export type { CliIo, Sink } from './io.js';
+export type { CliIo, Sink } from './io/io.js';

@@ -1,5 +1,5 @@
 import { runCli } from './bootstrap.js';
-import { processIo } from './process-io.js';
+import { processIo } from './io/process-io.js';
 
 // grpc-js has Node warn, on stderr, whenever TLS goes to an address that is a number: that is not for the user.
 Object.assign(process, { noDeprecation: true });

@@ -1,15 +1,15 @@
 import { SynodClientError, type AuditFilter, type AuditRecord, type AuditSubject } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { WORDS } from '@synod/wire';
-import { exportedFile } from '../exported-file.js';
-import { CliError, EXIT } from '../failure.js';
-import { checked, withExamples } from '../flags.js';
-import { counted } from '../output/counted.js';
-import { printable } from '../output/printable.js';
+import { CliError, EXIT } from '../errors/failure.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { pastTimeFlag } from '../flags/time-flags.js';
+import { exportedFile } from '../job-file/exported-file.js';
 import type { Column } from '../output/table.js';
 import { localTime, shortLocalTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { pastTimeFlag } from '../timing.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
+import { printable } from '../text/printable.js';
 
 const SUBJECTS = Object.keys(WORDS.AuditSubject) as [AuditSubject, ...AuditSubject[]];
 const number = option.integer({ summary: '', min: 1, max: 2 ** 48, unit: 'records' });

@@ -1,11 +1,11 @@
 import type { BulkResult, JobSelection } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { PRIORITY_MAX } from '@synod/wire';
-import { checked, withExamples } from '../flags.js';
-import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
-import { counted } from '../output/counted.js';
-import type { CliSession } from '../session.js';
-import { readText } from '../text-file.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { readText } from '../io/text-file.js';
+import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
 
 const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 const MOST_NAMED = 10;

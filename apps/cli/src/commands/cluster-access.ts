@@ -1,9 +1,9 @@
 import type { AccessMode, AccessReport, RefusedCaller } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { withExamples } from '../flags.js';
+import { withExamples } from '../flags/flags.js';
 import { renderTable, type Column } from '../output/table.js';
 import { shortLocalTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 
 const COLUMNS: readonly Column<RefusedCaller>[] = [
   { title: 'last', value: ({ lastAtMs }) => shortLocalTime(lastAtMs) },

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../bootstrap.js';
-import { useCli } from '../cli-bench.spec-support.js';
 import { FakeApps } from '../dev/fake-apps.spec-support.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 import { REAL_MODULES } from './dev.js';
 
 const cli = useCli();

@@ -2,14 +2,14 @@ import { resolve } from 'node:path';
 import type { ClusterRelease } from '@synod/client';
 import { backupPassphrase, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
-import { runCoordinator } from '../coordinator-process.js';
-import { withExamples } from '../flags.js';
-import { writeOut } from '../io.js';
-import { counted } from '../output/counted.js';
+import { runCoordinator } from '../cluster-admin/coordinator-process.js';
+import { withExamples } from '../flags/flags.js';
+import { writeWhole } from '../io/atomic-write.js';
+import { writeOut } from '../io/io.js';
+import { size } from '../output/member-text.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { writeWhole } from '../whole-file.js';
-import { size } from './member-advice.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
 
 /** For the day on which a majority of the coordinators is gone. `appsDir` is where the program of the coordinator is. */
 export function addBackupCommands(cluster: UsageCommand, session: CliSession, appsDir: string): void {

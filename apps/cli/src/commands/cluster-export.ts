@@ -2,13 +2,13 @@ import { resolve } from 'node:path';
 import type { ClusterStatus, Schedule } from '@synod/client';
 import { VERSION } from '@synod/base';
 import { UsageError, type UsageCommand } from '@synod/config';
-import { exportedFile } from '../exported-file.js';
-import { isKnown } from '../exported-tasks.js';
-import { withExamples } from '../flags.js';
-import { writeOut } from '../io.js';
+import { withExamples } from '../flags/flags.js';
+import { writeWhole } from '../io/atomic-write.js';
+import { writeOut } from '../io/io.js';
+import { exportedFile } from '../job-file/exported-file.js';
+import { isKnown } from '../job-file/exported-tasks.js';
 import { hiddenParts } from '../output/secret-text.js';
-import type { CliSession } from '../session.js';
-import { writeWhole } from '../whole-file.js';
+import type { CliSession } from '../session/session.js';
 
 const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
 

@@ -2,8 +2,8 @@ import { MAX_JOIN_TOKEN_USES, PROCESS_ROLES } from '@synod/base';
 import type { CertificateGrant, Invitation, MemberRemoval } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
-import { checked, withExamples } from '../flags.js';
-import type { CliSession } from '../session.js';
+import { checked, withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: 7 * 24 * 3_600_000 });
 const roles = option.choice({ summary: '', choices: PROCESS_ROLES });

@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClientError, type ClusterMember } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { CliError } from '../failure.js';
-import { checked, withExamples } from '../flags.js';
-import { shellWord } from '../output/job-text.js';
-import { restartInTurn, restartOrder, weakness } from '../rolling-restart.js';
-import type { CliSession } from '../session.js';
+import { restartInTurn, restartOrder, weakness } from '../cluster-admin/rolling-restart.js';
+import { CliError } from '../errors/failure.js';
+import { checked, withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
+import { shellWord } from '../text/shell-word.js';
 
 const patience = option.durationMs({ summary: '', minMs: 1_000, maxMs: 86_400_000 });
 const DEFAULT_TIMEOUT_MS = 300_000;

@@ -1,19 +1,19 @@
 import type { BackupStatus, ClusterMember, ClusterStatus, LeadershipTransfer } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { EXIT } from '../failure.js';
-import { withExamples } from '../flags.js';
+import { EXIT } from '../errors/failure.js';
+import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
-import { localTime } from '../output/times.js';
+import { adviceFor, clockText, diskText, levelText, size } from '../output/member-text.js';
 import { storesText } from '../output/store-text.js';
 import { renderTable } from '../output/table.js';
-import type { CliSession } from '../session.js';
-import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import { localTime } from '../output/times.js';
+import type { CliSession } from '../session/session.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { addAccessCommand } from './cluster-access.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addMemberCommands } from './cluster-members.js';
 import { addRestartCommand } from './cluster-restart.js';
-import { adviceFor, clockText, diskText, levelText, size } from './member-advice.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
   const cluster = root.command('cluster').summary('look at the coordinators, change them, back the cluster up');

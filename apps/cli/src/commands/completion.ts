@@ -1,8 +1,8 @@
 import { option, type UsageCommand } from '@synod/config';
 import { commandTree } from '../completion/command-tree.js';
 import { completionScript, SHELLS } from '../completion/scripts.js';
-import { checked, withExamples } from '../flags.js';
-import type { CliSession } from '../session.js';
+import { checked, withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 
 const shells = option.choice({ summary: '', choices: SHELLS });
 

@@ -1,11 +1,11 @@
 import { join, resolve } from 'node:path';
 import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
 import { CAPACITY_MAX } from '@synod/wire';
-import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { DevCluster } from '../dev/dev-cluster.js';
-import { checked, withExamples } from '../flags.js';
-import { shellWord } from '../output/job-text.js';
-import type { CliSession } from '../session.js';
+import { awaitServing, type ClusterProbe } from '../dev/probe.js';
+import { checked, withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
+import { shellWord } from '../text/shell-word.js';
 
 const coordinators = option.integer({ summary: '', min: 1, max: 9, unit: 'coordinators' });
 const agents = option.integer({ summary: '', min: 0, max: 100, unit: 'agents' });

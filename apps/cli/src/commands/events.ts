@@ -1,10 +1,10 @@
 import type { JobEvent } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { checked, withExamples, words } from '../flags.js';
+import { checked, withExamples, words } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
-import { printable } from '../output/printable.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
+import { printable } from '../text/printable.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 1_000_000_000, unit: 'events' });
 const every = option.durationMs({ summary: '', minMs: 100, maxMs: 60_000 });

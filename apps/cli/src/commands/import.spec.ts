@@ -3,8 +3,8 @@ import { hostname, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { runCli } from '../bootstrap.js';
-import { FakeIo } from '../fake-io.spec-support.js';
-import { FakeSchedules } from '../fake-schedules.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
+import { FakeSchedules } from '../testing/fake-schedules.spec-support.js';
 
 let cluster: FakeSchedules;
 let io: FakeIo;

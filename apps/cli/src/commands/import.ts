@@ -10,13 +10,13 @@ import { hostNames, signOfUsers } from '../crontab/host-names.js';
 import type { CrontabSource } from '../crontab/known-schedules.js';
 import { parseCrontab, type Crontab } from '../crontab/parse-crontab.js';
 import { setMails } from '../crontab/set-mails.js';
-import { checked, withExamples } from '../flags.js';
-import { counted } from '../output/counted.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { ownTimeZone } from '../flags/time-text.js';
+import { readText, sourceText } from '../io/text-file.js';
 import { timingText } from '../output/schedule-text.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { readText, sourceText } from '../text-file.js';
-import { ownTimeZone } from '../time-text.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
 
 interface ImportFlags {
   /** False: --no-system. */

@@ -1,7 +1,7 @@
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { checked, withExamples } from '../flags.js';
+import { checked, withExamples } from '../flags/flags.js';
 import { explanationText } from '../output/explanation-text.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
 

@@ -1,8 +1,8 @@
 import type { FenceCheck } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { EXIT } from '../failure.js';
-import { withExamples } from '../flags.js';
-import type { CliSession } from '../session.js';
+import { EXIT } from '../errors/failure.js';
+import { withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 
 export function addCheckFence(job: UsageCommand, session: CliSession): void {
   const command = job

@@ -1,8 +1,8 @@
 import type { JobLines, LinesQuery } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { LINES_MAX } from '@synod/wire';
-import { checked, withExamples } from '../flags.js';
-import type { CliSession } from '../session.js';
+import { checked, withExamples } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 
 const attempt = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'attempt, from 1' });
 const count = option.integer({ summary: '', min: 1, max: LINES_MAX, unit: 'lines' });

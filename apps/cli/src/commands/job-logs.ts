@@ -1,10 +1,10 @@
 import type { LogChunk, LogStreamName } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { checked, withExamples } from '../flags.js';
-import { writeOut } from '../io.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { writeOut } from '../io/io.js';
 import { lastLines } from '../output/last-lines.js';
 import { LogStamper } from '../output/log-stamps.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 
 const attempt = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'attempt, from 1' });
 const lines = option.integer({ summary: '', min: 0, max: 1_000_000, unit: 'lines' });

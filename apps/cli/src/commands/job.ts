@@ -1,18 +1,18 @@
 import { SynodClientError, type Job } from '@synod/client';
 import { formatDuration, option, type UsageCommand } from '@synod/config';
 import { TIMEOUT_MAX_MS } from '@synod/wire';
-import { CliError, describeFailure, EXIT } from '../failure.js';
-import { checked, withExamples } from '../flags.js';
-import { tellEnd } from '../outcome.js';
+import { CliError, describeFailure, EXIT } from '../errors/failure.js';
+import { checked, withExamples } from '../flags/flags.js';
 import { jobText } from '../output/job-text.js';
+import type { CliSession } from '../session/session.js';
+import { tellEnd } from '../waiting/outcome.js';
+import { jobEnd } from '../waiting/waiting.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
-import type { CliSession } from '../session.js';
 import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
-import { jobEnd } from '../waiting.js';
-import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
 
 const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 

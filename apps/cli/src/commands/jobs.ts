@@ -1,13 +1,13 @@
 import type { Job } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { checked, withExamples } from '../flags.js';
-import { addFilterFlags, filterOf, type FilterFlags } from '../job-filter-flags.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
+import { jobName, stateOf } from '../output/child-jobs-text.js';
 import { paintState } from '../output/colours.js';
 import { originText, taskWithProgress } from '../output/job-text.js';
-import { jobName, stateOf } from '../output/parts-text.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import type { CliSession } from '../session/session.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 100_000, unit: 'jobs' });
 

@@ -1,12 +1,12 @@
 import { resolve } from 'node:path';
 import type { Caller } from '@synod/client';
 import { decodeText, option, readConfigFile, type UsageCommand } from '@synod/config';
-import { CONTEXT_NAME } from '../contexts.js';
-import { CliError } from '../failure.js';
-import { checked, withExamples } from '../flags.js';
-import { readAll } from '../io.js';
+import { CliError } from '../errors/failure.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { readAll } from '../io/io.js';
 import { localTime } from '../output/times.js';
-import { KEYS_OF_FILE, type CliSession } from '../session.js';
+import { CONTEXT_NAME } from '../session/contexts.js';
+import { KEYS_OF_FILE, type CliSession } from '../session/session.js';
 
 const contextName = checked('the name', option.string({ summary: '', ...CONTEXT_NAME }));
 const MAX_TOKEN_BYTES = 4_096;

@@ -1,10 +1,10 @@
 import type { Notification, TestedReceiver } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { withExamples } from '../flags.js';
-import { counted } from '../output/counted.js';
+import { withExamples } from '../flags/flags.js';
 import type { Column } from '../output/table.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
 
 const NONE =
   'no notifications; make one with synod submit FILE.yaml, which says: notifications: {ops: {to: [mailto:ops@example.org]}}';

@@ -2,10 +2,10 @@ import type { KeyMove, KeyPlacement, PlacementPolicy, PlacementSimulation, Worke
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { CAPACITY_MAX, WORDS } from '@synod/wire';
-import { checked, keyValue, withExamples, words } from '../flags.js';
-import { placementOptions, type PlacementOptionFlags } from '../job-options.js';
+import { checked, keyValue, withExamples, words } from '../flags/flags.js';
+import { placementOptions, type PlacementOptionFlags } from '../job-options/job-options.js';
 import { renderTable } from '../output/table.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 
 const howMany = option.integer({ summary: '', min: 1, max: 1_000, unit: 'workers' });
 const capacity = option.integer({ summary: '', min: 1, max: CAPACITY_MAX, unit: 'attempts' });

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../bootstrap.js';
-import { FakeCluster } from '../fake-cluster.spec-support.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { FakeCluster } from '../testing/fake-cluster.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 
 let cluster: FakeCluster;
 let io: FakeIo;

@@ -2,13 +2,13 @@ import type { Job, PlacementPolicy, Queue, QueueSettings, RateLimit } from '@syn
 import { formatDuration, option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { MAX_RUNNING_MAX, MAX_RUNNING_PER_KEY_MAX, WORDS } from '@synod/wire';
-import { checked, withExamples } from '../flags.js';
-import { lostAfter } from '../job-options.js';
-import { counted } from '../output/counted.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { rateFlag } from '../flags/time-flags.js';
+import { lostAfter } from '../job-options/job-options.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { rateFlag } from '../timing.js';
-import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 
 const maxRunning = option.integer({ summary: '', min: 0, max: MAX_RUNNING_MAX, unit: 'attempts; 0: no limit' });
 const maxRunningPerKey = option.integer({

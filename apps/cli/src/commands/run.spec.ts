@@ -1,5 +1,5 @@
-import { useCli } from '../cli-bench.spec-support.js';
-import { output, type Fate } from '../fake-cluster.spec-support.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
+import { output, type Fate } from '../testing/fake-cluster.spec-support.js';
 
 const cli = useCli();
 

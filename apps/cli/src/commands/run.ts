@@ -1,19 +1,19 @@
 import { readHttpResult, SynodClientError, type Job, type JobSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { OUTPUT_LOST } from '@synod/wire';
-import { refuseDataFile } from '../data-file.js';
-import { execSpec } from '../exec-options.js';
-import { EXIT } from '../failure.js';
-import { withExamples } from '../flags.js';
-import { addHttpFlags, httpSpec, type HttpFlags } from '../http-options.js';
-import { writeOut } from '../io.js';
-import { addJobFlags, type JobFlags, keyOptions } from '../job-options.js';
-import { tellOutcome } from '../outcome.js';
-import { addSecretFlags } from '../secret-options.js';
-import type { CliSession } from '../session.js';
-import { SilenceLimit } from '../silence.js';
-import { readStdin } from '../stdin.js';
-import { jobStanding, tellWhile } from '../waiting.js';
+import { EXIT } from '../errors/failure.js';
+import { withExamples } from '../flags/flags.js';
+import { writeOut } from '../io/io.js';
+import { readStdin } from '../io/stdin.js';
+import { refuseDataFile } from '../job-file/data-file.js';
+import { execSpec } from '../job-options/exec-options.js';
+import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
+import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
+import { addSecretFlags } from '../job-options/secret-options.js';
+import type { CliSession } from '../session/session.js';
+import { SilenceLimit } from '../waiting/idle-timeout.js';
+import { tellOutcome } from '../waiting/outcome.js';
+import { jobStanding, tellWhile } from '../waiting/waiting.js';
 import { goneText } from './job-logs.js';
 
 /** After the job's end, how long nothing may come of output that is still on its way: longer than it takes to notice a dead host. */

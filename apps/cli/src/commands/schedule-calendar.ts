@@ -1,10 +1,10 @@
 import type { CalendarRow } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { withExamples } from '../flags.js';
+import { withExamples } from '../flags/flags.js';
+import { comingTimeFlag, pastTimeFlag } from '../flags/time-flags.js';
 import type { Column } from '../output/table.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { comingTimeFlag, pastTimeFlag } from '../timing.js';
+import type { CliSession } from '../session/session.js';
 
 interface Time {
   readonly timeMs: number;

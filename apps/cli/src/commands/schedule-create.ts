@@ -1,13 +1,13 @@
 import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { execSpec } from '../exec-options.js';
-import { withExamples } from '../flags.js';
-import { httpSpec } from '../http-options.js';
-import { jobOptions } from '../job-options.js';
-import type { DefinitionFlags } from '../schedule-edits.js';
-import { doubtfulBounds, noTiming, rulesOf, timingOf } from '../schedule-options.js';
-import { addSecretFlags, handlerSecrets } from '../secret-options.js';
-import type { CliSession } from '../session.js';
+import { withExamples } from '../flags/flags.js';
+import { execSpec } from '../job-options/exec-options.js';
+import { httpSpec } from '../job-options/http-options.js';
+import { jobOptions } from '../job-options/job-options.js';
+import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
+import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
+import { doubtfulBounds, noTiming, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
 
 export function addCreate(schedule: UsageCommand, session: CliSession): void {

@@ -1,13 +1,13 @@
 import type { ScheduleSpec } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { checked } from '../flags.js';
-import { addHttpFlags } from '../http-options.js';
-import { addJobFlags } from '../job-options.js';
-import type { DefinitionFlags } from '../schedule-edits.js';
-import { addRulesFlags, addTimingFlags } from '../schedule-options.js';
-import { takenAway } from '../schedule-parts.js';
-import type { CliSession } from '../session.js';
+import { checked } from '../flags/flags.js';
+import { addHttpFlags } from '../job-options/http-options.js';
+import { addJobFlags } from '../job-options/job-options.js';
+import { takenAway } from '../schedule-options/removed-settings.js';
+import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
+import { addRulesFlags, addTimingFlags } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
 
 export interface RevisionFlags {
   readonly ifRevision?: number;

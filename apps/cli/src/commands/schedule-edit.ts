@@ -1,12 +1,12 @@
 import { SynodClientError } from '@synod/client';
 import { nearestName, suggestionText, UsageError, type UsageCommand } from '@synod/config';
-import { isKnown } from '../exported-tasks.js';
-import { withExamples, words as listed } from '../flags.js';
-import { edited, editsOf, type DefinitionFlags } from '../schedule-edits.js';
-import { doubtfulBounds } from '../schedule-options.js';
-import { withoutFlags } from '../schedule-parts.js';
-import { addSecretFlags } from '../secret-options.js';
-import type { CliSession } from '../session.js';
+import { withExamples, words as listed } from '../flags/flags.js';
+import { isKnown } from '../job-file/exported-tasks.js';
+import { addSecretFlags } from '../job-options/secret-options.js';
+import { withoutFlags } from '../schedule-options/removed-settings.js';
+import { edited, editsOf, type DefinitionFlags } from '../schedule-options/schedule-edits.js';
+import { doubtfulBounds } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
 
 export function addEdit(schedule: UsageCommand, session: CliSession): void {

@@ -1,8 +1,8 @@
 import type { Job } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { checked, withExamples } from '../flags.js';
+import { checked, withExamples } from '../flags/flags.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 import { printLogs, type LogsFlags } from './job-logs.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 1_000, unit: 'runs' });

@@ -1,10 +1,10 @@
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { checked, withExamples } from '../flags.js';
+import { checked, withExamples } from '../flags/flags.js';
+import { timeFlag } from '../flags/time-flags.js';
 import { timeInZone } from '../output/schedule-text.js';
-import { addTimingFlags, noTiming, timingOf, type TimingFlags } from '../schedule-options.js';
-import type { CliSession } from '../session.js';
-import { timeFlag } from '../timing.js';
+import { addTimingFlags, noTiming, timingOf, type TimingFlags } from '../schedule-options/schedule-options.js';
+import type { CliSession } from '../session/session.js';
 
 const previewCount = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
 

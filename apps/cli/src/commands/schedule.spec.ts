@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../bootstrap.js';
-import { FakeIo } from '../fake-io.spec-support.js';
-import { FakeSchedules } from '../fake-schedules.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
+import { FakeSchedules } from '../testing/fake-schedules.spec-support.js';
 
 let cluster: FakeSchedules;
 let io: FakeIo;

@@ -1,10 +1,10 @@
 import { CONSUL_OPTIONS, type UsageCommand } from '@synod/config';
 import type { Command } from 'commander';
-import { checked, withExamples, words } from '../flags.js';
-import { givenWord, WORD_HELP } from '../joining/given-word.js';
-import type { CliSession } from '../session.js';
+import { checked, withExamples, words } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
-import { NAME_HELP } from '../tls-subject.js';
+import { givenWord, WORD_HELP } from '../tls/read-join-token.js';
+import { NAME_HELP } from '../tls/tls-subject.js';
 
 const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/synod-coordinator | synod login --config ${ADMIN_CONFIG}`;
 

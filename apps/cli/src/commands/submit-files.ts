@@ -1,15 +1,15 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
-import { CliError, describeFailure, EXIT } from '../failure.js';
-import { placeInStep } from '../job-file-steps.js';
-import { parseJobFile, type JobFile } from '../job-file.js';
-import { keyOptions } from '../job-options.js';
-import { tellEnd, tellOutcome } from '../outcome.js';
+import { CliError, describeFailure, EXIT } from '../errors/failure.js';
+import { nameOfFile, readText, sourceText } from '../io/text-file.js';
+import { parseJobFile, type JobFile } from '../job-file/job-file.js';
+import { placeInStep } from '../job-file/steps.js';
+import { keyOptions } from '../job-options/job-options.js';
 import { toJson } from '../output/json.js';
-import type { CliSession } from '../session.js';
-import { nameOfFile, readText, sourceText } from '../text-file.js';
-import { jobStanding, tellWhile } from '../waiting.js';
-import { plainName, violationsText } from '../wire-names.js';
+import type { CliSession } from '../session/session.js';
+import { plainName, violationsText } from '../text/field-names.js';
+import { tellEnd, tellOutcome } from '../waiting/outcome.js';
+import { jobStanding, tellWhile } from '../waiting/waiting.js';
 
 export interface FilesFlags {
   readonly idempotencyKey?: string;

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../bootstrap.js';
-import { FakeCluster, type Fate } from '../fake-cluster.spec-support.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { FakeCluster, type Fate } from '../testing/fake-cluster.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 
 let cluster: FakeCluster;
 let io: FakeIo;

@@ -1,16 +1,16 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
-import { refuseDataFile } from '../data-file.js';
-import { execSpec, refuseExecFlags } from '../exec-options.js';
-import { withExamples } from '../flags.js';
-import { addHttpFlags, httpSpec, type HttpFlags } from '../http-options.js';
-import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options.js';
-import { tellEnd } from '../outcome.js';
-import { FILE_NAME } from '../job-file.js';
-import { addSecretFlags, handlerSecrets } from '../secret-options.js';
-import type { CliSession } from '../session.js';
-import { readStdin } from '../stdin.js';
-import { jobEnd } from '../waiting.js';
+import { withExamples } from '../flags/flags.js';
+import { readStdin } from '../io/stdin.js';
+import { refuseDataFile } from '../job-file/data-file.js';
+import { FILE_NAME } from '../job-file/job-file.js';
+import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
+import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
+import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
+import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
+import type { CliSession } from '../session/session.js';
+import { tellEnd } from '../waiting/outcome.js';
+import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
 
 export interface SubmitFlags extends JobFlags, HttpFlags {

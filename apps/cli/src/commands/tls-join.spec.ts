@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { formatJoinToken, type CertificateOrder, type ProcessRole } from '@synod/base';
 import { runCli } from '../bootstrap.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 
 const validForMs = 86_400_000;
 

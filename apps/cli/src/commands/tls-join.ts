@@ -1,10 +1,17 @@
 import type { UsageCommand } from '@synod/config';
-import { withExamples, words } from '../flags.js';
-import { givenWord, WORD_HELP } from '../joining/given-word.js';
-import { orderCertificate } from '../joining/order-certificate.js';
-import type { CliSession } from '../session.js';
-import { certificateFiles, flagsOf, makeDirectory, refuseOther, subjectsIn, writeCertificate } from '../tls-files.js';
-import { NAME_HELP, subjectHere } from '../tls-subject.js';
+import { withExamples, words } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
+import { orderCertificate } from '../tls/order-certificate.js';
+import { givenWord, WORD_HELP } from '../tls/read-join-token.js';
+import {
+  certificateFiles,
+  flagsOf,
+  makeDirectory,
+  refuseOther,
+  subjectsIn,
+  writeCertificate,
+} from '../tls/tls-files.js';
+import { NAME_HELP, subjectHere } from '../tls/tls-subject.js';
 
 interface JoinFlags {
   readonly out: string;

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../bootstrap.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 
 describe('synod tls', () => {
   const folder = mkdtempSync(join(tmpdir(), 'cli-tls-'));

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, PROCESS_ROLES, type ProcessRole } from '@synod/base';
 import type { Certificate, CertificateRequest } from '@synod/certificates';
 import { option, type UsageCommand } from '@synod/config';
-import { CliError } from '../failure.js';
-import { checked, withExamples, words } from '../flags.js';
-import type { CliSession } from '../session.js';
+import { CliError } from '../errors/failure.js';
+import { checked, withExamples, words } from '../flags/flags.js';
+import type { CliSession } from '../session/session.js';
 import {
   certificateFiles,
   flagsOf,
@@ -13,8 +13,8 @@ import {
   refuseToReplace,
   writeCertificate,
   writeFiles,
-} from '../tls-files.js';
-import { checkedSubject } from '../tls-subject.js';
+} from '../tls/tls-files.js';
+import { checkedSubject } from '../tls/tls-subject.js';
 import { addTlsJoinCommand } from './tls-join.js';
 
 const lifetime = option.durationMs({ summary: '', minMs: 60_000, maxMs: AUTHORITY_LIFETIME_MS });

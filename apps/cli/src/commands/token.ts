@@ -1,10 +1,10 @@
 import type { AccessToken, NewToken, TokenRole } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { TOKEN_TTL_MAX_MS, WORDS } from '@synod/wire';
-import { checked, withExamples, words } from '../flags.js';
+import { checked, withExamples, words } from '../flags/flags.js';
 import type { Column } from '../output/table.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
+import type { CliSession } from '../session/session.js';
 
 const role = option.choice({ summary: '', choices: Object.keys(WORDS.TokenRole) as [TokenRole, ...TokenRole[]] });
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: TOKEN_TTL_MAX_MS });

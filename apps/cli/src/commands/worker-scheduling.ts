@@ -1,12 +1,12 @@
 import type { WorkerSchedulingChange } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { TIMEOUT_MAX_MS } from '@synod/wire';
-import { CliError, EXIT } from '../failure.js';
-import { checked, withExamples } from '../flags.js';
-import { counted } from '../output/counted.js';
+import { CliError, EXIT } from '../errors/failure.js';
+import { checked, withExamples } from '../flags/flags.js';
 import { localTime } from '../output/times.js';
-import type { CliSession } from '../session.js';
-import { jobStanding, tellWhile } from '../waiting.js';
+import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
+import { jobStanding, tellWhile } from '../waiting/waiting.js';
 
 const deadline = option.durationMs({ summary: '', minMs: 0, maxMs: 30 * 86_400_000 });
 const wait = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });

@@ -1,4 +1,4 @@
-import { useCli } from '../cli-bench.spec-support.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
 
 const cli = useCli();
 

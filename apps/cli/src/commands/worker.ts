@@ -1,11 +1,11 @@
 import type { Worker } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { LOSS_IS_NEWS_MS } from '@synod/wire';
-import { withExamples } from '../flags.js';
+import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
 import { heard, runs, workerText } from '../output/worker-text.js';
-import type { CliSession } from '../session.js';
-import { addWatchFlag, watching, type WatchFlags } from '../watch.js';
+import type { CliSession } from '../session/session.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { addSchedulingCommands } from './worker-scheduling.js';
 
 export function addWorkerCommand(root: UsageCommand, session: CliSession): void {

@@ -1,12 +1,12 @@
 import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
-import { withExamples } from '../flags.js';
+import { withExamples } from '../flags/flags.js';
+import { progressText } from '../output/child-jobs-text.js';
 import { graphSvg } from '../output/graph-svg.js';
 import { graphText } from '../output/graph-text.js';
-import { progressText } from '../output/parts-text.js';
-import type { CliSession } from '../session.js';
-import { addWatchFlag, watching } from '../watch.js';
-import type { WatchFlags } from '../watch.js';
+import type { CliSession } from '../session/session.js';
+import { addWatchFlag, watching } from '../waiting/watch.js';
+import type { WatchFlags } from '../waiting/watch.js';
 
 export function addWorkflowCommand(root: UsageCommand, session: CliSession): void {
   const workflow = root.command('workflow').summary('draw a workflow, run its failed steps again');

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { OUTPUT_FORMATS } from '../session.js';
+import { OUTPUT_FORMATS } from '../session/session.js';
 
 /** What can be typed at one place of the command line. */
 export interface CompletionNode {

@@ -1,8 +1,9 @@
-import type { JobSpec, OverlapPolicy, Schedule, ScheduleSpec } from '@synod/client';
+import type { JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { CronError, nominalTimes } from '@synod/cron';
 import { freeId, nameOf } from './crontab-ids.js';
+import type { ImportOptions } from './import-options.js';
 import { isMail, withChanges } from './kept-changes.js';
-import { commandOf, isImported, isOfFile, schedulesOfLines, type CrontabSource } from './known-schedules.js';
+import { commandOf, isImported, isOfFile, schedulesOfLines } from './known-schedules.js';
 import { mailToOf, type MailTo } from './mail-to.js';
 import type { Crontab, CrontabEntry, CrontabProblem } from './parse-crontab.js';
 
@@ -23,21 +24,6 @@ export interface ImportedSchedule {
   readonly kept: readonly string[];
   /** It runs this command, and somebody made it anew since: it is left as it is. */
   readonly isForeign: boolean;
-}
-
-export interface ImportOptions extends CrontabSource {
-  /** Where no CRON_TZ says otherwise: the zone in which cron read the file. */
-  readonly timeZone: string;
-  readonly queue: string | undefined;
-  /** Of whom the jobs are where the crontab has no user column; undefined: of whoever the agent runs as. */
-  readonly user: string | undefined;
-  readonly nowMs: number;
-  /** All schedules that there are. */
-  readonly known: readonly Schedule[];
-  /** Undefined: as cron does, or as it was changed since. */
-  readonly overlap: OverlapPolicy | undefined;
-  readonly timeoutMs: number | undefined;
-  readonly retries: number | undefined;
 }
 
 export interface CrontabImport {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { crontabSchedules } from './crontab-schedules.js';
-import type { ImportOptions } from './crontab-schedules.js';
+import type { ImportOptions } from './import-options.js';
 import { parseCrontab } from './parse-crontab.js';
 
 const OPTIONS: ImportOptions = {

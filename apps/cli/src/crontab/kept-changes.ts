@@ -1,7 +1,7 @@
 import type { JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { DEFAULT_QUEUE, KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, LOST_ATTEMPTS_DEFAULT } from '@synod/wire';
-import { plainName } from '../wire-names.js';
-import type { ImportOptions } from './crontab-schedules.js';
+import { plainName } from '../text/field-names.js';
+import type { ImportOptions } from './import-options.js';
 import { MAIL_LABEL } from './mail-to.js';
 
 /** What a crontab says nothing of: a schedule keeps it as it is. */

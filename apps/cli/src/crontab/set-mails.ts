@@ -1,5 +1,5 @@
 import { SynodClientError, type SynodClient } from '@synod/client';
-import { describeFailure } from '../failure.js';
+import { describeFailure } from '../errors/failure.js';
 import type { ImportedSchedule } from './crontab-schedules.js';
 import type { MailTo } from './mail-to.js';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { CliError, EXIT } from '../failure.js';
+import { CliError, EXIT } from '../errors/failure.js';
 import type { DevFiles } from './files.js';
 import { portsOf, type DevOptions, type PlannedProcess } from './plan.js';
 

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { CliError } from '../failure.js';
+import { CliError } from '../errors/failure.js';
 
 /** Variables of a job that `dev` may itself run in, and settings meant for the command line: not for its processes. */
 const NOT_INHERITED = [

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { CliError } from '../failure.js';
-import { Child } from './child.js';
+import { CliError } from '../errors/failure.js';
 import { awaitLeftovers, checkConsul, checkPorts, mainOf } from './checks.js';
+import { Child } from './child.js';
 import { DevFiles } from './files.js';
 import { planCluster, type DevOptions, type DevRole, type PlannedProcess } from './plan.js';
 import type { ClusterProbe } from './probe.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { runCli } from '../bootstrap.js';
-import { FakeIo } from '../fake-io.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
 import { FakeApps } from './fake-apps.spec-support.js';
 import type { ListedProcess } from './files.js';
 import { planCluster, portsOf, type DevOptions } from './plan.js';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { closeDirectory } from '@synod/config';
-import { CliError } from '../failure.js';
+import { CliError } from '../errors/failure.js';
 import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
 
 /** What `DIR/cluster.json` says of a process. */

@@ -1,4 +1,4 @@
-import type { CliIo, Sink } from '../io.js';
+import type { CliIo, Sink } from '../io/io.js';
 
 export type Colour = 'red' | 'green' | 'yellow' | 'blue' | 'dim' | 'bold';
 

@@ -1,9 +1,10 @@
 import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec } from '@synod/client';
+import { printable } from '../text/printable.js';
+import { shellWord } from '../text/shell-word.js';
+import { partLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
-import { lastWords } from './last-words.js';
-import { partLines, stateOf } from './parts-text.js';
-import { printable } from './printable.js';
+import { lastWords } from './failure-tail.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
@@ -28,11 +29,6 @@ function importedCommand({ labels, exec }: JobSpec): string | undefined {
 /** Where a job comes from, in a word or two: what a reader looks for first; empty when nobody said it. */
 export function originText({ scheduleId, file, submitter, principal }: Job): string {
   return scheduleId || basename(file) || principal || submitter;
-}
-
-/** As it would be typed. */
-export function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** A job with its attempts, for people. */

@@ -1,6 +1,6 @@
 import type { LogChunk } from '@synod/client';
-import { useCli } from '../cli-bench.spec-support.js';
-import { output } from '../fake-cluster.spec-support.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
+import { output } from '../testing/fake-cluster.spec-support.js';
 import { LastLines } from './last-lines.js';
 
 /** A text in pieces of so many bytes. */

@@ -1,5 +1,5 @@
-import type { CliIo, Sink } from '../io.js';
-import { printable } from './printable.js';
+import type { CliIo, Sink } from '../io/io.js';
+import { printable } from '../text/printable.js';
 
 const BAR_CELLS = 24;
 const CLEAR_LINE = '\r\u001b[K';

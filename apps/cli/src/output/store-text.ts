@@ -1,5 +1,5 @@
 import type { ClusterStatus } from '@synod/client';
-import type { CliSession } from '../session.js';
+import type { Paint } from './colours.js';
 import { localTime } from './times.js';
 
 const USES: Readonly<Record<string, string>> = {
@@ -9,7 +9,7 @@ const USES: Readonly<Record<string, string>> = {
 };
 
 /** A line for each store outside the cluster, and for each different trouble with it; empty when there is none. */
-export function storesText({ members }: ClusterStatus, paint: CliSession['paint']): string {
+export function storesText({ members }: ClusterStatus, paint: Paint): string {
   const lines = new Map<string, string[]>();
   for (const { id, stores } of members) {
     for (const { use, place, problem, sinceMs } of stores) {

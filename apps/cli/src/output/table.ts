@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 import stringWidth from 'string-width';
-import type { Sink } from '../io.js';
+import type { Sink } from '../io/io.js';
 import type { Paint } from './colours.js';
 
 export interface Column<Row> {

@@ -1,7 +1,7 @@
 import type { Worker } from '@synod/client';
-import { resourcesText } from '../demand-options.js';
+import { counted } from '../text/counted.js';
 import { paintState, type Paint } from './colours.js';
-import { counted } from './counted.js';
+import { resourcesText } from './resources-text.js';
 import { duration, localTime } from './times.js';
 
 /** What a worker can run, in one line. */

@@ -4,8 +4,8 @@ import { chmod, chown, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
-import { CliError } from '../failure.js';
-import { writeWhole, type Owner } from '../whole-file.js';
+import { CliError } from '../errors/failure.js';
+import { writeWhole, type Owner } from '../io/atomic-write.js';
 
 /** Where the unit files look for options. */
 export const CONFIG_DIRECTORY = '/etc/synod';

@@ -1,6 +1,6 @@
 import { formatAddress } from '@synod/base';
-import type { CertificateFiles } from '../tls-files.js';
-import type { Subject } from '../tls-subject.js';
+import type { CertificateFiles } from '../tls/tls-files.js';
+import type { Subject } from '../tls/tls-subject.js';
 
 export const PORTS = { registry: 7400, coordinator: 7401, http: 7501 } as const;
 

@@ -4,16 +4,16 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { AUTHORITY_LIFETIME_MS, CERTIFICATE_LIFETIME_MS, MEMBER_ID, type JoinToken } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { stringify } from 'yaml';
-import { CliError } from '../failure.js';
-import { ask, orderCertificate } from '../joining/order-certificate.js';
+import { CliError } from '../errors/failure.js';
+import { ask, orderCertificate } from '../tls/order-certificate.js';
 import {
   certificateFiles,
   refuseToReplace,
   writeCertificate,
   writeFiles,
   type CertificateFiles,
-} from '../tls-files.js';
-import { checkedSubject, subjectHere, type Subject } from '../tls-subject.js';
+} from '../tls/tls-files.js';
+import { checkedSubject, subjectHere, type Subject } from '../tls/tls-subject.js';
 import { CONFIG_DIRECTORY, HostService, type ServiceRole } from './host-service.js';
 import { addressOf, PORTS, serviceOptions, tlsOptions } from './service-options.js';
 

@@ -1,0 +1,67 @@
+import { UsageError } from '@synod/config';
+import type { Command } from 'commander';
+import { FILE_NAME } from '../job-file/job-file.js';
+import { FLAG_NAMES, LETTERS, LIST_ADVICE, RUN_ADVICE } from './alias-tables.js';
+import { commandOf, commandPath } from './command-path.js';
+import { typedWords } from './positional-words.js';
+
+/** Gives flags their letters. Where a command of the user's may stand behind, letters are taken for its own. */
+export function addLetters(command: Command): void {
+  if (takesCommand(command)) return;
+  for (const option of command.options) {
+    const letter = LETTERS[option.long ?? ''];
+    if (letter === undefined || option.short !== undefined) continue;
+    if (command.options.some(({ short }) => short === letter)) continue;
+    option.short = letter;
+    option.flags = `${letter}, ${option.flags}`;
+  }
+}
+
+const takesCommand = (command: Command): boolean => placeOfCommand(command) !== -1;
+
+const placeOfCommand = ({ registeredArguments }: Command): number =>
+  registeredArguments.findIndex((argument) => argument.name() === 'command');
+
+/** The flags behind a command of the user's that stands there without `--`: they are rather its own than ours. */
+function foreignFlags(root: Command, argv: readonly string[]): readonly string[] {
+  const command = commandOf(root, argv);
+  if (!takesCommand(command) || argv.includes('--')) return [];
+  const first = typedWords(root, argv)[commandPath(root, argv).length + placeOfCommand(command)];
+  if (first === undefined || FILE_NAME.test(first.text)) return [];
+  return argv.slice(first.at).filter((word) => word.startsWith('-'));
+}
+
+/** Refuses `run kubectl get pods -o json`, where we have that letter, too. */
+export function refuseForeignLetters(root: Command, argv: readonly string[]): void {
+  const letters = Object.values(LETTERS);
+  const foreign = foreignFlags(root, argv).find((word) => letters.includes(word.slice(0, 2)));
+  if (foreign !== undefined) throw new UsageError({ code: 'unknownFlag', option: foreign }, `unknown flag ${foreign}`);
+}
+
+/** Says of an unknown flag what was meant: one of ours that other tools call so, or one of the user's own command. */
+export function withFlagAdvice(error: unknown, root: Command, argv: readonly string[]): unknown {
+  if (!(error instanceof UsageError) || error.code !== 'unknownFlag') return error;
+  const { option: typed = '' } = error.facts;
+  const command = commandOf(root, argv);
+  const advice = foreignFlags(root, argv).includes(typed)
+    ? `flags of the command itself go behind --, as in: synod ${commandPath(root, argv).join(' ')} -- ls -l`
+    : adviceOn(command, typed);
+  return advice === undefined ? error : new UsageError(error.facts, `unknown flag ${typed}; ${advice}`);
+}
+
+function adviceOn(command: Command, typed: string): string | undefined {
+  const flags = [command, ...ancestors(command)].flatMap(({ options }) => options.map(({ long }) => long));
+  const isTyped = ([, names]: readonly [string, string]): boolean => names.split(' ').includes(typed);
+  const meant = [...Object.entries(FLAG_NAMES), ...Object.entries(LETTERS)].find(
+    (it) => isTyped(it) && flags.includes(it[0].split(' ')[0]),
+  );
+  if (meant !== undefined) return `did you mean ${meant[0]}?`;
+  const isList = command.registeredArguments.length === 0;
+  return Object.entries(takesCommand(command) ? RUN_ADVICE : isList ? LIST_ADVICE : {}).find(([names]) =>
+    names.split(' ').includes(typed),
+  )?.[1];
+}
+
+function ancestors({ parent }: Command): Command[] {
+  return parent === null ? [] : [parent, ...ancestors(parent)];
+}

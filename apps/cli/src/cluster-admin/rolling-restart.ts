@@ -1,0 +1,64 @@
+import type { ClusterMember, ClusterStatus } from '@synod/client';
+import { CliError, EXIT } from '../errors/failure.js';
+
+export interface RestartModules {
+  /** Undefined when no coordinator answers. */
+  readonly status: () => Promise<ClusterStatus | undefined>;
+  readonly restart: (member: ClusterMember) => Promise<void>;
+  /** Between two looks at the status. */
+  readonly pause: () => Promise<void>;
+  readonly monotonicMs: () => number;
+}
+
+/** What is still waited for; empty when nothing is. */
+type Lack = (status: ClusterStatus) => string;
+
+/** The leader last, so that the lead moves once. Throws when a majority would not be left. */
+export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
+  const { members, leaderId } = status;
+  if (members.filter(({ learner }) => !learner).length < 3)
+    throw new CliError('notReady', 'fewer than three coordinators vote, so a restart is a pause: do it by hand');
+  return [...members.filter(({ id }) => id !== leaderId), ...members.filter(({ id }) => id === leaderId)];
+}
+
+/** Each only while all can vote, and the next when it is back and has caught up. `timeoutMs`: for each wait. */
+export async function restartInTurn(
+  members: readonly ClusterMember[],
+  timeoutMs: number,
+  modules: RestartModules,
+): Promise<void> {
+  const until = async (lack: Lack, left: readonly ClusterMember[]): Promise<ClusterStatus> => {
+    for (const endMs = modules.monotonicMs() + timeoutMs; ; await modules.pause()) {
+      const status = await modules.status();
+      const why = status === undefined ? 'no coordinator answers' : weakness(status) || lack(status);
+      if (status !== undefined && why === '') return status;
+      if (modules.monotonicMs() < endMs) continue;
+      const rest = left.length === 0 ? '' : `; not restarted: ${left.map(({ id }) => id).join(', ')}`;
+      throw new CliError('waitedTooLong', `${why}${rest}; look at it with: synod cluster status`, EXIT.timedOut);
+    }
+  };
+  for (const [index, { id }] of members.entries()) {
+    const own = (status: ClusterStatus): ClusterMember => memberOf(status, id);
+    const left = members.slice(index + 1);
+    const before = own(await until(() => '', members.slice(index)));
+    await modules.restart(before);
+    const back = await until((it) => (own(it).incarnation > before.incarnation ? '' : `${id} did not restart`), left);
+    const slot = Math.max(...back.members.map(({ appliedSlot }) => appliedSlot));
+    await until((it) => (own(it).appliedSlot >= slot ? '' : `${id} has not caught up`), left);
+  }
+}
+
+/** Why the cluster can't spare a member now; empty when it can. */
+export function weakness({ members, leaderId }: ClusterStatus): string {
+  const weak = members.find(
+    (it) => it.role === 'unreachable' || it.needsSnapshot || it.damagedSlots > 0 || it.diskState === 'full',
+  );
+  if (weak !== undefined) return `${weak.id} takes no full part (${weak.problem})`;
+  return leaderId === '' ? 'there is no leader' : '';
+}
+
+function memberOf({ members }: ClusterStatus, id: string): ClusterMember {
+  const member = members.find((it) => it.id === id);
+  if (member === undefined) throw new CliError('notReady', `${id} has left the cluster meanwhile: begin again`);
+  return member;
+}

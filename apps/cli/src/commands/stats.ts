@@ -1,0 +1,85 @@
+import type { JobCounts, JobGrouping, StatsPoint } from '@synod/client';
+import { option, type UsageCommand } from '@synod/config';
+import { checked, withExamples } from '../flags/flags.js';
+import { pastTimeFlag } from '../flags/time-flags.js';
+import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
+import { renderTable, type Column } from '../output/table.js';
+import { duration, shortLocalTime } from '../output/times.js';
+import type { CliSession } from '../session/session.js';
+import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
+
+const HOUR_MS = 3_600_000;
+const grouping = option.choice({ summary: '', choices: ['state', 'queue', 'schedule', 'worker'] });
+const step = option.durationMs({ summary: '', minMs: 60_000, maxMs: 24 * HOUR_MS });
+
+interface StatsFlags extends WatchFlags {
+  readonly since?: number;
+  readonly step?: number;
+  readonly queue?: string;
+}
+
+const figure = (
+  title: string,
+  value: (point: StatsPoint) => string | number,
+  dispensable?: number,
+): Column<StatsPoint> => ({
+  title,
+  align: 'right',
+  value: (point) => String(value(point)),
+  ...(dispensable === undefined ? {} : { dispensable }),
+});
+
+const STATS_COLUMNS: readonly Column<StatsPoint>[] = [
+  { title: 'from', value: ({ startMs }) => (startMs === 0 ? 'all' : shortLocalTime(startMs)) },
+  figure('succeeded', ({ succeeded }) => succeeded),
+  figure('failed', ({ failed }) => failed),
+  figure('cancelled', ({ cancelled }) => cancelled, 2),
+  figure('expired', ({ expired }) => expired, 3),
+  figure('wait p50', ({ wait }) => duration(0, wait?.p50Ms), 0),
+  figure('wait p95', ({ wait }) => duration(0, wait?.p95Ms)),
+  figure('took p50', (point) => duration(0, point.duration?.p50Ms), 1),
+  figure('took p95', (point) => duration(0, point.duration?.p95Ms)),
+];
+
+/** `synod count` and `synod stats`. */
+export function addFigureCommands(root: UsageCommand, session: CliSession): void {
+  const table = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string =>
+    renderTable(columns, rows, session.io.stdout, session.paint);
+
+  const count = addFilterFlags(root.command('count'))
+    .summary('count jobs, in history too')
+    .option('--group-by <field>', 'a count for each state, queue, schedule or worker', checked('--group-by', grouping));
+  withExamples(count, [['synod count --state failed --since 24h --group-by worker', 'is it one host?']]);
+  count.action(async ({ groupBy, ...flags }: FilterFlags & { readonly groupBy?: JobGrouping }) => {
+    const counts = await session.client.bulk.count(filterOf(flags), { groupBy });
+    const columns: readonly Column<JobCounts['groups'][number]>[] = [
+      { title: groupBy ?? '', value: ({ key }) => key || '-' },
+      { title: 'jobs', value: (group) => String(group.count), align: 'right' },
+    ];
+    await session.show(counts, ({ total, groups }) => (groups.length === 0 ? `${total}\n` : table(columns, groups)));
+    if (counts.partial) session.note('the time ran out, and there may be more: narrow it down with --since');
+  });
+
+  const stats = root
+    .command('stats')
+    .summary('outcomes, waits and durations of the jobs that ended')
+    .option('--since <time>', 'from when, within the last 24 hours (default 1h)', pastTimeFlag('--since'))
+    .option(
+      '--step <duration>',
+      'of each line, in whole minutes (default 5m, and 1h beyond three hours)',
+      checked('--step', step),
+    )
+    .option('--queue <name>', 'only jobs of this queue');
+  withExamples(stats, [['synod stats --since 24h --queue mail', 'a day of one queue, hour by hour']]);
+  addWatchFlag(stats).action(async (flags: StatsFlags) =>
+    watching(session, flags, async () => {
+      const isLong = (flags.since ?? Infinity) < Date.now() - 3 * HOUR_MS;
+      const stepMs = flags.step ?? (isLong ? HOUR_MS : HOUR_MS / 12);
+      const found = await session.client.bulk.stats({ sinceMs: flags.since, stepMs, queue: flags.queue });
+      await session.show(found, ({ points, total }) =>
+        table(STATS_COLUMNS, total ? [...points, { ...total, startMs: 0 }] : points),
+      );
+      if (found.partial) session.note('older lines are too low: the coordinator has not read all of its history');
+    }),
+  );
+}

@@ -1,0 +1,341 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createWebServer } from 'node:http';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createServer as createTlsServer } from 'node:tls';
+import { createRpcServer, type RpcSecurity, type RpcServer } from '@synod/rpc';
+import { runCli } from '../bootstrap.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
+import { COMMAND_WORDS, commandLine, LEAVES, WITHOUT_CLUSTER } from '../testing/command-lines.spec-support.js';
+import { FakeIo } from '../testing/fake-io.spec-support.js';
+
+const cli = useCli();
+const names = Object.keys(COMMAND_WORDS);
+
+const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
+if (!hasOpenssl) process.stderr.write('skipped: connections by TLS (there is no openssl command)\n');
+
+/** What listens in this test, ended after it. */
+const closing: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const close of closing.splice(0)) await close();
+});
+
+async function listening(server: Server): Promise<string> {
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket);
+    socket.on('error', () => undefined);
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  closing.push(() => {
+    for (const socket of sockets) socket.destroy();
+    return new Promise((resolve) => server.close(resolve));
+  });
+  return `127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+}
+
+const webServer = () => listening(createWebServer((_request, response) => response.end('hello')));
+
+/** A gRPC server that has no services of a coordinator, as a registry has not. */
+async function strange(security: RpcSecurity): Promise<string> {
+  const server: RpcServer = createRpcServer({ security, reflection: false });
+  closing.push(() => server.stop(0));
+  return server.listen('127.0.0.1:0');
+}
+
+/** In front of a coordinator: ends the connection as soon as the caller's second message is there, that is, amid its first call. */
+function breaksOff(address: string): Promise<string> {
+  const port = Number(address.split(':')[1]);
+  return listening(
+    createServer((socket) => {
+      const behind = connect(port, '127.0.0.1').on('error', () => undefined);
+      let parts = 0;
+      socket.on('close', () => behind.destroy());
+      behind.on('close', () => socket.destroy());
+      behind.on('data', (data) => socket.write(data));
+      socket.on('data', (data) => {
+        parts += 1;
+        if (parts > 1) socket.destroy();
+        else behind.write(data);
+      });
+    }),
+  );
+}
+
+/** The line on stderr; that there is one, status 4 and nothing on stdout is asserted here. */
+async function saidBy(argv: readonly string[], env: Record<string, string>): Promise<string> {
+  const io = new FakeIo(env);
+  const status = await runCli(argv, io);
+  expect({ argv, status, stdout: io.stdout.text }).toEqual({ argv, status: 4, stdout: '' });
+  // On a machine that is very busy the last try takes so long that this comes before.
+  const text = io.stderr.text.replace(/^synod: the cluster does not answer at [^\n]*; still trying, [^\n]*\n/, '');
+  expect(text).toMatch(/^synod: [^\n]*\n$/);
+  expect(text).not.toMatch(/Error:|ECONN|UNAVAILABLE|\bat .*:\d+:\d+/);
+  return text;
+}
+
+it('every command that talks to a cluster is tried here', () => {
+  expect(names.toSorted()).toEqual(LEAVES.filter((leaf) => !WITHOUT_CLUSTER.has(leaf)).toSorted());
+});
+
+interface Fault {
+  /** Opens what listens there. */
+  readonly at: () => Promise<string> | string;
+  readonly says: (address: string) => string;
+  /** Of the environment, besides the address. */
+  readonly env?: () => Record<string, string>;
+  readonly needsTls?: boolean;
+}
+
+/** Tried with every command. */
+const FAULTS: Readonly<Record<string, Fault>> = {
+  'nobody listens': {
+    at: () => '127.0.0.1:1,127.0.0.1:2',
+    says: () =>
+      'synod: no coordinator reachable: nothing listens at 127.0.0.1:1, 127.0.0.1:2; start a cluster (npm start, or synod dev), ' +
+      'or give the right --address or SYNOD_ADDRESS\n',
+  },
+  'a web server': {
+    at: webServer,
+    says: (address) => `a web server answers at ${address}, not the gRPC port of a coordinator; give that port`,
+  },
+  'a coordinator whose connections break amid calls': {
+    // No call gets through, so any gRPC server does behind it.
+    at: async () => breaksOff(await strange({ insecure: false })),
+    says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
+  },
+  'a gRPC server that is no coordinator': {
+    at: () => strange({ insecure: false }),
+    says: () => 'does not know this request: give the --address of a coordinator',
+  },
+  'TLS, and the caller has none': {
+    at: () => strange({ ...certificate('wanted', 'IP:127.0.0.1'), insecure: false }),
+    says: (address) => `no coordinator reachable: ${address} wants TLS; give --tls-ca FILE`,
+    needsTls: true,
+  },
+};
+
+/** Tried with one command: all come by the same way. */
+const RARER_FAULTS: Readonly<Record<string, Fault>> = {
+  'takes connections and ends them': {
+    at: () => listening(createServer((socket) => socket.destroy())),
+    says: (address) => `${address} closes connections; is that a coordinator`,
+  },
+  'takes connections and says nothing': {
+    at: () => listening(createServer()),
+    says: (address) => `${address} takes connections and says nothing; is that a coordinator`,
+  },
+  'a host that is not there': {
+    at: () => 'nowhere.invalid:7401',
+    env: () => ({ SYNOD_INSECURE: 'true' }),
+    says: () => 'there is no host of the name of nowhere.invalid:7401; give the right --address',
+  },
+  'several addresses: the advice is for what tells most': {
+    at: async () => `127.0.0.1:1,${await webServer()}`,
+    says: () => 'not the gRPC port of a coordinator; nothing listens at 127.0.0.1:1; give that port',
+  },
+  'TLS where there is none': {
+    at: () => strange({ insecure: false }),
+    env: () => ({ SYNOD_TLS_CA: certificate('own', 'IP:127.0.0.1').tlsCertFile }),
+    says: (address) => `${address} does not speak TLS; leave the --tls flags`,
+    needsTls: true,
+  },
+  'a certificate of another authority': {
+    at: () => strange({ ...certificate('theirs', 'IP:127.0.0.1'), insecure: false }),
+    env: () => ({ SYNOD_TLS_CA: certificate('ours', 'IP:127.0.0.1').tlsCertFile }),
+    says: (address) => `the certificate of ${address} is not of an authority that is trusted here; give --tls-ca FILE`,
+    needsTls: true,
+  },
+  'a certificate that has expired': {
+    at: async () => listening(createTlsServer(await expiredCertificate())),
+    env: () => ({ SYNOD_TLS_CA: pem('expired-ca') }),
+    says: (address) => `the certificate of ${address} has expired; put a new one in its place there`,
+  },
+  'a certificate for another name': {
+    at: () => strange({ ...certificate('elsewhere', 'DNS:elsewhere.example'), insecure: false }),
+    env: () => ({ SYNOD_TLS_CA: pem('elsewhere') }),
+    says: (address) => `the certificate of ${address} is for other names; give --address with a name that is in it`,
+    needsTls: true,
+  },
+  'a coordinator that wants a certificate of its callers': {
+    at: () => strange({ ...certificate('mutual', 'IP:127.0.0.1'), tlsCaFile: pem('mutual'), insecure: false }),
+    env: () => ({ SYNOD_TLS_CA: pem('mutual') }),
+    says: (address) => `${address} refuses callers without a certificate of its authority; give --tls-cert FILE and`,
+    needsTls: true,
+  },
+};
+
+describe('where no coordinator is, one line says what is there instead and what to do, with status 4', () => {
+  const possible = (faults: typeof FAULTS) =>
+    Object.entries(faults).filter(([, { needsTls }]) => needsTls !== true || hasOpenssl);
+
+  /**
+   * Resolves with what was told otherwise. The commands run beside each other, as each tries for some seconds. Eight share a server:
+   * one for all, in this busy process, would take their connections too late.
+   */
+  const toldOtherwise = async ({ at, says, env }: Fault, commands: readonly string[]) => {
+    const servers: (Promise<string> | string)[] = [];
+    const told = commands.map(async (command, index) => {
+      const address = await (servers[Math.floor(index / 8)] ??= at());
+      const text = await saidBy(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
+      return { command, text, wanted: says(address.split(',')[0] ?? '') };
+    });
+    return (await Promise.all(told)).filter(({ text, wanted }) => !text.includes(wanted));
+  };
+
+  it.each(possible(FAULTS))('for every command: %s', async (_fault, fault) => {
+    expect(await toldOtherwise(fault, names)).toEqual([]);
+  });
+
+  it(`for one of them: ${Object.keys(RARER_FAULTS).join('; ')}`, async () => {
+    const told = possible(RARER_FAULTS).map(([, fault]) => toldOtherwise(fault, ['jobs']));
+    expect((await Promise.all(told)).flat()).toEqual([]);
+  });
+});
+
+it('a submission whose answer is lost says that the job may still run, and how to repeat it without a second one', async () => {
+  const text = await saidBy(['submit', '--', 'true'], { SYNOD_ADDRESS: await breaksOff(cli.cluster.address) });
+  expect(text).toMatch(/calls to .* break off.*; the job may still run: .* --idempotency-key [\w-]{36}\n$/);
+  expect(await saidBy(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
+});
+
+describe('what can be seen to be wrong without a connection', () => {
+  it('a file of TLS that is not there is wrong usage', async () => {
+    cli.freshIo();
+    await expect(cli.run('jobs', '--tls-ca', '/nowhere/ca.pem')).resolves.toBe(2);
+    expect(cli.io.stderr.text).toMatch(/^synod: [^\n]*\/nowhere\/ca\.pem[^\n]*--tls-ca can't be read[^\n]*\n$/);
+  });
+
+  it('an expired certificate of one’s own is called that', async () => {
+    const { cert, key } = await expiredCertificate();
+    writeFileSync(pem('expired'), cert + key);
+    cli.freshIo();
+    const files = ['--tls-ca', pem('expired-ca'), '--tls-cert', pem('expired'), '--tls-key', pem('expired')];
+    await expect(cli.run('jobs', ...files)).resolves.toBe(2);
+    expect(cli.io.stderr.text).toMatch(/^synod: The certificate "[^\n]*expired\.pem"[^\n]* expired at [^\n]*\n$/);
+  });
+
+  it.each([['nowhere'], ['127.0.0.1:99999'], [':7401'], ['http://127.0.0.1:7401']])(
+    'an address that is none (%s) is wrong usage, and the line says what one looks like',
+    async (address) => {
+      cli.freshIo();
+      await expect(cli.run('jobs', '--address', address)).resolves.toBe(2);
+      expect(cli.io.stderr.text).toMatch(/^synod: [^\n]*host:port[^\n]*\n$/);
+    },
+  );
+});
+
+describe('a coordinator that dies while something is waited for', () => {
+  const runsOn = async () => {
+    cli.cluster.fate = { runsOn: true };
+    await cli.run('submit', '--', 'sleep', '60');
+    cli.freshIo();
+  };
+
+  /**
+   * Stops the coordinator under a `job wait` with this time-out. Returns undefined when the time was over before the outage could be
+   * reported, as it may be on a slow machine.
+   */
+  async function waitThroughOutage(timeoutSeconds: number): Promise<number | undefined> {
+    await runsOn();
+    cli.io.quietMs = 500;
+    const waiting = cli.run('job', 'wait', 'j1', '--timeout', `${timeoutSeconds}s`);
+    await Promise.race([cli.cluster.watched, waiting]);
+    await cli.cluster.stop();
+    const status = await waiting;
+    return status === 124 && !cli.io.stderr.text.includes('still trying') ? undefined : status;
+  }
+
+  it('is told in one line, and the wait goes on until its time is over', async () => {
+    let timeoutSeconds = 3;
+    let status = await waitThroughOutage(timeoutSeconds);
+    while (status === undefined && timeoutSeconds < 48) {
+      timeoutSeconds *= 2;
+      await cli.start();
+      status = await waitThroughOutage(timeoutSeconds);
+    }
+    expect(status).toBe(124);
+    expect(cli.io.stdout.text).toBe('');
+    expect(cli.io.stderr.text).toBe(
+      `synod: the cluster does not answer at ${cli.cluster.address}; still trying, press Ctrl-C to leave\n` +
+        `synod: job j1 has not ended within ${timeoutSeconds}s; it goes on\n`,
+    );
+  });
+
+  it('`run` tells it, too, and Ctrl-C twice leaves with a word on where to look', async () => {
+    cli.cluster.fate = { runsOn: true };
+    cli.io.quietMs = 500;
+    const running = cli.run('run', '--', 'sleep', '60');
+    await cli.cluster.watched;
+    await cli.cluster.stop();
+    await cli.io.stderr.until('still trying');
+    cli.io.pressCtrlC();
+    cli.io.pressCtrlC();
+    await expect(running).resolves.toBe(130);
+    expect(cli.io.stderr.text.split('\n').slice(1)).toEqual([
+      'synod: cancelling job j1; press Ctrl-C again to leave at once',
+      'synod: left; look at it with: synod job show j1',
+      '',
+    ]);
+  });
+});
+
+describe('`run` ends at the first SIGTERM although no coordinator answers', () => {
+  /** Then three seconds pass. */
+  const terminate = () => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'performance', 'hrtime', 'Date'] });
+    cli.io.pressCtrlC();
+    jest.advanceTimersByTime(3_000);
+    jest.useRealTimers();
+  };
+
+  it('while it follows its job', async () => {
+    cli.cluster.fate = { runsOn: true };
+    const running = cli.run('run', '--', 'sleep', '60');
+    await cli.cluster.watched;
+    await cli.cluster.stop();
+    terminate();
+    await expect(running).resolves.toBe(130);
+    expect(cli.io.stderr.text).toContain('left, as the cluster does not answer: job j1 may run on');
+  });
+
+  it('while it submits', async () => {
+    const silent = createServer();
+    const asked = new Promise((resolve) => silent.once('connection', resolve));
+    cli.freshIo({ SYNOD_ADDRESS: await listening(silent) });
+    const running = cli.run('run', '--', 'sleep', '60');
+    await asked;
+    terminate();
+    await expect(running).resolves.toBe(130);
+    expect(cli.io.stderr.text).toContain('left, as the cluster does not answer');
+  });
+});
+
+const folder = mkdtempSync(join(tmpdir(), 'synod-cli-tls-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const pem = (name: string): string => join(folder, `${name}.pem`);
+
+/** That of a coordinator on this host; `expired-ca.pem` is its authority. */
+async function expiredCertificate(): Promise<{ readonly cert: string; readonly key: string }> {
+  const { createAuthority, issueCertificate } = await import('@synod/certificates');
+  const authority = await createAuthority(60_000);
+  writeFileSync(pem('expired-ca'), authority.cert);
+  const request = { role: 'coordinator', name: 'c1', hosts: ['127.0.0.1'], validForMs: -1_000 } as const;
+  return issueCertificate(authority, request);
+}
+
+/** A certificate that is its own authority, by the openssl command, and its key; made once for each name. */
+function certificate(name: string, subjectAltName: string): { tlsCertFile: string; tlsKeyFile: string } {
+  const files = { tlsCertFile: pem(name), tlsKeyFile: join(folder, `${name}.key`) };
+  if (existsSync(files.tlsCertFile)) return files;
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', files.tlsKeyFile];
+  const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=${subjectAltName}`];
+  execFileSync('openssl', ['req', '-x509', ...key, '-days', '2', ...subject, '-out', files.tlsCertFile], {
+    stdio: 'ignore',
+  });
+  return files;
+}

@@ -1,0 +1,108 @@
+import { InvariantViolation, TypedError } from '@synod/base';
+import { SynodClientError, type SynodClientErrorCode } from '@synod/client';
+import { UsageError } from '@synod/config';
+import type { Command } from 'commander';
+import { flagName, violationsText } from '../text/field-names.js';
+import { shellWord } from '../text/shell-word.js';
+
+/** Exit statuses; `synod --help` lists them. */
+export const EXIT = {
+  ok: 0,
+  failure: 1,
+  usage: 2,
+  notFound: 3,
+  unavailable: 4,
+  timedOut: 124,
+  interrupted: 130,
+  /** As shells show a process that SIGPIPE ended. */
+  brokenPipe: 141,
+} as const;
+
+export type CliErrorCode =
+  | 'fileUnreadable'
+  | 'fileMalformed'
+  | 'fileExists'
+  | 'inputTooLarge'
+  | 'portInUse'
+  | 'directoryInUse'
+  | 'directoryDiffers'
+  | 'leftovers'
+  | 'buildMissing'
+  | 'consulMissing'
+  | 'childFailed'
+  | 'notReady'
+  | 'joinRefused'
+  | 'jobUnknown'
+  | 'contextUnknown'
+  | 'recordUnknown'
+  | 'tokenUnknown'
+  | 'waitedTooLong';
+
+/** What the command line itself finds wrong. The message is one line that says what to do. */
+export class CliError extends TypedError<{ readonly code: CliErrorCode }> {
+  constructor(
+    code: CliErrorCode,
+    message: string,
+    readonly exitStatus: number = EXIT.failure,
+  ) {
+    super({ code }, message);
+  }
+}
+
+const CLIENT_STATUS: Readonly<Partial<Record<SynodClientErrorCode, number>>> = {
+  invalidArgument: EXIT.usage,
+  notFound: EXIT.notFound,
+  unavailable: EXIT.unavailable,
+  deadlineExceeded: EXIT.unavailable,
+  resourceExhausted: EXIT.unavailable,
+  waitTimedOut: EXIT.timedOut,
+};
+
+/** A submission that may have been taken: what it failed with, and how to repeat it. Of anything else the error as it is. */
+export function apartFromKey(error: unknown): { readonly fault: unknown; readonly advice: string } {
+  const key = error instanceof SynodClientError ? error.facts.idempotencyKey : undefined;
+  if (key === undefined) return { fault: error, advice: '' };
+  const advice = `; the job may still run: to repeat this without a second job, add --idempotency-key ${shellWord(key)}`;
+  return { fault: (error as SynodClientError).cause, advice };
+}
+
+/** One line for people and the exit status: never a stack trace. Fields are told as flags of `command`. */
+export function describeFailure(error: unknown, command?: Command): { readonly line: string; readonly status: number } {
+  if (error instanceof UsageError) return { line: error.message, status: error.exitStatus };
+  if (error instanceof CliError) return { line: error.message, status: error.exitStatus };
+  if (error instanceof SynodClientError) {
+    const status = isStranger(error) ? EXIT.unavailable : CLIENT_STATUS[error.code];
+    return { line: clientLine(error, command), status: status ?? EXIT.failure };
+  }
+  if (error instanceof InvariantViolation || !(error instanceof Error))
+    return { line: `a fault of synod itself: ${String(error)}; please report it`, status: EXIT.failure };
+  return { line: error.message, status: EXIT.failure };
+}
+
+function clientLine(error: SynodClientError, command: Command | undefined): string {
+  const { addresses, violations } = error.facts;
+  if (error.code === 'unavailable' && addresses.length > 0) {
+    const tried = addresses.join(', ');
+    return error.facts.reason === 'UNREACHABLE'
+      ? `no coordinator reachable at ${tried}`
+      : `the cluster does not serve (asked ${tried}): ${causeLine(error)}; look at it with: synod cluster status`;
+  }
+  // Only something that is no coordinator, or one of another version, gives no reason with that.
+  if (isStranger(error))
+    return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), of this version or a later one`;
+  if (violations.length > 0) return violationsText(violations, (field) => flagName(command, field));
+  return firstLine(error);
+}
+
+function isStranger({ code, facts, message }: SynodClientError): boolean {
+  return (code === 'unimplemented' && facts.reason === '') || message.startsWith('Received HTTP status code');
+}
+
+/** The answer that was the last one before it was given up. */
+function causeLine(error: SynodClientError): string {
+  return error.cause instanceof SynodClientError ? firstLine(error.cause) : firstLine(error);
+}
+
+function firstLine(error: Error): string {
+  return error.message.split('\n')[0] ?? error.message;
+}

@@ -1,0 +1,34 @@
+import { resolve } from 'node:path';
+import { decodeText, MAX_TEXT_BYTES, readBytes } from '@synod/config';
+import { SOURCE_FILE_MAX_CHARACTERS } from '@synod/wire';
+import { CliError, EXIT } from '../errors/failure.js';
+import { readAll, type CliIo } from './io.js';
+
+/** What a file, or with `-` the standard input, is called in errors. */
+export function nameOfFile(path: string): string {
+  return path === '-' ? 'the standard input' : path;
+}
+
+/** The text of a file that a person wrote; `-` is the standard input. @throws CliError, UsageError `notText` */
+export async function readText(io: CliIo, path: string): Promise<string> {
+  const name = nameOfFile(path);
+  try {
+    const bytes = path === '-' ? await readAll(io.stdin, MAX_TEXT_BYTES) : readBytes(path, MAX_TEXT_BYTES);
+    return decodeText(bytes, name);
+  } catch (error) {
+    if (error instanceof RangeError)
+      throw new CliError('inputTooLarge', `${name} has more than 64 MiB: give it in parts`, EXIT.usage);
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    throw new CliError('fileUnreadable', `${name} can't be read (${code ?? syscall})`, EXIT.usage);
+  }
+}
+
+/** Where jobs of these files stood, as it is kept with them; empty for the standard input. */
+export function sourceText(...names: readonly string[]): string {
+  const paths = names.filter((name) => name !== '-').map((name) => resolve(name));
+  return paths.join(', ').replace(UNPRINTABLE, '?').slice(0, SOURCE_FILE_MAX_CHARACTERS);
+}
+
+// eslint-disable-next-line no-control-regex -- names of files may have them
+const UNPRINTABLE = /[\u0000-\u001f\u007f]/g;

@@ -1,0 +1,127 @@
+import type {
+  JobSpec,
+  Queue,
+  QueueSettings,
+  RateLimit,
+  Schedule,
+  ScheduleSpec,
+  ScheduleTiming,
+  StepSpec,
+} from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { messageShape, type FieldShape } from '@synod/wire';
+import { yamlText } from '../output/json.js';
+import { plainName } from '../text/field-names.js';
+import { taskFields } from './exported-tasks.js';
+import type { Fields } from './fields.js';
+
+interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
+  readonly spec: ScheduleSpec;
+}
+
+/**
+ * Queues and schedules as a job file: `parseJobFile` makes the same of it. Queues of which nothing is set are left out. Undefined: JSON can't hold
+ * all of it, as there are bytes that are no text.
+ */
+export function exportedFile(
+  queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],
+  schedules: readonly ExportedSchedule[],
+  format: 'yaml' | 'json' = 'yaml',
+): string | undefined {
+  const ofQueues = queues
+    .map((queue) => [queue.queue, { ...pauseField(queue), ...queueFields(queue.settings) }] as const)
+    .filter(([, fields]) => Object.keys(fields).length > 0);
+  const document = {
+    queues: Object.fromEntries(ofQueues),
+    schedules: Object.fromEntries(schedules.map((schedule) => [schedule.scheduleId, scheduleFields(schedule)])),
+  };
+  if (format === 'json') return hasBytes(document) ? undefined : `${JSON.stringify(document, null, 2)}\n`;
+  return yamlText(document, ['binary']);
+}
+
+function hasBytes(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return value instanceof Uint8Array || Object.values(value).some(hasBytes);
+}
+
+function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
+  return paused ? { paused } : {};
+}
+
+function queueFields(settings: QueueSettings): Fields {
+  return fieldsOf('QueueSettings', settings, {
+    rate: (rate) => rateText(rate as RateLimit),
+    placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
+  });
+}
+
+function rateText({ tokens, perMs, burst = 0 }: RateLimit): string {
+  return `${tokens}/${formatDuration(perMs)}${burst === 0 || burst === tokens ? '' : `/${burst}`}`;
+}
+
+function scheduleFields({ spec, ...schedule }: ExportedSchedule): Fields {
+  const { timing, job, overlap, catchUp, ...rules } = spec;
+  return {
+    ...timingFields(timing),
+    ...(overlap === 'skip' ? {} : { overlap }),
+    ...(catchUp === 'latest' ? {} : { catchUp }),
+    ...fieldsOf('ScheduleSpec', rules),
+    ...pauseField(schedule),
+    job: jobFields(job),
+  };
+}
+
+function timingFields(timing: ScheduleTiming): Fields {
+  if ('cron' in timing) {
+    const { cron, timeZone, dst } = timing;
+    return { cron, timeZone, ...(dst === 'cron' ? {} : { dst }) };
+  }
+  const { everyMs, offsetMs = 0 } = timing;
+  return { every: formatDuration(everyMs), ...(offsetMs === 0 ? {} : { offset: formatDuration(offsetMs) }) };
+}
+
+function jobFields(job: JobSpec): Fields {
+  const { exec: _exec, http: _http, handler: _handler, workflow, queue, ...options } = job;
+  const own = {
+    placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
+    retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
+    onFailure: (value: unknown) => jobFields(value as JobSpec),
+  };
+  const where = queue === undefined || queue === 'default' ? {} : { queue };
+  return {
+    ...(workflow === undefined ? taskFields(job) : { jobs: workflow.steps.map(stepFields) }),
+    ...fieldsOf('JobSpec', { ...where, ...options }, own),
+  };
+}
+
+/** With its queue even where that is the default: it would inherit its workflow's. */
+function stepFields({ job, items, ...step }: StepSpec): Fields {
+  return { ...step, ...(items && { forEach: items }), ...jobFields(job), ...(job.queue && { queue: job.queue }) };
+}
+
+type Writer = (value: unknown) => unknown;
+
+/** What `messageOf` reads, written: the fields of a message that say something, under their plain names. `own`: those with a form of their own. */
+function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
+  const given = value as Fields;
+  const told = messageShape(message).fields.filter((field) => saysSomething(field, given[field.name]));
+  return Object.fromEntries(
+    told.map((field) => [plainName(field.name), (own[field.name] ?? writerOf(field))(given[field.name])]),
+  );
+}
+
+function saysSomething({ optional }: FieldShape, value: unknown): boolean {
+  if (value === undefined || value === '') return false;
+  if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
+  return optional || value !== 0;
+}
+
+function writerOf({ name, type }: FieldShape): Writer {
+  if (!name.endsWith('Ms')) return (value) => value;
+  return type === 'int64' ? (value) => timeText(value as number) : (value) => formatDuration(value as number);
+}
+
+/** Years beyond 9999 have no text that a file may hold. */
+function timeText(timeMs: number): string {
+  return timeMs < Date.UTC(10_000, 0) ? new Date(timeMs).toISOString() : String(timeMs);
+}

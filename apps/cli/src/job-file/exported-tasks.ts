@@ -1,0 +1,96 @@
+import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { isUtf8 } from 'node:buffer';
+import type { Fields } from './fields.js';
+
+// What `job-file-tasks.ts` reads, written: the shortest form that says all.
+
+/** A task of a kind that only a newer program knows reads as a command without a name. */
+export function isKnown({ exec, onFailure }: JobSpec): boolean {
+  return exec?.command !== '' && (onFailure === undefined || isKnown(onFailure));
+}
+
+/** The keys of a job file that say what the job runs. */
+export function taskFields({ exec, http, handler }: JobSpec): Fields {
+  if (exec !== undefined) return { exec: execForm(exec) };
+  if (http !== undefined) return { http: httpForm(http) };
+  return {
+    handler: handler?.handler,
+    ...contentOf('payload', handler?.payload),
+    ...filled({ secretPayload: handler?.secretPayload }),
+  };
+}
+
+/** A line for the shell, a list of words, or a mapping. */
+function execForm(exec: ExecTaskSpec): unknown {
+  const { command, args = [], env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin } = exec;
+  const others = {
+    ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
+    ...contentOf('stdin', stdin),
+    ...limitFields(limits),
+  };
+  if (Object.keys(others).length > 0) return { command, ...(args.length === 0 ? {} : { args }), ...others };
+  const [flag, line, ...more] = args;
+  return command === 'sh' && flag === '-c' && line !== undefined && more.length === 0 ? line : [command, ...args];
+}
+
+function limitFields({ umask, ulimits = [], memoryMaxBytes, cpuMaxPercent, pidsMax, policy }: ExecLimits = {}): Fields {
+  return {
+    ...(umask === undefined ? {} : { umask: umask.toString(8).padStart(3, '0') }),
+    ...(ulimits.length === 0 ? {} : { ulimits: Object.fromEntries(ulimits.map(ulimitField)) }),
+    ...(memoryMaxBytes === undefined ? {} : { memory: sizeText(memoryMaxBytes) }),
+    ...(cpuMaxPercent === undefined ? {} : { cpus: cpuMaxPercent / 100 }),
+    ...(pidsMax === undefined ? {} : { pids: pidsMax }),
+    ...(policy === undefined ? {} : { limitsPolicy: policy }),
+  };
+}
+
+function ulimitField({ name, soft, hard }: NonNullable<ExecLimits['ulimits']>[number]): [string, string] {
+  const text = (limit: number): string => (limit === -1 ? 'unlimited' : String(limit));
+  return [name, soft === hard ? text(soft) : `${text(soft)}:${text(hard)}`];
+}
+
+/** In the largest unit without a rest. */
+function sizeText(bytes: number): string {
+  const [unit, size] = (
+    [
+      ['g', 2 ** 30],
+      ['m', 2 ** 20],
+      ['k', 2 ** 10],
+    ] as const
+  ).find(([, unitBytes]) => bytes % unitBytes === 0) ?? ['', 1];
+  return `${bytes / size}${unit}`;
+}
+
+/** A URL, or a mapping. */
+function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], ...others }: HttpTaskSpec): unknown {
+  const { requestTimeoutMs, maxRedirects, secrets, secretHeaders, secretBody } = others;
+  const fields = {
+    ...(method === 'GET' ? {} : { method }),
+    ...filled({ headers, secrets, secretHeaders, secretBody }),
+    ...contentOf('body', body),
+    ...(expectedStatuses.length === 0 ? {} : { expectStatus: expectedStatuses.map(statusText) }),
+    ...(requestTimeoutMs === undefined ? {} : { requestTimeout: formatDuration(requestTimeoutMs) }),
+    ...(maxRedirects === undefined ? {} : { maxRedirects }),
+  };
+  return Object.keys(fields).length === 0 ? url : { url, ...fields };
+}
+
+function statusText({ from, to }: StatusRange): string | number {
+  return to === 0 || to === from ? from : `${from}-${to}`;
+}
+
+/** As text where it is text; other bytes stand behind `!!binary`. */
+function contentOf(key: string, bytes: Uint8Array | undefined): Fields {
+  if (bytes === undefined || bytes.length === 0) return {};
+  return { [key]: isUtf8(bytes) ? Buffer.from(bytes).toString('utf8') : bytes };
+}
+
+/** Those that say something. */
+function filled(fields: Fields): Fields {
+  return Object.fromEntries(
+    Object.entries(fields).filter(
+      ([, value]) => value === true || (value !== undefined && Object.keys(value as object | string).length > 0),
+    ),
+  );
+}

@@ -1,0 +1,187 @@
+import type { PlacementOptions } from '@synod/client';
+import { checkedValue, Literal, nearestName, option, suggestionText, type OptionDefinition } from '@synod/config';
+import { messageShape, TIMEOUT_MAX_MS, type FieldShape } from '@synod/wire';
+import { CliError, EXIT } from '../errors/failure.js';
+import { Unfit } from '../flags/flags.js';
+import { anyDelay } from '../flags/time-flags.js';
+import { parseTime } from '../flags/time-text.js';
+import { plainName } from '../text/field-names.js';
+import type { FilePlace } from './file-place.js';
+
+/** A mapping of a job file. */
+export type Fields = Readonly<Record<string, unknown>>;
+
+const yesOrNo = option.boolean({ summary: '' });
+const anyDuration = option.durationMs({ summary: '', minMs: 0, maxMs: TIMEOUT_MAX_MS });
+
+export function malformed(place: FilePlace | string, what: string): CliError {
+  return new CliError('fileMalformed', `${String(place)} ${what}; see: synod submit --help`, EXIT.usage);
+}
+
+export function isFields(value: unknown): value is Fields {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  return !(value instanceof Literal || value instanceof Uint8Array);
+}
+
+export function refuseUnknown(fields: Fields, known: readonly string[], place: FilePlace): void {
+  const unknown = Object.keys(fields).find((key) => !known.includes(key));
+  if (unknown === undefined) return;
+  const advice = suggestionText(nearestName(unknown, known)) || `; known are ${[...new Set(known)].join(', ')}`;
+  throw malformed(place.at(unknown, ''), `has the key ${unknown}${advice}`);
+}
+
+/** A value for an error. */
+function shown(value: unknown): string {
+  return value instanceof Literal ? value.text : JSON.stringify(value);
+}
+
+/** A text as it was typed, in quotes or without. */
+export function scalar(value: unknown, place: FilePlace): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof Literal) return value.text;
+  throw malformed(place, value === null ? 'is empty: "" is an empty text' : 'needs a text, not a list or mapping');
+}
+
+/** Text, or what stands behind `!!binary`. */
+export function bytesOf(value: unknown, place: FilePlace): Buffer {
+  return Buffer.from(value instanceof Uint8Array ? value : scalar(value, place));
+}
+
+export function textMap(value: unknown, place: FilePlace): Record<string, string> {
+  if (!isFields(value)) throw malformed(place, 'needs a mapping of texts');
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, scalar(part, place.at(key))]));
+}
+
+export function flag(value: unknown, place: FilePlace): boolean {
+  const text = scalar(value, place);
+  return checkedValue(yesOrNo, yesOrNo.decode(text), text, place);
+}
+
+/** One of several keys that exclude each other, and one of which has to be there. */
+export function needsOne(fields: Fields, keys: readonly string[], place: FilePlace): void {
+  const given = keys.filter((key) => fields[key] !== undefined);
+  if (given.length > 1) throw malformed(place, `has ${listed(given)}, which exclude each other`);
+  if (given.length === 0) throw malformed(place, `needs one of the keys ${listed(keys)}`);
+}
+
+function listed(names: readonly string[]): string {
+  return names.join(', ').replace(/, ([^,]*)$/, ' and $1');
+}
+
+/** How long something may take, in milliseconds. @throws UsageError */
+export function duration(value: unknown, place: FilePlace): number {
+  return checkedDuration(anyDuration, value, place);
+}
+
+/** How long something is put off, in milliseconds. @throws UsageError */
+export function span(value: unknown, place: FilePlace): number {
+  return checkedDuration(anyDelay, value, place);
+}
+
+function checkedDuration(definition: OptionDefinition<number | undefined>, value: unknown, place: FilePlace): number {
+  const text = scalar(value, place);
+  return checkedValue(definition, text, text, place) ?? 0;
+}
+
+export function time(value: unknown, place: FilePlace): number {
+  return parsed(value, place, parseTime);
+}
+
+export function integer(value: unknown, place: FilePlace): number {
+  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : isNumber(value) ? value.value : NaN;
+  if (typeof number === 'number' && Number.isSafeInteger(number)) return number;
+  throw malformed(place, `needs a whole number, not ${shown(value)}`);
+}
+
+export function wholeNumber(value: unknown, place: FilePlace): number {
+  const number = integer(value, place);
+  if (number < 0) throw malformed(place, `needs a whole number from 0 on, not ${shown(value)}`);
+  return number;
+}
+
+/** What one of the parsers of flags makes of it. */
+export function parsed<Value>(value: unknown, place: FilePlace, parse: (text: string) => Value): Value {
+  try {
+    return parse(isNumber(value) ? String(value.value) : scalar(value, place));
+  } catch (error) {
+    if (error instanceof Unfit) throw malformed(place, `must be ${error.message}, not ${shown(value)}`);
+    throw error;
+  }
+}
+
+export function isNumber(value: unknown): value is Literal {
+  return value instanceof Literal && typeof value.value === 'number';
+}
+
+/** Reads the value of a key. */
+export type Reader = (value: unknown, place: FilePlace) => unknown;
+
+interface KeyedField {
+  readonly key: string;
+  readonly field: FieldShape;
+}
+
+const keyed = new Map<string, readonly KeyedField[]>();
+
+/** The fields of a message, each with its plain name. Worked out once: a file may have thousands of jobs. */
+function keyedFields(message: string): readonly KeyedField[] {
+  let known = keyed.get(message);
+  if (known === undefined) {
+    known = messageShape(message).fields.map((field) => ({ key: plainName(field.name), field }));
+    keyed.set(message, known);
+  }
+  return known;
+}
+
+/** Keys of a file for the fields of a message: their plain names, or with `Ms` for whole milliseconds. */
+export function keysOf(message: string): readonly string[] {
+  return keyedFields(message).flatMap(({ key, field }) => [key, field.name]);
+}
+
+/**
+ * What a mapping says of a message, by the types of its fields; `own` reads what files have in a form of their own. Which words there are for
+ * an enum is for the client to say.
+ */
+export function messageOf<Message>(
+  message: string,
+  fields: Fields,
+  place: FilePlace,
+  own: Readonly<Record<string, Reader>> = {},
+): Message {
+  const read: Record<string, unknown> = {};
+  for (const { key, field } of keyedFields(message)) {
+    if (fields[key] !== undefined) read[field.name] = (own[field.name] ?? readerOf(field))(fields[key], place.at(key));
+    else if (fields[field.name] !== undefined) {
+      const readMs = field.type === 'int64' ? unixMs : wholeNumber;
+      read[field.name] = readMs(fields[field.name], place.at(field.name));
+    }
+  }
+  return read as Message;
+}
+
+export function placementOptions(value: unknown, place: FilePlace): PlacementOptions {
+  if (!isFields(value)) throw malformed(place, 'is not a mapping');
+  refuseUnknown(value, keysOf('PlacementOptions'), place);
+  return messageOf('PlacementOptions', value, place);
+}
+
+/** Of a key that ends with `Ms`. Ten digits would be a day early in 1970. */
+function unixMs(value: unknown, place: FilePlace): number {
+  const timeMs = wholeNumber(value, place);
+  if (/^\d{10}$/.test(String(timeMs))) throw malformed(place, `is in milliseconds: write ${timeMs}000`);
+  return timeMs;
+}
+
+function readerOf({ name, type, repeated, isMap }: FieldShape): Reader {
+  if (isMap) return textMap;
+  const item = name.endsWith('Ms') ? TIMES[type] : NUMBERS[type];
+  return repeated ? (items, place) => listOf(items, place, item ?? scalar) : (item ?? scalar);
+}
+
+const TIMES: Readonly<Record<string, Reader>> = { uint32: duration, uint64: span, int64: time };
+const NUMBERS: Readonly<Record<string, Reader>> = { uint32: wholeNumber, int32: integer, sint32: integer };
+
+function listOf(items: unknown, place: FilePlace, read: Reader): unknown[] {
+  if (!Array.isArray(items)) throw malformed(place, 'needs a list');
+  return items.map((item, index) => read(item, place.at(index, '')));
+}

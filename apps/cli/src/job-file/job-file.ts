@@ -1,0 +1,210 @@
+import type { JobOptions, JobSpec, RetryPolicy } from '@synod/client';
+import { readYaml } from '@synod/config';
+import { SUBMIT_MAX_JOBS } from '@synod/wire';
+import {
+  duration,
+  flag,
+  integer,
+  isFields,
+  isNumber,
+  keysOf,
+  malformed,
+  messageOf,
+  needsOne,
+  placementOptions,
+  refuseUnknown,
+  scalar,
+} from './fields.js';
+import type { Fields } from './fields.js';
+import { FilePlace } from './file-place.js';
+import { bytesOrJson } from './json-text.js';
+import { parseNotifications } from './notifications.js';
+import type { NotificationOfFile } from './notifications.js';
+import { parseQueues } from './queues.js';
+import type { QueueOfFile } from './queues.js';
+import { parseSchedules } from './schedules.js';
+import type { ScheduleOfFile } from './schedules.js';
+import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
+import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced, STEP_KEYS } from './steps.js';
+import type { ListedJob } from './steps.js';
+import { parseExec, parseHttp } from './tasks.js';
+
+/** A first word of this form is a file of jobs, not a command. */
+export const FILE_NAME = /\.(ya?ml|json)$/i;
+
+const JOB_KEYS: readonly string[] = [
+  'exec',
+  'http',
+  'handler',
+  'payload',
+  'secretPayload',
+  ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
+  'jobs',
+  ...STEP_KEYS,
+];
+
+/** Beside `jobs` that are a workflow: what is said of the whole. */
+const WORKFLOW_KEYS: readonly string[] = [
+  'name',
+  'queue',
+  'labels',
+  'workerLabels',
+  'priority',
+  'timeout',
+  'delay',
+  'runAt',
+  'onFailure',
+  'waitForWorker',
+];
+
+/** Keys of a document that is more than jobs. */
+const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
+
+/** What a file holds. */
+export interface JobFile {
+  readonly queues: readonly QueueOfFile[];
+  readonly schedules: readonly ScheduleOfFile[];
+  readonly notifications: readonly NotificationOfFile[];
+  readonly jobs: readonly JobSpec[];
+  /** Where each job stands, such as `jobs.yaml:7: job 2`. */
+  readonly places: readonly FilePlace[];
+  /** Of all its jobs together. */
+  readonly idempotencyKey: string | undefined;
+  readonly idempotencyKeyLifetimeMs: number | undefined;
+}
+
+const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
+
+/**
+ * A YAML or JSON file of one or more documents, each of which is one job, a list of jobs, or a mapping with some of `queues` (what is
+ * to be set of them), `schedules`, `notifications` and `jobs`, and an `idempotencyKey` for all jobs of the file. A schedule may also stand there as `schedule show`
+ * prints it. @throws CliError `fileMalformed`
+ */
+export function parseJobFile(text: string, name: string): JobFile {
+  const queues: QueueOfFile[] = [];
+  const schedules: ScheduleOfFile[] = [];
+  const notifications: NotificationOfFile[] = [];
+  const jobs: JobSpec[] = [];
+  const places: FilePlace[] = [];
+  let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
+  refuseTooMany(jobsInJson(text), name);
+  for (const document of readYaml(text, name, ['binary'])) {
+    const { value } = document;
+    if (value === null) continue;
+    const place = new FilePlace(name, document);
+    const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
+    const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
+    const areSteps = isWorkflow(listed);
+    if (isWhole) refuseUnknown(value, [...WHOLE_KEYS, ...KEY_FIELDS, ...(areSteps ? WORKFLOW_KEYS : [])], place);
+    if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
+      if (key !== undefined)
+        throw malformed(place.at(KEY_FIELDS[0], ''), 'has a second idempotencyKey: one is for all of its jobs');
+      key = keyOf(value, place);
+    }
+    if (isWhole && value['queues'] !== undefined) queues.push(...parseQueues(value['queues'], place.at('queues')));
+    if (isWhole && value['notifications'] !== undefined)
+      notifications.push(...parseNotifications(value['notifications'], place.at('notifications')));
+    if (isWhole && value['schedules'] !== undefined)
+      schedules.push(...parseSchedules(value['schedules'], place.at('schedules'), parseJob));
+    if (areSteps) {
+      jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow: parseWorkflow(listed, place, parseJob) });
+      places.push(place);
+      continue;
+    }
+    refuseTooMany(jobs.length + listed.length, name);
+    for (const { fields: job, place: at } of listed) {
+      if (isShownSchedule(job)) {
+        schedules.push(parseShownSchedule(job, at));
+        continue;
+      }
+      const placeOfJob = at.called(`job ${jobs.length + 1}`);
+      jobs.push(parseJob(job, placeOfJob));
+      places.push(placeOfJob);
+    }
+  }
+  if (jobs.length + queues.length + schedules.length + notifications.length === 0)
+    throw malformed(name, 'holds no job, no schedule and no queue');
+  return {
+    queues,
+    schedules,
+    notifications,
+    jobs,
+    places,
+    idempotencyKey: undefined,
+    idempotencyKeyLifetimeMs: undefined,
+    ...key,
+  };
+}
+
+/** A document without the key `jobs`: a list, or one job. */
+function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
+  return Array.isArray(value) ? listedJobs(value, place) : [{ fields: value, place }];
+}
+
+function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePlace) {
+  if (idempotencyKey === undefined) throw malformed(place, 'has an idempotencyKeyLifetime without an idempotencyKey');
+  return {
+    idempotencyKey: scalar(idempotencyKey, place.at('idempotencyKey')),
+    idempotencyKeyLifetimeMs:
+      idempotencyKeyLifetime === undefined
+        ? undefined
+        : duration(idempotencyKeyLifetime, place.at('idempotencyKeyLifetime')),
+  };
+}
+
+function parseJob(job: unknown, place: FilePlace): JobSpec {
+  if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, http or handler');
+  refuseMisplaced(job, place);
+  refuseUnknown(job, JOB_KEYS, place);
+  return { ...parseOptions(job, place), ...parseTask(job, place) };
+}
+
+/** A name outside a workflow is a label. */
+function parseOptions(job: Fields, place: FilePlace): JobOptions {
+  const { exec: _exec, http: _http, handler: _handler, ...options } = job;
+  const own = { placementOptions, retry: retryOf, onFailure: parseJob, ...DEMAND_READERS };
+  const read = messageOf<JobOptions>('JobSpec', options, place, own);
+  if (job['name'] === undefined) return read;
+  return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };
+}
+
+function parseTask(job: Fields, place: FilePlace): JobSpec {
+  const { exec, http, handler, payload, secretPayload } = job;
+  if (job['jobs'] !== undefined) {
+    needsOne(job, ['exec', 'http', 'handler', 'jobs'], place);
+    return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };
+  }
+  needsOne(job, ['exec', 'http', 'handler'], place);
+  if (handler !== undefined) {
+    const name = scalar(handler, place.at('handler'));
+    const mark = secretPayload === undefined ? {} : { secretPayload: flag(secretPayload, place.at('secretPayload')) };
+    if (payload === undefined) return { handler: { handler: name, ...mark } };
+    return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')), ...mark } };
+  }
+  if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
+  return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
+}
+
+/** A number of attempts, or all of a policy. */
+function retryOf(value: unknown, place: FilePlace): RetryPolicy {
+  if (isNumber(value)) return { maxAttempts: integer(value, place) };
+  if (!isFields(value)) throw malformed(place, 'needs a mapping');
+  refuseUnknown(value, keysOf('RetryPolicy'), place);
+  return messageOf('RetryPolicy', value, place);
+}
+
+function refuseTooMany(count: number, name: string): void {
+  if (count > SUBMIT_MAX_JOBS)
+    throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
+}
+
+/** A quick count, as programs write their large files in JSON: the reader of YAML takes seconds for those. 0 for any other text. */
+function jobsInJson(text: string): number {
+  try {
+    const value: unknown = JSON.parse(text);
+    const jobs = isFields(value) ? value['jobs'] : value;
+    return Array.isArray(jobs) ? jobs.length : 0;
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,30 @@
+import type { QueueSettings, RateLimit } from '@synod/client';
+import { parseRate } from '../flags/time-flags.js';
+import { flag, isFields, keysOf, malformed, messageOf, parsed, placementOptions, refuseUnknown } from './fields.js';
+import type { FilePlace } from './file-place.js';
+
+const QUEUE_KEYS: readonly string[] = ['paused', ...keysOf('QueueSettings')];
+
+export interface QueueOfFile {
+  readonly place: FilePlace;
+  readonly queue: string;
+  readonly settings: QueueSettings;
+  /** Undefined: as it is. */
+  readonly paused: boolean | undefined;
+}
+
+/** `queues: {mail: {maxRunning: 4, rate: 100/1m}}`: all that is to be set of each. */
+export function parseQueues(queues: unknown, place: FilePlace): QueueOfFile[] {
+  if (!isFields(queues)) throw malformed(place, 'needs a mapping of names to settings');
+  return Object.entries(queues).map(([queue, fields]) => {
+    const at = place.at(queue);
+    if (!isFields(fields)) throw malformed(at, 'needs a mapping');
+    refuseUnknown(fields, QUEUE_KEYS, at);
+    const paused = fields['paused'] === undefined ? undefined : flag(fields['paused'], at.at('paused'));
+    return { place: at, queue, settings: messageOf('QueueSettings', fields, at, { rate, placementOptions }), paused };
+  });
+}
+
+function rate(value: unknown, place: FilePlace): RateLimit {
+  return parsed(value, place, parseRate);
+}

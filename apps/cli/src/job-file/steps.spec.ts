@@ -1,0 +1,30 @@
+import { placesOf } from '../commands/submit-files.js';
+import { parseJobFile } from './job-file.js';
+
+const read = (text: string) => parseJobFile(text, 'f.yaml');
+
+it('a mapping by name and a list with names are the same workflow', () => {
+  const { jobs } = read('timeout: 1s\njobs: {http: {exec: a}, b: {exec: b, needs: [http]}}');
+  expect(jobs).toMatchObject([
+    { startToCloseTimeoutMs: 1_000, workflow: { steps: [{ name: 'http' }, { needs: { http: 'succeeded' } }] } },
+  ]);
+  expect(read('timeout: 1s\njobs: [{name: http, exec: a}, {name: b, exec: b, needs: http}]').jobs).toEqual(jobs);
+});
+
+it('jobs without names stay apart, and one job with a name is no workflow', () => {
+  expect(read('jobs: [{exec: a}, {exec: b}]').jobs).toHaveLength(2);
+  expect(read('jobs: {sweep: {exec: a, array: 5, resources: {cpu: 500m, memory: 1Gi}}}').jobs).toMatchObject([
+    { labels: { name: 'sweep' }, array: { size: 5 }, resources: { cpu: 0.5, memory: 2 ** 30 } },
+  ]);
+});
+
+it.each(['after', 'depends_on', 'dependencies'])('%s is refused with its line and a hint', (key) => {
+  expect(() => read(`jobs:\n  a: {exec: a}\n  b: {exec: b, ${key}: [a]}`)).toThrow(
+    `f.yaml:3: step b has the key ${key}: write needs:`,
+  );
+});
+
+it('what the cluster finds wrong with a step is told with its line', () => {
+  const placeOf = placesOf([read('jobs:\n  a: {exec: a}\n  b:\n    exec: b\n    forEach: a b')]);
+  expect(placeOf('specs[0].workflow.steps[1].for_each')).toBe('f.yaml:5: step b: forEach');
+});

@@ -1,0 +1,150 @@
+import type { ArraySpec, JobSpec, NeededEnd, Resources, StepSpec, WorkflowTaskSpec } from '@synod/client';
+import { Literal } from '@synod/config';
+import { STEPS_MAX } from '@synod/wire';
+import { parseAmount } from '../job-options/array-and-resource-options.js';
+import { plainName } from '../text/field-names.js';
+import {
+  flag,
+  isFields,
+  keysOf,
+  malformed,
+  messageOf,
+  parsed,
+  refuseUnknown,
+  scalar,
+  textMap,
+  wholeNumber,
+} from './fields.js';
+import type { Fields, Reader } from './fields.js';
+import type { FilePlace } from './file-place.js';
+import { jsonText } from './json-text.js';
+import type { JobReader } from './schedules.js';
+
+const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach'];
+export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
+const TASK_KEYS: readonly string[] = ['exec', 'http', 'handler', 'jobs'];
+
+/** What other systems call things, and how it is written here. */
+const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
+  [/^(after|depends|depends_on|dependsOn|dependencies|requires)$/, 'needs: [extract]'],
+  [/^(withItems|withParam|for_each|matrix)$/, 'forEach: [a, b], or forEach: extract.files'],
+  [/^if$/, 'when: extract.rows > 0'],
+  [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
+];
+
+/** A job of a file, not read yet. */
+export interface ListedJob {
+  readonly fields: unknown;
+  readonly place: FilePlace;
+}
+
+const stepPlaces = new WeakMap<StepSpec, FilePlace>();
+
+/** What stands under `jobs`: a list, a mapping by name, or one job. */
+export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[] {
+  if (Array.isArray(jobs)) return jobs.map((fields: unknown, index) => ({ fields, place: place.at(index, '') }));
+  if (!isFields(jobs) || !isByName(jobs)) return [{ fields: jobs, place }];
+  return Object.entries(jobs).map(([name, job]) => {
+    if (isFields(job) && 'name' in job) throw malformed(place.at(name), 'has its name already: remove the key name');
+    return { fields: isFields(job) ? { ...job, name } : job, place: place.at(name, '') };
+  });
+}
+
+/** A step may be called `http`, and one job may have `labels: {http: …}`. */
+function isByName(jobs: Fields): boolean {
+  const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);
+  return hasTask(jobs) ? Object.values(jobs).every(hasTask) : Object.values(jobs).some(isFields);
+}
+
+/** Several jobs with names are one workflow, as are any that say when they run. */
+export function isWorkflow(jobs: readonly ListedJob[]): boolean {
+  const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
+  return jobs.some(({ fields }) => isFields(fields) && keys.some((key) => key in fields));
+}
+
+export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, parseJob: JobReader): WorkflowTaskSpec {
+  if (jobs.length > STEPS_MAX)
+    throw malformed(place, `has ${jobs.length} steps; at most ${STEPS_MAX} are allowed: use array or forEach`);
+  return { steps: jobs.map((job, index) => parseStep(job, index, parseJob)) };
+}
+
+function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
+  if (!isFields(fields))
+    throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, http or handler');
+  const { name: given = `step${index + 1}`, needs, when, forEach, ...job } = fields;
+  const name = scalar(given, unnamed.at('name'));
+  const place = unnamed.called(`step ${name}`);
+  const step = {
+    name,
+    job: parseJob(job, place),
+    ...(needs === undefined ? {} : { needs: needsOf(needs, place.at('needs')) }),
+    ...(when === undefined ? {} : { when: filled(when, place.at('when')) }),
+    ...(forEach === undefined ? {} : loopOf(forEach, place.at('forEach'))),
+  };
+  stepPlaces.set(step, place);
+  return step;
+}
+
+/** Which words there are for an end is for the cluster to say. */
+function needsOf(needs: unknown, place: FilePlace): Record<string, NeededEnd> {
+  const pairs = [needs]
+    .flat()
+    .flatMap((need) => (isFields(need) ? Object.entries(textMap(need, place)) : [[scalar(need, place), 'succeeded']]));
+  return Object.fromEntries(pairs) as Record<string, NeededEnd>;
+}
+
+function loopOf(forEach: unknown, place: FilePlace): Pick<StepSpec, 'forEach' | 'items'> {
+  if (!Array.isArray(forEach)) return { forEach: filled(forEach, place) };
+  if (forEach.length === 0) throw malformed(place, 'is empty: give items, or leave the step out');
+  return {
+    items: forEach.map((item: unknown) =>
+      typeof item === 'string' || item instanceof Literal ? scalar(item, place) : jsonText(item, place),
+    ),
+  };
+}
+
+function filled(value: unknown, place: FilePlace): string {
+  const text = scalar(value, place);
+  if (text === '') throw malformed(place, 'is empty: name a result, or leave the key out');
+  return text;
+}
+
+/** Keys of other systems, and those of a step where there is no workflow. */
+export function refuseMisplaced(job: Fields, place: FilePlace): void {
+  for (const key of Object.keys(job)) {
+    const [, here] = FOREIGN_KEYS.find(([keys]) => keys.test(key)) ?? [];
+    if (here !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: write ${here}`);
+    if (ORDER_KEYS.includes(key))
+      throw malformed(place.at(key, ''), `has the key ${key}, which is for the steps under jobs:`);
+  }
+}
+
+/** Where a field of this job stands, as the cluster names it; undefined unless it is in a step. */
+export function placeInStep(job: JobSpec | undefined, field: string): FilePlace | undefined {
+  const [, index, rest = ''] = /workflow\.steps\[(\d+)\](?:\.job\b)?\.?(.*)$/.exec(field) ?? [];
+  const step = job?.workflow?.steps[Number(index)];
+  return step && stepPlaces.get(step)?.field(plainName(rest));
+}
+
+/** Readers of the keys that say how many times a job runs, and what it demands. */
+export const DEMAND_READERS: Readonly<Record<string, Reader>> = {
+  broadcast: flag,
+  waitForWorker: flag,
+  constraints: (value, place) => [value].flat().map((text) => scalar(text, place)),
+  array(value, place): ArraySpec {
+    if (!isFields(value)) return { size: wholeNumber(value, place) };
+    refuseUnknown(value, keysOf('ArraySpec'), place);
+    return messageOf('ArraySpec', value, place);
+  },
+  resources: parseResources,
+};
+
+export function parseResources(value: unknown, place: FilePlace): Resources {
+  if (!isFields(value)) throw malformed(place, 'needs a mapping, such as {cpu: 2, memory: 512Mi}');
+  return Object.fromEntries(
+    Object.entries(value).map(([name, amount]) => [
+      name,
+      parsed(amount, place.at(name), (text) => parseAmount(name, text)),
+    ]),
+  );
+}

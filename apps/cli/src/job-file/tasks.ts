@@ -1,0 +1,147 @@
+import type { ExecLimits, ExecTaskSpec, HttpTaskSpec } from '@synod/client';
+import { Literal } from '@synod/config';
+import { parseStatuses } from '../job-options/http-options.js';
+import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../job-options/limit-options.js';
+import {
+  bytesOf,
+  duration,
+  flag,
+  isFields,
+  isNumber,
+  malformed,
+  parsed,
+  refuseUnknown,
+  scalar,
+  textMap,
+  wholeNumber,
+} from './fields.js';
+import type { Fields } from './fields.js';
+import type { FilePlace } from './file-place.js';
+import { bytesOrJson } from './json-text.js';
+
+const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
+const EXEC_KEYS: readonly string[] = [
+  'command',
+  'args',
+  'env',
+  'cwd',
+  'stdin',
+  'user',
+  ...LIMIT_KEYS,
+  'secrets',
+  'secretEnv',
+  'secretStdin',
+];
+const HTTP_KEYS: readonly string[] = [
+  'url',
+  'method',
+  'headers',
+  'body',
+  'expectStatus',
+  'requestTimeout',
+  'maxRedirects',
+  'secrets',
+  'secretHeaders',
+  'secretBody',
+];
+
+/** A shell line, a list of words, or a mapping. @throws CliError `fileMalformed` */
+export function parseExec(exec: unknown, place: FilePlace): ExecTaskSpec {
+  if (typeof exec === 'string' || exec instanceof Literal) return { command: 'sh', args: ['-c', scalar(exec, place)] };
+  if (Array.isArray(exec)) return wordsOf(exec, place);
+  if (!isFields(exec))
+    throw malformed(place, 'has an exec that is neither a shell line, a list of words nor a mapping');
+  return execFields(exec, place.at('exec'));
+}
+
+function wordsOf(list: readonly unknown[], place: FilePlace): ExecTaskSpec {
+  const [command, ...args] = textsOf(list, place.at('exec'));
+  if (command === undefined) throw malformed(place, 'has an empty exec');
+  return { command, args };
+}
+
+function textsOf(list: readonly unknown[], place: FilePlace): string[] {
+  return list.map((word, index) => scalar(word, place.at(index, '')));
+}
+
+function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
+  refuseUnknown(exec, EXEC_KEYS, at);
+  const { command, args = [], env, cwd, stdin, user } = exec;
+  if (command === undefined) throw malformed(at, 'needs the key command');
+  if (!Array.isArray(args)) throw malformed(at, 'has args that are not a list');
+  const limits = parseLimits(exec, at);
+  return {
+    command: scalar(command, at.at('command')),
+    args: textsOf(args, at.at('args')),
+    ...(env === undefined ? {} : { env: textMap(env, at.at('env')) }),
+    ...(cwd === undefined ? {} : { cwd: scalar(cwd, at.at('cwd')) }),
+    ...(stdin === undefined ? {} : { stdin: bytesOf(stdin, at.at('stdin')) }),
+    ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
+    ...(Object.keys(limits).length === 0 ? {} : { limits }),
+    ...secretFields(exec, at, 'secretEnv', 'secretStdin'),
+  };
+}
+
+/** What a command or a request says of secrets: its files, and under these keys which values are secret, and whether its content is. */
+function secretFields(task: Fields, at: FilePlace, namesKey: string, contentKey: string): Fields {
+  const { secrets, [namesKey]: names, [contentKey]: content } = task;
+  if (names !== undefined && !Array.isArray(names)) throw malformed(at.at(namesKey), 'needs a list of names');
+  return {
+    ...(secrets === undefined ? {} : { secrets: textMap(secrets, at.at('secrets')) }),
+    ...(names === undefined ? {} : { [namesKey]: textsOf(names, at.at(namesKey)) }),
+    ...(content === undefined ? {} : { [contentKey]: flag(content, at.at(contentKey)) }),
+  };
+}
+
+function parseLimits({ umask, ulimits, memory, cpus, pids, limitsPolicy }: Fields, at: FilePlace): ExecLimits {
+  return {
+    ...(umask === undefined ? {} : { umask: parsedUmask(umask, at.at('umask')) }),
+    ...(ulimits === undefined ? {} : { ulimits: ulimitsOf(ulimits, at.at('ulimits')) }),
+    ...(memory === undefined ? {} : { memoryMaxBytes: parsed(memory, at.at('memory'), parseSize) }),
+    ...(cpus === undefined ? {} : { cpuMaxPercent: percentOf(parsed(cpus, at.at('cpus'), parseCpus)) }),
+    ...(pids === undefined ? {} : { pidsMax: wholeNumber(pids, at.at('pids')) }),
+    ...(limitsPolicy === undefined ? {} : { policy: policyOf(limitsPolicy, at.at('limitsPolicy')) }),
+  };
+}
+
+/** YAML reads 027 as the number 27: what was meant can't be told any more, so a text is asked for. */
+function parsedUmask(value: unknown, place: FilePlace): number {
+  if (isNumber(value)) throw malformed(place, 'must be octal in quotes, such as "027"');
+  return parsed(value, place, parseUmask);
+}
+
+function ulimitsOf(value: unknown, place: FilePlace): NonNullable<ExecLimits['ulimits']> {
+  if (!isFields(value)) throw malformed(place, 'needs a mapping of names to limits');
+  return Object.entries(value).map(([name, limit]) =>
+    parsed(limit, place.at(name, ''), (text) => parseUlimit(`${name}=${text}`)),
+  );
+}
+
+function policyOf(value: unknown, place: FilePlace): NonNullable<ExecLimits['policy']> {
+  if (value !== 'require' && value !== 'prefer') throw malformed(place, 'must be require or prefer');
+  return value;
+}
+
+/** A URL, or a mapping. @throws CliError `fileMalformed` */
+export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
+  if (typeof http === 'string') return { url: http };
+  if (!isFields(http)) throw malformed(place, 'has an http that is neither a URL nor a mapping');
+  const at = place.at('http');
+  refuseUnknown(http, HTTP_KEYS, at);
+  const { url, method, headers, body, expectStatus, requestTimeout, maxRedirects } = http;
+  return {
+    url: scalar(url, at.at('url')),
+    ...(method === undefined ? {} : { method: scalar(method, at.at('method')).toUpperCase() }),
+    ...(headers === undefined ? {} : { headers: textMap(headers, at.at('headers')) }),
+    ...(body === undefined ? {} : { body: bytesOrJson(body, at.at('body')) }),
+    ...(expectStatus === undefined ? {} : { expectedStatuses: statusesOf(expectStatus, at.at('expectStatus')) }),
+    ...(requestTimeout === undefined ? {} : { requestTimeoutMs: duration(requestTimeout, at.at('requestTimeout')) }),
+    ...(maxRedirects === undefined ? {} : { maxRedirects: wholeNumber(maxRedirects, at.at('maxRedirects')) }),
+    ...secretFields(http, at, 'secretHeaders', 'secretBody'),
+  };
+}
+
+function statusesOf(value: unknown, place: FilePlace): NonNullable<HttpTaskSpec['expectedStatuses']> {
+  const list: unknown[] = Array.isArray(value) ? value : [value];
+  return list.flatMap((part, index) => parsed(part, place.at(index, ''), parseStatuses));
+}

@@ -1,0 +1,75 @@
+import type { ExecTaskSpec, JobSpec } from '@synod/client';
+import { UsageError } from '@synod/config';
+import { shellWord } from '../text/shell-word.js';
+import { jobOptions, type JobFlags } from './job-options.js';
+import { limitsOf } from './limit-options.js';
+import { refuseSecretPayload, secretFiles } from './secret-options.js';
+
+/** A lone word with a blank in it, unless it begins as a path does: those may have blanks. */
+const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
+
+/** A job that runs these words as a command. */
+export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8Array | undefined): JobSpec {
+  if ((words[0] ?? '') === '')
+    throw new UsageError(
+      { code: 'missingValue' },
+      "the command is missing; put it behind --, as in: synod run -- sh -c 'echo hello'",
+    );
+  refuseSecretPayload(flags);
+  return { ...jobOptions(flags), exec: { command: '', ...execFields(words, flags, stdin), ...secretFiles(flags) } };
+}
+
+/** What words and flags say of a command: without words, not which. */
+export function execFields(
+  words: readonly string[],
+  flags: JobFlags,
+  stdin: Uint8Array | undefined,
+): Partial<ExecTaskSpec> {
+  const [command = '', ...args] = words;
+  const limits = limitsOf(flags);
+  if (flags.secretStdin && stdin === undefined) {
+    throw new UsageError({ code: 'invalidCombination', option: '--secret-stdin' }, '--secret-stdin needs --stdin');
+  }
+  if (args.length === 0 && SHELL_LINE.test(command)) {
+    const advice = `for a line of the shell put this behind --: sh -c ${shellWord(command)}`;
+    throw new UsageError({ code: 'invalidValue' }, `${JSON.stringify(command)} is the name of no program; ${advice}`);
+  }
+  return {
+    ...(command === '' ? {} : { command, args }),
+    ...(flags.env === undefined ? {} : { env: flags.env }),
+    ...(flags.secretEnv === undefined
+      ? {}
+      : { env: { ...flags.env, ...flags.secretEnv }, secretEnv: Object.keys(flags.secretEnv) }),
+    ...(flags.secretStdin ? { secretStdin: true } : {}),
+    ...(flags.cwd === undefined ? {} : { cwd: flags.cwd }),
+    ...(flags.user === undefined ? {} : { user: flags.user }),
+    ...(stdin === undefined ? {} : { stdin }),
+    ...(limits === undefined ? {} : { limits }),
+  };
+}
+
+const EXEC_FLAGS = {
+  env: '--env',
+  cwd: '--cwd',
+  user: '--user',
+  stdin: '--stdin',
+  umask: '--umask',
+  ulimit: '--ulimit',
+  memory: '--memory',
+  cpus: '--cpus',
+  pids: '--pids',
+  limitsPolicy: '--limits-policy',
+  secretEnv: '--secret-env',
+  secretStdin: '--secret-stdin',
+} as const;
+
+/** Refuses flags that say something of a process, when `what` is none: they would be ignored in silence. */
+export function refuseExecFlags(flags: JobFlags & { readonly stdin?: boolean }, what: string): void {
+  for (const [key, flag] of Object.entries(EXEC_FLAGS)) {
+    if (flags[key as keyof typeof EXEC_FLAGS] === undefined) continue;
+    throw new UsageError(
+      { code: 'invalidCombination', option: flag },
+      `${flag} is for commands; it does not go with ${what}`,
+    );
+  }
+}

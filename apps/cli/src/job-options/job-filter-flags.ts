@@ -1,0 +1,46 @@
+import type { JobSetFilter, JobState } from '@synod/client';
+import { option, type UsageCommand } from '@synod/config';
+import { checked, keyValue, words } from '../flags/flags.js';
+import { pastTimeFlag } from '../flags/time-flags.js';
+
+const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'] as const;
+const state = option.choice({ summary: '', choices: STATES });
+
+export interface FilterFlags {
+  readonly state?: readonly JobState[];
+  readonly queue?: string;
+  readonly label?: Record<string, string>;
+  readonly schedule?: string;
+  readonly worker?: string;
+  readonly text?: string;
+  readonly since?: number;
+  readonly until?: number;
+}
+
+/** By which jobs are listed, counted and chosen. */
+export function addFilterFlags(command: UsageCommand): UsageCommand {
+  return command
+    .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)
+    .option('--queue <name>', 'only jobs of this queue')
+    .option('--label <key=value>', 'only jobs with this label; of several, with all of them', keyValue('--label'))
+    .option('--schedule <id>', 'only jobs that this schedule submitted')
+    .option('--worker <id>', 'only jobs that were given to this worker, also those that ended elsewhere')
+    .option('--text <text>', 'only jobs with this in their command, handler, URL, schedule or the value of a label')
+    .option(
+      '--since <time>',
+      'only jobs submitted then or later: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
+      pastTimeFlag('--since'),
+    )
+    .option('--until <time>', 'only jobs submitted before', pastTimeFlag('--until'));
+}
+
+export function filterOf(flags: FilterFlags): JobSetFilter {
+  const { state: states, queue, label: labels, schedule, worker, text, since: sinceMs, until: untilMs } = flags;
+  const fields = Object.entries({ states, queue, labels, schedule, worker, text, sinceMs, untilMs });
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
+}
+
+function parseStates(text: string, previous?: readonly JobState[]): JobState[] {
+  const check = checked('--state', state);
+  return [...(previous ?? []), ...words(text).map((word) => check(word) as JobState)];
+}

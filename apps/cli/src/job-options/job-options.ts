@@ -1,0 +1,255 @@
+import { readFileSync } from 'node:fs';
+import type { Backoff, JobOptions, JobSpec, RetryPolicy } from '@synod/client';
+import { option, UsageError } from '@synod/config';
+import {
+  KEY_LIFETIME_MAX_MS,
+  KEY_LIFETIME_MIN_MS,
+  KILL_GRACE_MAX_MS,
+  LOST_AFTER_MAX_MS,
+  LOST_AFTER_MIN_MS,
+  messageShape,
+  PRIORITY_MAX,
+  RETRY_ATTEMPTS_MAX,
+  TIMEOUT_MAX_MS,
+  WORDS,
+} from '@synod/wire';
+import { Option, type Command } from 'commander';
+import { CliError, EXIT } from '../errors/failure.js';
+import { checked, keyValue } from '../flags/flags.js';
+import { anyDelay, timeFlag } from '../flags/time-flags.js';
+import { plainName } from '../text/field-names.js';
+import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
+import type { DemandFlags } from './array-and-resource-options.js';
+import { addLimitFlags, type LimitFlags } from './limit-options.js';
+import type { SecretFlags } from './secret-options.js';
+
+/** Options of placement policies, as commander gives them. */
+export interface PlacementOptionFlags {
+  readonly choices?: number;
+  readonly loadFactor?: number;
+  readonly spreadLabel?: string;
+}
+
+/**
+ * Flags that `run` and `submit` share, as commander gives them. Those of {@link jobOptions} that nobody else reads have no line here: each is
+ * the value of the field whose name it has.
+ */
+export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
+  readonly env?: Record<string, string>;
+  readonly cwd?: string;
+  readonly user?: string;
+  readonly idempotencyKey?: string;
+  readonly idempotencyKeyLifetime?: number;
+  readonly retries?: number;
+  readonly backoff?: Backoff;
+  readonly retryInitial?: number;
+  readonly retryMax?: number;
+  readonly finalExit?: readonly number[];
+}
+
+const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
+export const lostAfter = option.durationMs({ summary: '', minMs: LOST_AFTER_MIN_MS, maxMs: LOST_AFTER_MAX_MS });
+const count = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
+const killGrace = option.durationMs({ summary: '', minMs: 0, maxMs: KILL_GRACE_MAX_MS });
+const keyLifetime = option.durationMs({ summary: '', minMs: KEY_LIFETIME_MIN_MS, maxMs: KEY_LIFETIME_MAX_MS });
+
+const GROUP = 'Job:';
+
+/** Adds the flags of {@link JobFlags}. */
+export function addJobFlags(command: Command): Command {
+  const add = (
+    flags: string,
+    description: string,
+    parse?: (text: string, previous: Record<string, string> | undefined) => unknown,
+  ) => {
+    const flag = new Option(flags, description).helpGroup(GROUP);
+    if (parse !== undefined)
+      flag.argParser<unknown>((text, previous) => parse(text, previous as Record<string, string> | undefined));
+    command.addOption(flag);
+  };
+  add('--queue <name>', 'queue it belongs to (default "default")');
+  add('--label <key=value>', 'label of the job; may be repeated', keyValue('--label'));
+  add('--worker-label <key=value>', 'label that its worker must have; may be repeated', keyValue('--worker-label'));
+  add('--env <key=value>', 'variable of its environment; may be repeated', keyValue('--env'));
+  add('--cwd <dir>', "working directory on the worker (default: a directory of the attempt's own)");
+  add(
+    '--user <name>',
+    "user to run it as (default: the agent's --job-user; another one needs an agent that runs as root)",
+  );
+  add('--timeout <duration>', 'time it may run, such as 30s or 5m (default: no limit)', checked('--timeout', timeout));
+  add(
+    '--lost-after <duration>',
+    'how long its worker may be unheard before it is run elsewhere: 3s to 24h (default 10s)',
+    checked('--lost-after', lostAfter),
+  );
+  add(
+    '--kill-grace <duration>',
+    'time between SIGTERM and SIGKILL when it is ended: up to 1h (default 5s)',
+    checked('--kill-grace', killGrace),
+  );
+  command.addOption(
+    new Option('--mode <mode>', 'what happens when its worker is lost (default oneLiveHolder)')
+      .choices(Object.keys(WORDS.ExecutionMode))
+      .helpGroup(GROUP),
+  );
+  command.addOption(
+    new Option('--placement <policy>', 'how its worker is chosen (default: as its queue says, else leastLoaded)')
+      .choices(Object.keys(WORDS.PlacementPolicy))
+      .helpGroup(GROUP),
+  );
+  add('--placement-key <key>', 'jobs with equal keys go to the same worker while it can take them');
+  addCount(command, '--choices <count>', 'powerOfChoices: workers that are drawn, 2 to 16 (default 2)');
+  addCount(
+    command,
+    '--load-factor <percent>',
+    'boundedHash: the most that a worker may be loaded, in percent of the mean, 101 to 1000 (default 125)',
+  );
+  add('--spread-label <name>', 'spread: label of workers over whose values jobs are spread, such as zone');
+  addTimingFlags(command);
+  add('--idempotency-key <key>', 'the same key again gives the first job instead of a second one');
+  add(
+    '--idempotency-key-lifetime <duration>',
+    'for how long the key is remembered: 1s to 7d (default 24h)',
+    checked('--idempotency-key-lifetime', keyLifetime),
+  );
+  addDemandFlags(command);
+  return addLimitFlags(command);
+}
+
+/** How a submission is told of its key. */
+export function keyOptions(flags: {
+  readonly idempotencyKey?: string | undefined;
+  readonly idempotencyKeyLifetime?: number | undefined;
+}): { readonly idempotencyKey?: string; readonly idempotencyKeyLifetimeMs?: number } {
+  const { idempotencyKey, idempotencyKeyLifetime: idempotencyKeyLifetimeMs } = flags;
+  if (idempotencyKey !== undefined) {
+    return { idempotencyKey, ...(idempotencyKeyLifetimeMs === undefined ? {} : { idempotencyKeyLifetimeMs }) };
+  }
+  if (idempotencyKeyLifetimeMs === undefined) return {};
+  const option = '--idempotency-key-lifetime';
+  throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --idempotency-key`);
+}
+
+function addCount(command: Command, flags: string, description: string): void {
+  const name = flags.split(' ')[0] ?? flags;
+  command.addOption(new Option(flags, description).argParser(checked(name, count)).helpGroup(GROUP));
+}
+
+export function placementOptions({
+  choices,
+  loadFactor,
+  spreadLabel,
+}: PlacementOptionFlags): Pick<JobOptions, 'placementOptions'> {
+  if (choices === undefined && loadFactor === undefined && spreadLabel === undefined) return {};
+  return {
+    placementOptions: {
+      ...(choices === undefined ? {} : { choices }),
+      ...(loadFactor === undefined ? {} : { loadFactorPercent: loadFactor }),
+      ...(spreadLabel === undefined ? {} : { spreadLabel }),
+    },
+  };
+}
+
+const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
+const retries = option.integer({ summary: '', min: 0, max: RETRY_ATTEMPTS_MAX - 1, unit: 'further attempts' });
+
+/** When, and how often. */
+function addTimingFlags(command: Command): void {
+  const add = (flags: string, description: string, parse: (text: string) => unknown) => {
+    command.addOption(new Option(flags, description).helpGroup('When and how often:').argParser(parse));
+  };
+  add(
+    '--priority <number>',
+    'from -1000 to 1000, higher ones start first (default 0)',
+    checked('--priority', priority),
+  );
+  add('--delay <duration>', 'wait so long before it may start, such as 10m', checked('--delay', anyDelay));
+  add('--run-at <time>', 'wait until then, such as 2026-12-24T18:00:00Z', timeFlag('--run-at'));
+  add('--expires-at <time>', 'give up when no worker has started it by then', timeFlag('--expires-at'));
+  add(
+    '--start-within <duration>',
+    'the same, counted from now or from the end of its delay',
+    checked('--start-within', anyDelay),
+  );
+  add('--retries <count>', 'run it again so often when it fails (default 0)', checked('--retries', retries));
+  command.addOption(
+    new Option('--backoff <kind>', 'how the wait between tries grows (default exponential)')
+      .choices(Object.keys(WORDS.Backoff))
+      .helpGroup('When and how often:'),
+  );
+  add('--retry-initial <duration>', 'wait after the first failure (default 1s)', checked('--retry-initial', anyDelay));
+  add('--retry-max <duration>', 'the longest wait (default 1h)', checked('--retry-max', anyDelay));
+  add('--final-exit <codes>', 'exit statuses after which it is not tried again, such as 2,64', exitCodes);
+  add('--limit-key <key>', "jobs of a queue with equal keys share the queue's limit by key", (text) => text);
+  add('--on-failure <line>', 'a line for the shell to run when it has failed for good, or a URL to request', onFailure);
+}
+
+/** As the same text would be read in `exec` or `http` of a job file. */
+function onFailure(text: string): JobSpec {
+  if (/^https?:\/\//i.test(text)) return { http: { url: text } };
+  if (text.trim() !== '') return { exec: { command: 'sh', args: ['-c', text] } };
+  throw new UsageError(
+    { code: 'invalidValue', option: '--on-failure' },
+    '--on-failure must be a line for the shell, such as "./tell.sh", or a URL',
+  );
+}
+
+function exitCodes(text: string): readonly number[] {
+  const codes = text.split(',').map((code) => (code.trim() === '' ? Number.NaN : Number(code)));
+  if (codes.every((code) => Number.isInteger(code))) return codes;
+  throw new UsageError(
+    { code: 'invalidValue', option: '--final-exit' },
+    `--final-exit must be exit statuses such as 2,64, not ${JSON.stringify(text.slice(0, 80))}`,
+  );
+}
+
+/** What the flags say of a retry policy; `--retries 0` says nothing. */
+export function retryFields(flags: JobFlags): Partial<RetryPolicy> {
+  const { retries: further = 0, backoff, retryInitial, retryMax, finalExit } = flags;
+  return {
+    ...(further === 0 ? {} : { maxAttempts: further + 1 }),
+    ...(backoff === undefined ? {} : { backoff }),
+    ...(retryInitial === undefined ? {} : { initialMs: retryInitial }),
+    ...(retryMax === undefined ? {} : { maxMs: retryMax }),
+    ...(finalExit === undefined ? {} : { notRetriedExitCodes: finalExit }),
+  };
+}
+
+/** @throws UsageError when it says how to retry, and not how often */
+export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefined {
+  const { maxAttempts } = retry;
+  if (maxAttempts !== undefined) return { ...retry, maxAttempts };
+  if (Object.keys(retry).length === 0) return undefined;
+  throw new UsageError(
+    { code: 'invalidCombination', option: '--retries' },
+    '--backoff, --retry-initial, --retry-max and --final-exit say how to retry: give --retries, too',
+  );
+}
+
+/** The flag for each field of a job: `timeout` for startToCloseTimeoutMs, `label` for labels. */
+const FLAG_OF = messageShape('JobSpec')
+  .fields.filter(({ kind, name }) => kind !== 'message' || name === 'onFailure')
+  .map(({ name, isMap }) => [name, isMap ? plainName(name).replace(/s$/, '') : plainName(name)] as const);
+
+/** What the flags say of a job, without its task. */
+export function jobOptions(flags: JobFlags): JobOptions {
+  const retry = retryPolicy(retryFields(flags));
+  return { ...plainOptions(flags), ...(retry === undefined ? {} : { retry }) };
+}
+
+/** The same without its retry policy. */
+export function plainOptions(flags: JobFlags): JobOptions {
+  const given = flags as Readonly<Record<string, unknown>>;
+  const said = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
+  return { ...(Object.fromEntries(said) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
+}
+
+/** The bytes of a file that a flag names. */
+export function readFlagFile(flag: string, path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const why = (error as NodeJS.ErrnoException).code ?? String(error);
+    throw new CliError('fileUnreadable', `${flag}: ${path} can't be read (${why})`, EXIT.usage);
+  }
+}

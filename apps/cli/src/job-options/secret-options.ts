@@ -1,0 +1,80 @@
+import { UsageError } from '@synod/config';
+import { Option, type Command } from 'commander';
+import { keyValue } from '../flags/flags.js';
+
+type Texts = Readonly<Record<string, string>>;
+
+/** Flags about secrets, as commander gives them. */
+export interface SecretFlags {
+  readonly secret?: Texts;
+  readonly secretEnv?: Texts;
+  readonly secretHeader?: Texts;
+  readonly secretStdin?: boolean;
+  readonly secretBody?: boolean;
+  readonly secretPayload?: boolean;
+}
+
+/** Adds those of {@link SecretFlags} that go with the flags that the command has. `env` is that of this program. */
+export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
+  const add = (flags: string, description: string, parse?: (text: string, previous?: Texts) => Texts) => {
+    const flag = new Option(flags, description).helpGroup('Secrets:');
+    command.addOption(parse === undefined ? flag : flag.argParser(parse));
+  };
+  add(
+    '--secret <name=file>',
+    "variable, or header of a request, from a file in the agent's --secrets; may be repeated",
+    keyValue('--secret'),
+  );
+  add(
+    '--secret-env <key[=value]>',
+    'as --env, and never shown; without a value: the one that it has here',
+    (text, previous) => ({ ...previous, ...variable(text, env) }),
+  );
+  add('--secret-header <name:value>', 'as --header, and never shown', (text, previous) => ({
+    ...previous,
+    ...header(text),
+  }));
+  for (const part of ['stdin', 'body', 'payload']) {
+    if (command.options.some(({ long }) => long === `--${part}`)) add(`--secret-${part}`, `its ${part} is never shown`);
+  }
+}
+
+function variable(text: string, env: NodeJS.ProcessEnv): Texts {
+  const [, name = text, value = env[text]] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (value === undefined) throw invalid('--secret-env', 'KEY=VALUE, or the name of a variable that is exported here');
+  return { [name]: value };
+}
+
+function header(text: string): Texts {
+  const [, name, value = ''] = /^([^:]+):(.*)$/s.exec(text) ?? [];
+  if (name === undefined) throw invalid('--secret-header', 'NAME: VALUE');
+  return { [name.trim()]: value.trim() };
+}
+
+/** Without what was typed: it may be the secret. */
+function invalid(option: string, form: string): UsageError {
+  return new UsageError({ code: 'invalidValue', option }, `${option} takes ${form}`);
+}
+
+/** What `--secret` says of a command or a request. */
+export function secretFiles({ secret }: SecretFlags): { readonly secrets?: Texts } {
+  return secret === undefined ? {} : { secrets: secret };
+}
+
+/** What the flags say of the task of a handler. @throws UsageError for secrets that it would go without */
+export function handlerSecrets({ secret, secretEnv, secretPayload }: SecretFlags): {
+  readonly secretPayload?: boolean;
+} {
+  if (secret === undefined && secretEnv === undefined) return secretPayload === undefined ? {} : { secretPayload };
+  const option = secret === undefined ? '--secret-env' : '--secret';
+  throw new UsageError(
+    { code: 'invalidCombination', option },
+    `${option} does not go with --handler, which has --secret-payload`,
+  );
+}
+
+/** For commands and requests: whoever gave the flag believes that something is hidden. */
+export function refuseSecretPayload({ secretPayload }: SecretFlags): void {
+  const option = '--secret-payload';
+  if (secretPayload) throw new UsageError({ code: 'invalidCombination', option }, `${option} belongs to --handler`);
+}

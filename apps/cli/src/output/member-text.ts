@@ -1,0 +1,69 @@
+import type { ClusterMember } from '@synod/client';
+import { localTime } from './times.js';
+
+const RENEW = 'put a new one in its place (synod tls issue), it is used within seconds';
+
+/** What an operator should do about a problem that a member names. */
+const ADVICE: Readonly<Record<string, string>> = {
+  unreachable: "can't be reached: start it, or look at its host; if it is gone for good, replace it",
+  starting: 'starts; wait',
+  disk: 'its disk is slow or nearly full, so it leads only while nobody is better off: see disk',
+  diskFull: 'its disk is full, so it takes no part: free or add space where its data lies; it goes on by itself',
+  eventLoop: 'its process does not get to run in time: is its host overloaded, or was it paused?',
+  clock: 'its clock is off, so it does not lead: look at NTP on its host',
+  needsSnapshot: 'fell behind what the others have in their logs and fetches their state; it comes back by itself',
+  installingSnapshot: 'puts the state that it fetched in place; it comes back by itself',
+  damagedRecords: 'found damaged records in its log and fetches them from the others: look at its disk',
+  historyGap: 'fetches records of finished jobs that it missed; until then it asks the others for them',
+  oldCopies: 'runs on an older copy of its disk: start it with the newest',
+  leftBehind: 'may have been left behind by a recovery: see its log, and docs/disaster.md',
+  certificate: `its certificate ends soon: ${RENEW}`,
+  certificateExpired: `its certificate has expired, and nobody can connect to it anew: ${RENEW}`,
+  stopped: 'has stopped and is about to end: see its log',
+};
+
+/** What is to be said of a member below the table; nothing of one that is well. */
+export function adviceFor(member: ClusterMember): string[] {
+  const lines: string[] = [];
+  const { snapshot, problem, certificateExpiresAtMs } = member;
+  const advice = ADVICE[problem];
+  if (advice !== undefined) lines.push(advice);
+  if (problem.startsWith('certificate')) lines.push(`end of the certificate: ${localTime(certificateExpiresAtMs)}`);
+  if (snapshot !== undefined) {
+    const { fromId, receivedRecords, totalRecords, slot } = snapshot;
+    const total = totalRecords === 0 ? '' : ` of ${String(totalRecords)}`;
+    lines.push(`state at slot ${String(slot)} from ${fromId}: ${String(receivedRecords)}${total} records are here`);
+  }
+  return lines;
+}
+
+const STEP = 1_024;
+const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+
+/** Bytes for people: `512 B`, `1.5 GiB`. */
+export function size(bytes: number): string {
+  let value = bytes;
+  let unit = 0;
+  while (value >= STEP && unit < UNITS.length - 1) {
+    value /= STEP;
+    unit += 1;
+  }
+  const digits = unit === 0 || value >= 100 ? 0 : 1;
+  return `${value.toFixed(digits)} ${UNITS[unit] ?? ''}`;
+}
+
+export function diskText({ diskState, diskFreeBytes }: ClusterMember): string {
+  return diskState === 'unknown' ? '-' : `${diskState}, ${size(diskFreeBytes)} free`;
+}
+
+export function clockText({ clockOffsetMs }: ClusterMember): string {
+  return clockOffsetMs === undefined ? '-' : `${clockOffsetMs > 0 ? '+' : ''}${String(clockOffsetMs)} ms`;
+}
+
+/** The level of the state; with what the program supports, when that is more. */
+export function levelText({ featureLevel, maxFeatureLevel }: ClusterMember): string {
+  if (maxFeatureLevel === 0) return '-';
+  return maxFeatureLevel > featureLevel
+    ? `${String(featureLevel)} of ${String(maxFeatureLevel)}`
+    : String(featureLevel);
+}

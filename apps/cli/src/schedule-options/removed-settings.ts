@@ -1,0 +1,87 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ScheduleSpec } from '@synod/client';
+import { formatDuration } from '@synod/config';
+import type { Command } from 'commander';
+import { flagName, plainName } from '../text/field-names.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Messages inside a schedule. Other mappings have keys that people choose. */
+const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
+/** Whoever makes a schedule says these anew. */
+const SAID_ANEW = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
+/** Fields of which the flag has another name, or that go with another one. */
+const FLAGS: Readonly<Record<string, readonly string[]>> = {
+  catchUp: ['--catch-up', '--window'],
+  catchUpWindowMs: ['--catch-up', '--window'],
+  placementOptions: ['--placement'],
+  policy: ['--limits-policy'],
+  expectedStatuses: ['--expect-status'],
+  retry: ['--retries'],
+  notRetriedExitCodes: ['--final-exit'],
+  secretEnv: ['--env', '--secret-env'],
+  secretHeaders: ['--header', '--secret-header'],
+  secretBody: ['--body', '--secret-body'],
+  secretPayload: ['--payload', '--secret-payload'],
+  body: ['--body', '--secret-body'],
+  payload: ['--payload', '--secret-payload'],
+};
+
+/** Lists of names whose values are secret, each with the mapping that has the values. */
+export const SECRET_NAMES: ReadonlyMap<string, string> = new Map([
+  ['secretEnv', 'env'],
+  ['secretHeaders', 'headers'],
+]);
+
+export function isMapping(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+}
+
+/** The schedule without what these flags of the command say. */
+export function withoutFlags(spec: ScheduleSpec, command: Command, flags: ReadonlySet<string>): ScheduleSpec {
+  const isSaid = (path: string, key: string) => (FLAGS[key] ?? [flagName(command, path)]).some((it) => flags.has(it));
+  const left = (fields: Fields, path: string): Fields =>
+    Object.fromEntries(
+      Object.entries(withoutSecretValues(fields, (key) => isSaid(`${path}${key}`, key)))
+        .filter(([key]) => !isSaid(`${path}${key}`, key))
+        .map(([key, value]) => [key, MESSAGES.has(key) && isMapping(value) ? left(value, `${path}${key}.`) : value]),
+    );
+  return left(spec as unknown as Fields, '') as unknown as ScheduleSpec;
+}
+
+/** Secret variables and headers go together with the list of their names. */
+function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
+  for (const [list, mapping] of SECRET_NAMES) {
+    const names = task[list];
+    const values = task[mapping];
+    if (!Array.isArray(names) || !isMapping(values) || !goes(list)) continue;
+    return { ...task, [mapping]: Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name))) };
+  }
+  return task;
+}
+
+/**
+ * What a schedule had, and has no longer since this was set of it, though that doesn't speak of it: `timeout 5m`, `labels.team`. Without the values of
+ * maps, which may be secrets.
+ */
+export function takenAway(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
+  const lost = (had: Fields, said: unknown, has: unknown, path: string, isMap = false): string[] =>
+    Object.entries(had).flatMap(([key, value]) => {
+      const [saidOfIt, now] = [said, has].map((it) => (isMapping(it) ? it[key] : undefined));
+      if (isDeepStrictEqual(value, now) || (SAID_ANEW.has(key) && !isMapping(value))) return [];
+      const isMessage = MESSAGES.has(key) && key !== 'retry';
+      if (isMapping(value) && (isMessage || isMapping(saidOfIt)))
+        return lost(value, saidOfIt, now, `${path}${key}.`, !MESSAGES.has(key));
+      if (saidOfIt !== undefined) return [];
+      return [
+        `${plainName(`${path}${key}`).replace(/^(?:job\.)?(?:exec\.|http\.)?/, '')}${isMap ? '' : valueText(key, value)}`,
+      ];
+    });
+  return lost(before as unknown as Fields, set, after, '');
+}
+
+function valueText(key: string, value: unknown): string {
+  if (typeof value === 'string') return ` ${value}`;
+  if (typeof value !== 'number' || !key.endsWith('Ms')) return '';
+  return ` ${key.endsWith('AtMs') ? new Date(value).toISOString() : formatDuration(value)}`;
+}

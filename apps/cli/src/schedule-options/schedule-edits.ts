@@ -1,0 +1,118 @@
+import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
+import { UsageError } from '@synod/config';
+import { execFields } from '../job-options/exec-options.js';
+import { httpFields, methodFor, type HttpFlags } from '../job-options/http-options.js';
+import { plainOptions, retryFields, retryPolicy, type JobFlags } from '../job-options/job-options.js';
+import { handlerSecrets, secretFiles } from '../job-options/secret-options.js';
+import type { CliSession } from '../session/session.js';
+import { plainName } from '../text/field-names.js';
+import { isMapping, SECRET_NAMES } from './removed-settings.js';
+import { noTiming, rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
+
+/** Flags that define a schedule. */
+export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags {
+  readonly handler?: string;
+  readonly payload?: string;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Each kind of task, with the field without which there is none, and what gives it. */
+const TASKS = {
+  exec: ['command', 'a command behind --'],
+  http: ['url', '--http'],
+  handler: ['handler', '--handler'],
+} as const;
+type TaskKind = keyof typeof TASKS;
+const KINDS = Object.keys(TASKS) as TaskKind[];
+
+/** What flags say of a schedule that is there. */
+export interface Edits {
+  readonly flags: DefinitionFlags;
+  readonly options: JobOptions;
+  readonly retry: Partial<RetryPolicy>;
+  readonly tasks: Readonly<Record<TaskKind, Fields>>;
+}
+
+export async function editsOf(session: CliSession, words: readonly string[], flags: DefinitionFlags): Promise<Edits> {
+  const { handler, payload } = flags;
+  const tasks = {
+    exec: execFields(words, flags, undefined),
+    http: await httpFields(session, flags),
+    handler: {
+      ...(handler === undefined ? {} : { handler }),
+      ...(payload === undefined ? {} : { payload: Buffer.from(payload) }),
+      ...(flags.secretPayload ? { secretPayload: true } : {}),
+    },
+  };
+  return { flags, options: plainOptions(flags), retry: retryFields(flags), tasks };
+}
+
+/** The schedule with what the flags say; all else stays. @throws UsageError for flags that don't go with what stays */
+export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
+  const timing = timingOf(timingFlags(before.timing, edits.flags));
+  if (timing === undefined) throw noTiming();
+  const rules = rulesOf(edits.flags);
+  const { catchUpWindowMs: _, ...others } = before;
+  const kept = (rules.catchUp ?? 'window') === 'window' ? before : others;
+  return { ...kept, ...rules, timing, job: editedJob(before.job, edits) };
+}
+
+/** As if all had been given anew: what stays of a cron time is nothing for an interval. */
+function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offset }: TimingFlags): TimingFlags {
+  const given = Object.fromEntries(
+    Object.entries({ cron, every, timeZone, dst, offset }).filter(([, value]) => value !== undefined),
+  );
+  if ('cron' in before) return every === undefined ? { ...before, ...given } : given;
+  return cron === undefined ? { every: before.everyMs, offset: before.offsetMs ?? 0, ...given } : given;
+}
+
+function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): JobSpec {
+  const { exec, http, handler, workflow, retry: retryBefore, placementOptions, ...kept } = before;
+  const policy = retryPolicy({ ...retryBefore, ...retry });
+  // Options go with a policy: those of another would be refused.
+  const isPlacedAnew = options.placement !== undefined && options.placement !== before.placement;
+  return {
+    ...(merged({ ...kept, ...(isPlacedAnew ? {} : filled({ placementOptions })) }, options) as JobOptions),
+    ...filled({ retry: policy }),
+    ...editedTask(filled({ exec, http, handler, workflow }), tasks, flags),
+  } as JobSpec;
+}
+
+function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlags): Fields {
+  const named = KINDS.filter((kind) => tasks[kind][TASKS[kind][0]] !== undefined);
+  if (named.length > 1) throw conflict(`${named.map((kind) => TASKS[kind][1]).join(' and ')} exclude each other`);
+  if (before['workflow'] !== undefined && named.length === 0) {
+    if (KINDS.every((it) => Object.keys(tasks[it]).length === 0)) return before;
+    throw conflict('this schedule runs a workflow: change its steps in its file, and submit that');
+  }
+  const kind = named[0] ?? KINDS.find((it) => before[it] !== undefined) ?? 'exec';
+  const stray = KINDS.find((it) => it !== kind && Object.keys(tasks[it]).length > 0);
+  if (stray !== undefined) {
+    const what = plainName(Object.keys(tasks[stray])[0] ?? '');
+    throw conflict(`${what} goes with ${TASKS[stray][1]}, which this schedule doesn't have: give that, too`);
+  }
+  const isSame = before[kind] !== undefined;
+  const given = { ...tasks[kind], ...(kind === 'handler' ? handlerSecrets(flags) : secretFiles(flags)) };
+  const task = isSame ? merged(before[kind], given) : given;
+  return { [kind]: kind === 'http' && !isSame ? { method: methodFor(tasks.http), ...(task as Fields) } : task };
+}
+
+/** Mappings key by key, anything else as a whole. What follows a failure is a job of its own. What was secret stays so. */
+function merged(before: unknown, given: unknown): unknown {
+  if (!isMapping(before) || !isMapping(given)) return given;
+  const parts = Object.entries(given).map(([key, value]) => {
+    const had = before[key];
+    if (SECRET_NAMES.has(key) && Array.isArray(had)) return [key, [...new Set([had, value].flat())]] as const;
+    return [key, key === 'onFailure' ? value : merged(had, value)] as const;
+  });
+  return { ...before, ...Object.fromEntries(parts) };
+}
+
+function filled(fields: Fields): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
+function conflict(message: string): UsageError {
+  return new UsageError({ code: 'invalidCombination' }, message);
+}

@@ -1,0 +1,132 @@
+import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleTiming } from '@synod/client';
+import { option, UsageError } from '@synod/config';
+import { DELAY_MAX_MS, JITTER_MAX_MS, WORDS } from '@synod/wire';
+import { Option, type Command } from 'commander';
+import { checked } from '../flags/flags.js';
+import { anyDelay, timeFlag } from '../flags/time-flags.js';
+import { parseTime } from '../flags/time-text.js';
+
+const every = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
+const late = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
+const jitter = option.durationMs({ summary: '', minMs: 0, maxMs: JITTER_MAX_MS });
+
+export interface TimingFlags {
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly dst?: DstRule;
+  readonly every?: number;
+  readonly offset?: number;
+}
+
+/** A time as it was typed, and how it was read. */
+interface GivenTime {
+  readonly text: string;
+  readonly timeMs: number;
+}
+
+export interface RulesFlags {
+  readonly overlap?: OverlapPolicy;
+  readonly catchUp?: CatchUpPolicy;
+  readonly window?: number;
+  readonly late?: number;
+  readonly jitter?: number;
+  readonly from?: GivenTime;
+  readonly until?: GivenTime;
+}
+
+const GROUP = 'Schedule:';
+
+function add(command: Command, flags: string, description: string, parse?: (text: string) => unknown): void {
+  const flag = new Option(flags, description).helpGroup(GROUP);
+  command.addOption(parse === undefined ? flag : flag.argParser(parse));
+}
+
+export function addTimingFlags(command: Command): void {
+  add(command, '--cron <expression>', 'five fields, six with seconds in front, or a macro such as @daily');
+  add(command, '--time-zone <name>', 'zone of --cron, such as Europe/Berlin (default UTC)');
+  const dst = 'times that the clock skips or shows twice: as Debian’s cron (default), skip, once or both';
+  command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(WORDS.DstRule)).helpGroup(GROUP));
+  add(command, '--every <duration>', 'at even intervals instead, such as 30s or 6h', checked('--every', every));
+  add(command, '--offset <duration>', 'with --every: so much after the even time', checked('--offset', anyDelay));
+}
+
+export function addRulesFlags(command: Command): void {
+  command.addOption(
+    new Option('--overlap <policy>', 'when a job of an earlier firing still runs (default skip)')
+      .choices(Object.keys(WORDS.OverlapPolicy))
+      .helpGroup(GROUP),
+  );
+  command.addOption(
+    new Option('--catch-up <policy>', 'times more than 10 s late, when no coordinator led (default latest)')
+      .choices(Object.keys(WORDS.CatchUpPolicy))
+      .helpGroup(GROUP),
+  );
+  add(command, '--window <duration>', 'with --catch-up window: how late it may be', checked('--window', every));
+  add(
+    command,
+    '--late <duration>',
+    'it is late when no job has succeeded this long after its time',
+    checked('--late', late),
+  );
+  add(command, '--jitter <duration>', 'put off each firing by up to this, evenly', checked('--jitter', jitter));
+  add(command, '--from <time>', 'no firing before this, such as 2026-12-01T00:00Z', boundFlag('--from'));
+  add(command, '--until <time>', 'no firing after this', boundFlag('--until'));
+}
+
+/** Undefined when no flag says when. */
+export function timingOf({
+  cron,
+  timeZone,
+  dst,
+  every: everyMs,
+  offset: offsetMs,
+}: TimingFlags): ScheduleTiming | undefined {
+  if (cron !== undefined && everyMs !== undefined) throw conflict('--every', 'and --cron exclude each other');
+  if (cron !== undefined) {
+    if (offsetMs !== undefined) throw conflict('--offset', 'belongs to --every');
+    return { cron, ...(timeZone === undefined ? {} : { timeZone }), ...(dst === undefined ? {} : { dst }) };
+  }
+  if (timeZone !== undefined) throw conflict('--time-zone', 'belongs to --cron');
+  if (dst !== undefined) throw conflict('--dst', 'belongs to --cron');
+  return everyMs === undefined ? undefined : { everyMs, ...(offsetMs === undefined ? {} : { offsetMs }) };
+}
+
+export function rulesOf(flags: RulesFlags) {
+  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until } = flags;
+  return {
+    ...(overlap === undefined ? {} : { overlap }),
+    ...(catchUp === undefined && window === undefined ? {} : { catchUp: catchUp ?? ('window' as const) }),
+    ...(window === undefined ? {} : { catchUpWindowMs: window }),
+    ...(lateMs === undefined ? {} : { lateMs }),
+    ...(jitterMs === undefined ? {} : { jitterMs }),
+    ...(from === undefined ? {} : { startAtMs: from.timeMs }),
+    ...(until === undefined ? {} : { endAtMs: until.timeMs }),
+  };
+}
+
+/** A day, or a time without an offset, is of this machine's zone; who names another zone for the schedule is told. */
+export function doubtfulBounds({ timeZone, from, until }: TimingFlags & RulesFlags): readonly string[] {
+  if (timeZone === undefined) return [];
+  return [from, until].flatMap((bound) => {
+    if (bound === undefined || parseTime(bound.text, () => timeZone) === bound.timeMs) return [];
+    const read = new Date(bound.timeMs).toISOString();
+    return [`${bound.text} is ${read}, by the clock of this machine; for ${timeZone} give the time with its offset`];
+  });
+}
+
+function boundFlag(flag: string): (text: string) => GivenTime {
+  const parse = timeFlag(flag);
+  return (text) => ({ text, timeMs: parse(text) });
+}
+
+function conflict(flag: string, what: string): UsageError {
+  return new UsageError({ code: 'invalidCombination', option: flag }, `${flag} ${what}`);
+}
+
+/** For those who forget it: a schedule without a time. */
+export function noTiming(): UsageError {
+  return new UsageError(
+    { code: 'missingValue', option: '--cron' },
+    'say when: --cron "30 2 * * *" with --time-zone Europe/Berlin, or --every 5m',
+  );
+}

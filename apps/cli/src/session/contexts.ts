@@ -1,0 +1,63 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { CliError, EXIT } from '../errors/failure.js';
+import { writeWhole } from '../io/atomic-write.js';
+import type { CliIo } from '../io/io.js';
+import { toYaml } from '../output/json.js';
+
+export const CONTEXT_NAME = { pattern: /^\w[\w.-]{0,63}$/, patternText: 'up to 64 letters, digits and . _ -' };
+
+const ENDING = '.yaml';
+
+/** The clusters that this user has logged in to. Each is a configuration file, as `--config` takes it. */
+export class Contexts {
+  /** Undefined for a user without a home. */
+  private readonly folder: string | undefined;
+
+  constructor({ XDG_CONFIG_HOME, HOME }: CliIo['env']) {
+    const base = XDG_CONFIG_HOME || (HOME && join(HOME, '.config'));
+    this.folder = base ? join(base, 'synod', 'contexts') : undefined;
+  }
+
+  names(): string[] {
+    const files = this.folder !== undefined && existsSync(this.folder) ? readdirSync(this.folder) : [];
+    return files
+      .filter((file) => file.endsWith(ENDING))
+      .map((file) => file.slice(0, -ENDING.length))
+      .sort();
+  }
+
+  current(): string | undefined {
+    if (this.folder === undefined || !existsSync(this.at('current'))) return undefined;
+    const name = readFileSync(this.at('current'), 'utf8').trim();
+    return this.names().includes(name) ? name : undefined;
+  }
+
+  /** @throws CliError `contextUnknown` */
+  fileOf(name: string): string {
+    const names = this.names();
+    if (names.includes(name)) return this.at(name + ENDING);
+    const known = names.length === 0 ? 'synod login makes one' : `there is ${names.join(', ')}`;
+    throw new CliError('contextUnknown', `no context ${name}: ${known}`, EXIT.notFound);
+  }
+
+  async save(name: string, options: object): Promise<void> {
+    mkdirSync(this.at(''), { recursive: true, mode: 0o700 });
+    await writeWhole(this.at(name + ENDING), [Buffer.from(toYaml(options))], 'the context');
+  }
+
+  async use(name: string): Promise<void> {
+    this.fileOf(name);
+    await writeWhole(this.at('current'), [Buffer.from(`${name}\n`)], 'the context');
+  }
+
+  remove(name: string): void {
+    rmSync(this.fileOf(name));
+  }
+
+  private at(file: string): string {
+    if (this.folder === undefined)
+      throw new CliError('fileUnreadable', 'contexts are kept in your home: set HOME or XDG_CONFIG_HOME');
+    return join(this.folder, file);
+  }
+}

@@ -1,0 +1,220 @@
+import { hostname, userInfo } from 'node:os';
+import { SynodClient, type UnavailableNotice } from '@synod/client';
+import {
+  CONFIG_OPTIONS,
+  option,
+  optionName,
+  readConfigFile,
+  resolveFlags,
+  rpcSecurity,
+  SECURITY_OPTIONS,
+  UsageError,
+  type ResolvedOptions,
+  type UsageCommand,
+} from '@synod/config';
+import type { CliIo } from '../io/io.js';
+import { writeOut } from '../io/io.js';
+import { painter, type Paint } from '../output/colours.js';
+import { toJson, toYaml } from '../output/json.js';
+import { ProgressBar } from '../output/progress.js';
+import { renderTable, type Column } from '../output/table.js';
+import { printable } from '../text/printable.js';
+import { CONTEXT_NAME, Contexts } from './contexts.js';
+
+export const OUTPUT_FORMATS = ['table', 'json', 'yaml'] as const;
+
+/** Flags of every command. */
+export const GLOBAL_OPTIONS = {
+  address: option.addresses({
+    summary: 'Coordinators; any that answers will do',
+    default: ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'],
+    group: 'Connection',
+  }),
+  context: option.string({
+    summary: 'A cluster that `synod login` has saved; default: the current one',
+    ...CONTEXT_NAME,
+    valueName: 'name',
+    group: 'Connection',
+  }),
+  token: option.string({
+    summary: 'For a cluster that needs one. Others on this host see flags: prefer the variable, or `synod login`',
+    valueName: 'word',
+    secret: true,
+    group: 'Security',
+  }),
+  output: option.choice({
+    summary: 'Tables for people, JSON or YAML for programs',
+    choices: OUTPUT_FORMATS,
+    default: 'table',
+    group: 'Output',
+  }),
+  ...SECURITY_OPTIONS,
+  ...CONFIG_OPTIONS,
+};
+
+export const KEYS_OF_FILE = Object.entries(GLOBAL_OPTIONS).map(([key, definition]) => optionName(key, definition));
+
+/** No coordinator answers at all: a person should not wait longer to be told. */
+const CONNECT_DEADLINE_MS = 3_000;
+
+const CLEAR_SCREEN = '\u001b[H\u001b[2J';
+
+/** One run of the command line: what its commands share. */
+export class CliSession {
+  exitStatus = 0;
+  /** The whole command line, without node and script. */
+  argv: readonly string[] = [];
+  private opened: SynodClient | undefined;
+  private resolved: ResolvedOptions<typeof GLOBAL_OPTIONS> | undefined;
+  private outageTold = false;
+  private watches = false;
+  private bar: ProgressBar | undefined;
+
+  constructor(
+    readonly io: CliIo,
+    private readonly root: UsageCommand,
+  ) {}
+
+  get globals(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
+    return (this.resolved ??= this.resolve());
+  }
+
+  private resolve(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
+    const { env } = this.io;
+    const { config } = resolveFlags(this.root, CONFIG_OPTIONS, { env });
+    const ofConfig = config === undefined ? [] : readConfigFile(config, KEYS_OF_FILE);
+    const plain = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map(ofConfig) });
+    const name = plain.context ?? this.contexts.current();
+    if (name === undefined) return plain;
+    const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
+    const merged = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map([...saved, ...ofConfig]) });
+    // A token is shown to no other cluster than the one that it was saved for.
+    const known = [saved.get('address')?.value].flat();
+    if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
+    if (plain.context === undefined) return plain;
+    const message = `the context ${name} is for ${known.join(',')}, not ${merged.address.join(',')}: leave out --address and SYNOD_ADDRESS, or --context`;
+    throw new UsageError({ code: 'invalidCombination', option: '--context' }, message);
+  }
+
+  get contexts(): Contexts {
+    return new Contexts(this.io.env);
+  }
+
+  /** From now on the cluster is called with this token. */
+  useToken(token: string): void {
+    this.resolved = { ...this.globals, token };
+    this.opened?.close();
+    this.opened = undefined;
+  }
+
+  /** Whether the output is for programs. */
+  get structured(): boolean {
+    return this.globals.output !== 'table';
+  }
+
+  get writesJson(): boolean {
+    return this.globals.output === 'json';
+  }
+
+  /** A value as `--output` json or yaml shows it. */
+  document(value: unknown): string {
+    if (this.watches) return this.item(value);
+    return this.globals.output === 'yaml' ? toYaml(value) : `${toJson(value)}\n`;
+  }
+
+  /** One of a stream of values: a line of JSON, or a document of YAML. */
+  item(value: unknown): string {
+    return this.globals.output === 'yaml' ? `---\n${toYaml(value)}` : `${toJson(value, 0)}\n`;
+  }
+
+  get paint(): Paint {
+    return painter(this.io.stdout, this.io.env);
+  }
+
+  /** TLS of the connections to coordinators. */
+  get security() {
+    return rpcSecurity(this.globals);
+  }
+
+  /** The connection to the cluster, made when first asked for. */
+  get client(): SynodClient {
+    this.opened ??= new SynodClient(
+      {
+        addresses: this.globals.address,
+        security: this.security,
+        token: this.globals.token ?? '',
+        submitter: whoAndWhere(),
+        connectDeadlineMs: CONNECT_DEADLINE_MS,
+        onUnavailable: (notice) => this.tellOutage(notice),
+      },
+      { minTryMs: this.io.minTryMs },
+    );
+    return this.opened;
+  }
+
+  private tellOutage({ sinceMs, addresses, said }: UnavailableNotice): void {
+    if (this.outageTold || sinceMs < this.io.quietMs) return;
+    this.outageTold = true;
+    const what = said === '' ? `the cluster does not answer at ${addresses.join(', ')}` : said.replace(/\.$/, '');
+    this.note(`${what}; still trying, press Ctrl-C to leave`);
+  }
+
+  /** A line for people, on stderr. */
+  note(line: string): void {
+    this.bar?.hide();
+    this.io.stderr.write(`synod: ${printable(line)}\n`);
+  }
+
+  /** What something else has said, below a line for people. */
+  quote(lines: readonly string[]): void {
+    this.bar?.hide();
+    this.io.stderr.write(lines.map((line) => `  ${printable(line)}\n`).join(''));
+  }
+
+  print(text: string): Promise<void> {
+    this.bar?.hide();
+    const { stdout } = this.io;
+    return writeOut(stdout, this.watches && stdout.isTTY === true ? `${CLEAR_SCREEN}${text}` : text);
+  }
+
+  /** From now on what is printed takes the place of what was printed before. */
+  beginWatch(): void {
+    this.watches = true;
+  }
+
+  /** A bar on stderr for something that takes long; lines that are printed meanwhile push it on. */
+  progress(total: number, noun: string): ProgressBar {
+    this.bar = new ProgressBar(this.io.stderr, this.io.env, total, noun);
+    return this.bar;
+  }
+
+  /** The result of a command: `value` as JSON or YAML, or the text for people, made of the value as it may go to a terminal. */
+  async show<Value>(value: Value, text: (value: Value) => string): Promise<void> {
+    await this.print(this.structured ? this.document(value) : text(printable(value)));
+  }
+
+  /** A list: an array as JSON or YAML, or a table; `whenEmpty` for people says why there is nothing. */
+  async showList<Row>(rows: readonly Row[], columns: readonly Column<Row>[], whenEmpty: string): Promise<void> {
+    if (!this.structured && rows.length === 0) this.note(whenEmpty);
+    else await this.show(rows, (shown) => renderTable(columns, shown, this.io.stdout, this.paint));
+  }
+
+  close(): void {
+    this.bar?.hide();
+    this.opened?.close();
+  }
+}
+
+/** As others would say who typed this. */
+function whoAndWhere(): string {
+  return `${userName()}@${hostname()}`;
+}
+
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // In a container its number may have no name.
+    return String(process.getuid?.() ?? 'somebody');
+  }
+}

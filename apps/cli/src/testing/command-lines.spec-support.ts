@@ -1,0 +1,111 @@
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buildCommands } from '../bootstrap.js';
+import { commandTree } from '../completion/command-tree.js';
+import { FakeIo } from './fake-io.spec-support.js';
+
+export const TOKEN = '281474976710657';
+
+/** Every command that talks to a cluster, with arguments as a person would give it. */
+export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
+  run: ['--', 'true'],
+  submit: ['--', 'true'],
+  jobs: [],
+  'job show': ['j1'],
+  'job logs': ['j1'],
+  'job cancel': ['j1'],
+  'job wait': ['j1'],
+  'job check-fence': ['j1', TOKEN],
+  'job retry': ['j1'],
+  'job change': ['j1', '--priority', '3'],
+  'job explain': ['j1'],
+  'job lines': ['j1'],
+  'job resubmit': ['j1'],
+  'bulk cancel': ['--queue', 'mail'],
+  'bulk retry': ['--queue', 'mail'],
+  'bulk change': ['--queue', 'mail', '--priority', '3'],
+  count: [],
+  stats: [],
+  'notify list': [],
+  'notify test': ['ops'],
+  'notify redrive': ['ops'],
+  'notify delete': ['ops'],
+  plan: ['--', 'true'],
+  'workflow graph': ['j1'],
+  'workflow retry': ['j1'],
+  'queue list': [],
+  'queue show': ['mail'],
+  'queue set': ['mail', '--max-running', '2'],
+  'queue pause': ['mail'],
+  'queue resume': ['mail'],
+  'queue reset': ['mail'],
+  'queue dead-letters': ['mail'],
+  'queue redrive': ['mail', '--limit', '3'],
+  'worker list': [],
+  'worker show': ['w1'],
+  'worker drain': ['w1'],
+  'worker cordon': ['w1'],
+  'worker undrain': ['w1'],
+  'placement show': ['customer-1'],
+  'placement simulate': ['--remove', 'w1'],
+  'cluster status': [],
+  'cluster transfer': ['--to', 'c1'],
+  'cluster invite': [],
+  'cluster remove': ['c3'],
+  'cluster restart': ['--dry-run', '--', 'echo', '{id}'],
+  'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`)],
+  'cluster export': [],
+  'cluster release': [],
+  'cluster access report': [],
+  'cluster access tokens': [],
+  'cluster access open': [],
+  'token create': ['--role', 'reader'],
+  'token bootstrap': ['--data', tmpdir()],
+  'token list': [],
+  'token revoke': ['a1'],
+  audit: [],
+  login: [],
+  whoami: [],
+  events: ['--limit', '1'],
+  'schedule create': ['s', '--every', '1m', '--', 'true'],
+  'schedule edit': ['s', '--every', '2m'],
+  'schedule list': [],
+  'schedule show': ['s'],
+  'schedule ledger': ['s'],
+  'schedule calendar': [],
+  'schedule logs': ['s'],
+  'schedule preview': ['s'],
+  'schedule pause': ['s'],
+  'schedule resume': ['s'],
+  'schedule trigger': ['s'],
+  'schedule backfill': ['s', '--from', '2026-11-01', '--to', '2026-11-02'],
+  'schedule delete': ['s'],
+  'import crontab': ['-', '--pin', 'any'],
+};
+
+/** Commands that talk to no cluster: they start one, print a script, keep contexts, or make certificates. */
+export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
+  'dev',
+  'cluster restore',
+  'cluster recover',
+  'completion',
+  'logout',
+  'context list',
+  'context use',
+  'tls init',
+  'tls issue',
+  'tls join',
+  'setup init',
+  'setup join',
+]);
+
+/** Every command that does something, such as `job show`; `job` alone does nothing. */
+export const LEAVES: readonly string[] = commandTree(buildCommands(new FakeIo()).root)
+  .nodes.filter(({ path }) => path.length > 0)
+  .map(({ path }) => path.join(' '))
+  .filter((path, _index, all) => !all.some((other) => other.startsWith(`${path} `)));
+
+/** A command with its arguments; `flags` stand in front of them. */
+export function commandLine(name: string, ...flags: readonly string[]): string[] {
+  return [...name.split(' '), ...flags, ...(COMMAND_WORDS[name] ?? [])];
+}

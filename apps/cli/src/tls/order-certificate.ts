@@ -1,0 +1,77 @@
+import { createHash, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { request, type RequestOptions } from 'node:https';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { identityIn, JOIN_PATHS, type CertificateDelivery, type CertificateOrder, type JoinToken } from '@synod/base';
+import { CliError, EXIT } from '../errors/failure.js';
+import { readAll } from '../io/io.js';
+
+const DEADLINE_MS = 30_000;
+const MAX_ANSWER_BYTES = 1_048_576;
+
+/** Makes a key, and has the coordinator of the word sign a certificate for it. Only a coordinator of the word's authority is told the secret. */
+export async function orderCertificate(
+  word: JoinToken,
+  { name, hosts }: Pick<CertificateOrder, 'name' | 'hosts'>,
+): Promise<CertificateDelivery & { readonly key: string }> {
+  const ca = await authorityOf(word);
+  const { publicKey, privateKey } = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  });
+  const order: CertificateOrder = { secret: word.secret, name, hosts, publicKey };
+  // The authority may itself be signed by another.
+  const trust = { ca, allowPartialTrustChain: true, rejectUnauthorized: true, checkServerIdentity: checkCoordinator };
+  const options = { ...trust, method: 'POST', path: JOIN_PATHS.certificate };
+  const { status, body } = await ask(word.address, options, JSON.stringify(order));
+  if (status !== 200) throw new CliError('joinRefused', (JSON.parse(body) as { detail: string }).detail);
+  return { ...(JSON.parse(body) as CertificateDelivery), key: privateKey };
+}
+
+/** Nothing is trusted yet, and nothing is told: the answer counts by its fingerprint. */
+async function authorityOf({ address, fingerprint }: JoinToken): Promise<string> {
+  const { body } = await ask(address, { path: JOIN_PATHS.authority, rejectUnauthorized: false });
+  const shown = certificateIn(body);
+  if (shown !== undefined && createHash('sha256').update(shown.raw).digest('hex') === fingerprint)
+    return shown.toString();
+  throw new CliError(
+    'joinRefused',
+    `${address} has another authority than the word names, and was told nothing: it is another host, or the authority was replaced since`,
+  );
+}
+
+function certificateIn(body: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate((JSON.parse(body) as { cert: string }).cert);
+  } catch {
+    return undefined;
+  }
+}
+
+function checkCoordinator(host: string, cert: PeerCertificate): Error | undefined {
+  if (identityIn(cert.subjectaltname)?.role !== 'coordinator') return new Error('it is no coordinator');
+  return checkServerIdentity(host, cert);
+}
+
+/** One request over HTTPS, on a connection of its own. Throws `notReady` when there is no answer. */
+export async function ask(
+  address: string,
+  options: RequestOptions,
+  body?: string,
+): Promise<{ readonly status: number | undefined; readonly body: string }> {
+  const signal = AbortSignal.timeout(DEADLINE_MS);
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(`https://${address}`, { ...options, agent: false, signal }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+    return { status: response.statusCode, body: (await readAll(response, MAX_ANSWER_BYTES)).toString() };
+  } catch (error) {
+    const { message, code } = error as NodeJS.ErrnoException;
+    const why = signal.aborted ? `nothing within ${DEADLINE_MS / 1_000} s` : message || String(code);
+    const advice = 'does its coordinator run, and does a firewall let this port through?';
+    throw new CliError('notReady', `no answer from ${address} (${why}): ${advice}`, EXIT.unavailable);
+  }
+}

@@ -1,0 +1,122 @@
+import { X509Certificate } from 'node:crypto';
+import { access, constants, lstat, mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { isIPv6, SocketAddress } from 'node:net';
+import { basename, dirname, join } from 'node:path';
+import { identityIn, isServerRole, type Identity } from '@synod/base';
+import type { Certificate } from '@synod/certificates';
+import { CliError } from '../errors/failure.js';
+import { writeWhole, type Owner } from '../io/atomic-write.js';
+import type { Subject } from './tls-subject.js';
+
+/** The authority in a directory of `synod tls init`. */
+export async function readAuthority(directory: string): Promise<Pick<Certificate, 'cert' | 'key'>> {
+  const read = async (name: string): Promise<string> => {
+    const text = await readIfThere(join(directory, name));
+    if (text !== undefined) return text;
+    throw new CliError(
+      'fileUnreadable',
+      `there is no ${join(directory, name)}: make an authority with synod tls init --out ${directory}`,
+    );
+  };
+  return { cert: await read('ca.pem'), key: await read('ca.key') };
+}
+
+/** Certificates that an authority has signed are worth nothing without it. */
+export async function refuseToReplace(path: string): Promise<void> {
+  if ((await readIfThere(path)) === undefined) return;
+  throw new CliError('fileExists', `${path} is there already, and would be lost: give another --out, or move it away`);
+}
+
+/** A certificate is replaced by a newer one of the same process only. */
+export async function refuseOther(path: string, { role, name }: Identity): Promise<void> {
+  const text = await readIfThere(path);
+  if (text === undefined) return;
+  const there = subjectOf(text);
+  if (there?.role === role && there.name === name) return;
+  const owner = there === undefined ? 'something else' : `the ${there.role} ${there.name}`;
+  throw new CliError('fileExists', `${path} is the certificate of ${owner}: give another --out`);
+}
+
+/** Whom the certificates in a directory are for. */
+export async function subjectsIn(directory: string): Promise<Subject[]> {
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.pem'));
+  const texts = await Promise.all(names.map((name) => readFile(join(directory, name), 'utf8').catch(() => '')));
+  return texts.flatMap((text) => subjectOf(text) ?? []);
+}
+
+function subjectOf(pem: string): Subject | undefined {
+  try {
+    const { subjectAltName = '' } = new X509Certificate(pem);
+    const identity = identityIn(subjectAltName);
+    if (identity === undefined) return undefined;
+    const hosts = subjectAltName.split(', ').flatMap((name) => /^(?:DNS|IP Address):(.+)$/.exec(name)?.[1] ?? []);
+    return { ...identity, hosts: isServerRole(identity.role) ? hosts.map(shortened) : [] };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Certificates show ::1 as 0:0:0:0:0:0:0:1. */
+function shortened(host: string): string {
+  return isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host;
+}
+
+/** What `--tls-cert`, `--tls-key` and `--tls-ca` name. */
+export type CertificateFiles = Readonly<Record<'cert' | 'key' | 'ca', string>>;
+
+export function certificateFiles(directory: string, name: string): CertificateFiles {
+  // A star in the name of a file would be trouble in a shell.
+  const stem = join(directory, name.replace('*', '_'));
+  return { cert: `${stem}.pem`, key: `${stem}.key`, ca: join(directory, 'ca.pem') };
+}
+
+export function flagsOf({ cert, key, ca }: CertificateFiles): string {
+  return `--tls-cert ${cert} --tls-key ${key} --tls-ca ${ca}\n`;
+}
+
+export function writeCertificate(
+  files: CertificateFiles,
+  texts: Readonly<Record<keyof CertificateFiles, string>>,
+): Promise<void> {
+  const inOrder = (['key', 'cert', 'ca'] as const).map((it) => [basename(files[it]), texts[it]] as const);
+  return writeFiles(dirname(files.ca), Object.fromEntries(inOrder));
+}
+
+/** Unless it is there. Throws when nothing can be written to it. */
+export async function makeDirectory(directory: string): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await access(directory, constants.W_OK);
+  } catch (error) {
+    throw new CliError('fileUnreadable', `${directory} can't be made or written to: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * In this order, each as a whole, for their owner alone. What root writes belongs to the owner of the file that it replaces, or else of the
+ * directory: a service has to read its renewed certificate.
+ */
+export async function writeFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
+  await makeDirectory(directory);
+  for (const [name, text] of Object.entries(files)) {
+    const path = join(directory, name);
+    await writeWhole(path, [Buffer.from(text)], path, await ownerFor(path));
+  }
+}
+
+async function ownerFor(path: string): Promise<Owner | undefined> {
+  if (process.getuid?.() !== 0) return undefined;
+  const directory = await stat(dirname(path));
+  // Where others can write, anybody may have put a file of that name.
+  return (directory.mode & 0o022) === 0 ? lstat(path).catch(() => directory) : directory;
+}
+
+async function readIfThere(path: string): Promise<string | undefined> {
+  try {
+    return await readFile(path, 'utf8');
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return undefined;
+    throw new CliError('fileUnreadable', `${path} can't be read: ${message}`);
+  }
+}

@@ -1,0 +1,67 @@
+import { constants } from 'node:os';
+import type { Job } from '@synod/client';
+import { EXIT } from '../errors/failure.js';
+import { lastWords } from '../output/failure-tail.js';
+import type { CliSession } from '../session/session.js';
+
+/** How a finished job shows: the status to exit with, and a line for stderr when the status alone doesn't tell. */
+interface JobOutcome {
+  readonly status: number;
+  readonly line: string | undefined;
+}
+
+/** The command's own exit status; 128 + N when signal N ended it; else 0 or 1 by the job's state. */
+function outcomeOf(job: Job): JobOutcome {
+  const last = job.attempts.at(-1);
+  if (job.state === 'succeeded') return { status: EXIT.ok, line: undefined };
+  if (job.skipped) return { status: EXIT.ok, line: `job ${job.jobId} was skipped: ${job.cancelReason}` };
+  if (job.state === 'failed' && job.parts !== undefined) {
+    return {
+      status: EXIT.failure,
+      line: `job ${job.jobId} has failed: ${job.parts.failure}; see: synod jobs --parent ${job.jobId} --state failed`,
+    };
+  }
+  if (job.state === 'failed' && job.parent !== undefined && !job.cancelRequested && job.cancelReason !== '') {
+    return { status: EXIT.failure, line: `job ${job.jobId} has failed: ${job.cancelReason}` };
+  }
+  const why = last !== undefined && last.message !== '' ? `: ${last.message}` : '';
+  if (last?.state === 'failed') {
+    // A command that was not found, say, had no chance to speak for itself.
+    const neverRan = last.startedAtMs === undefined && last.message !== '';
+    const line = neverRan ? `job ${job.jobId}${why}` : undefined;
+    if (last.exitCode !== undefined) return { status: last.exitCode || EXIT.failure, line };
+    const signal = signalNumber(last.signal);
+    if (signal !== undefined) return { status: 128 + signal, line: `job ${job.jobId} was ended by ${last.signal}` };
+  }
+  if (job.state === 'cancelled') {
+    const reason = job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
+    return { status: EXIT.failure, line: `job ${job.jobId} was cancelled${reason}` };
+  }
+  const how =
+    last?.state === 'timedOut' ? 'ran out of its time' : last?.state === 'lost' ? 'was lost' : `has ${job.state}`;
+  return { status: EXIT.failure, line: `job ${job.jobId} ${how}${why}` };
+}
+
+/** The status to exit with; what it doesn't tell goes to stderr. Where the reader `missesOutput`, the worker's message may say why. */
+export function tellOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
+  const { status, line } = outcomeOf(job);
+  const message = job.attempts.at(-1)?.message ?? '';
+  if (line !== undefined) session.note(line);
+  else if (missesOutput && message !== '') session.note(`job ${job.jobId}: ${message}`);
+  return status;
+}
+
+/** The same for who has not seen the job's output: what a failed one said last goes to stderr. */
+export function tellEnd(session: Pick<CliSession, 'note' | 'quote' | 'structured'>, job: Job): number {
+  const status = tellOutcome(session, job);
+  const words = session.structured || job.state !== 'failed' ? undefined : lastWords(job.attempts.at(-1));
+  if (words !== undefined) {
+    session.note(`job ${job.jobId} has failed; the end of its ${words.stream}:`);
+    session.quote(words.lines);
+  }
+  return status;
+}
+
+function signalNumber(name: string): number | undefined {
+  return (constants.signals as Readonly<Record<string, number>>)[name];
+}
