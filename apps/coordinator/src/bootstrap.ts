@@ -5,7 +5,7 @@ import { createLogger, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
-import { backupPlan } from './backup/backup-options.js';
+import { backupPlan } from './features/backup/backup-options.js';
 import {
   checkAddresses,
   checkAdvertised,
@@ -18,13 +18,13 @@ import {
   recovering,
   trimOptions,
 } from './options.js';
-import { endProcess } from './death.js';
-import { openMember } from './members/open-member.js';
-import { notifySettings } from './notify/notify-options.js';
-import { readAuthority } from './signing/authority-files.js';
-import { signingPlan } from './signing/signing-options.js';
-import { checkStores } from './stores/store-options.js';
-import { Coordinator } from './wiring/coordinator.js';
+import { endProcess } from './kernel/death.js';
+import { openMember } from './open-member.js';
+import { notifySettings } from './features/notifications/notify-options.js';
+import { readAuthority } from './features/join/authority-files.js';
+import { signingPlan } from './features/join/signing-options.js';
+import { checkStores } from './features/task-store/store-options.js';
+import { Coordinator } from './coordinator.js';
 
 /** Starts a coordinator; resolves when it listens. A leader is elected behind that. */
 export async function bootstrap(

@@ -10,14 +10,14 @@ import {
 import { formatAddress, MEMBER_ID, parseJoinToken } from '@synod/base';
 import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
-import { ACCESS_OPTIONS } from './access/access-options.js';
-import { BACKUP_OPTIONS } from './backup/backup-options.js';
-import { NOTIFY_OPTIONS } from './notify/notify-options.js';
-import { DEFAULT_TRIM_OPTIONS } from './replica/trim-policy.js';
-import type { TrimOptions } from './replica/trim-policy.js';
-import { SIGNING_OPTIONS } from './signing/signing-options.js';
-import { DEFAULT_HISTORY_LIMITS } from './state/history.js';
-import { STORE_OPTIONS } from './stores/store-options.js';
+import { ACCESS_OPTIONS } from './api/access/access-options.js';
+import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
+import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
+import { DEFAULT_TRIM_OPTIONS } from './kernel/replica/trim-policy.js';
+import type { TrimOptions } from './kernel/replica/trim-policy.js';
+import { SIGNING_OPTIONS } from './features/join/signing-options.js';
+import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
+import { STORE_OPTIONS } from './features/task-store/store-options.js';
 
 const MIB = 2 ** 20;
 const DAY_MS = 86_400_000;

@@ -202,7 +202,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'nobody sets a clock',
     edits: [
       edit(
-        'apps/coordinator/src/leader/stamp-clock.ts',
+        'apps/coordinator/src/kernel/leadership/stamp-clock.ts',
         'if (Math.abs(jumpMs) <= maxSkewMs) return',
         'if (jumpMs > 0 || Math.abs(jumpMs) <= maxSkewMs) return',
       ),
@@ -213,7 +213,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     id: 'p21-a-jump-confirmed-by-old-words',
     title: 'what peers said before a clock jumped counts as their agreement',
     quietBecause: 'nobody sets a clock',
-    edits: [edit('apps/coordinator/src/leader/stamp-clock.ts', ' && heardAtMs > sinceMs', '')],
+    edits: [edit('apps/coordinator/src/kernel/leadership/stamp-clock.ts', ' && heardAtMs > sinceMs', '')],
     ...STAMPS,
   }),
   mutant({

@@ -55,7 +55,7 @@ export const SESSION_MUTANTS = [
     quietBecause: 'no command is sent twice',
     edits: [
       edit(
-        'apps/coordinator/src/commands/command-gateway.ts',
+        'apps/coordinator/src/kernel/commands/command-gateway.ts',
         'acknowledgedBelow: this.lowestPending() }',
         'acknowledgedBelow: sequence }',
       ),

@@ -3,7 +3,7 @@ import { consensus, edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const storage = (file) => `libs/storage/src/${file}`;
-const HEALTH = 'apps/coordinator/src/replica/node-health.ts';
+const HEALTH = 'apps/coordinator/src/kernel/replica/node-health.ts';
 
 const QUIET_STORAGE = [
   testsNamed(

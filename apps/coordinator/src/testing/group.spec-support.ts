@@ -28,18 +28,18 @@ import type {
   WireForwardRequest,
   WireForwardRequestInput,
 } from '@synod/wire';
-import { EventLog } from '../events/event-log.js';
-import type { ForwardCall } from '../leader/leader-link.js';
-import { membersOf, Roster } from '../members/roster.js';
-import { answerForwarded } from '../services/forwarding.js';
-import { History } from '../state/history.js';
-import { recoverState } from '../state/load-state.js';
+import { EventLog } from '../features/events/event-log.js';
+import type { ForwardCall } from '../kernel/leadership/leader-link.js';
+import { membersOf, Roster } from '../kernel/members/roster.js';
+import { answerForwarded } from '../features/peers/forwarding.js';
+import { History } from '../kernel/history/history.js';
+import { recoverState } from '../kernel/state/load-state.js';
 import { buildAgents } from '../wiring/agents.js';
 import type { Agents } from '../wiring/agents.js';
-import { buildCatchUp, restoreModules } from '../wiring/catch-up.js';
-import type { CatchUp } from '../wiring/catch-up.js';
-import { buildReplication } from '../wiring/replication.js';
-import type { Replication } from '../wiring/replication.js';
+import { buildCatchUp, restoreModules } from '../kernel/snapshots/catch-up.js';
+import type { CatchUp } from '../kernel/snapshots/catch-up.js';
+import { buildReplication } from '../kernel/replica/replication.js';
+import type { Replication } from '../kernel/replica/replication.js';
 import { quiet, settled } from './basics.spec-support.js';
 import { MemorySnapshots } from './memory-snapshots.spec-support.js';
 import type { MemorySnapshotDisk } from './memory-snapshots.spec-support.js';

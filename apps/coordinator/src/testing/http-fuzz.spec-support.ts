@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import type { OpenApiDocument } from '../http/document.js';
-import type { JsonSchema } from '../http/message-schemas.js';
+import type { OpenApiDocument } from '../api/http/document.js';
+import type { JsonSchema } from '../api/http/message-schemas.js';
 
 // Requests as an OpenAPI document describes them, and some that it does not: made of nothing but the document and a few plausible words.
 

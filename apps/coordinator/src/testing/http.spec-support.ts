@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { systemClock, systemTimers } from '@synod/observability';
 import { SseParser } from '@synod/testkit';
 import type { ReceivedEvent } from '@synod/testkit';
-import type { OpenApiDocument } from '../http/document.js';
-import { Coordinator } from '../wiring/coordinator.js';
-import { openDurable } from '../wiring/durable.js';
+import type { OpenApiDocument } from '../api/http/document.js';
+import { Coordinator } from '../coordinator.js';
+import { openDurable } from '../kernel/storage/data-directory.js';
 import { quiet } from './basics.spec-support.js';
 
 const time = { clock: systemClock, timers: systemTimers, logger: quiet };

@@ -6,7 +6,7 @@ import type {
   OutgoingSnapshot,
   SnapshotInbox,
   SnapshotSource,
-} from '../replica/snapshot-source.js';
+} from '../kernel/snapshots/snapshot-source.js';
 
 const RECORDS_PER_CHUNK = 1;
 

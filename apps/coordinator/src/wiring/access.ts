@@ -1,9 +1,9 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { RpcSecurity } from '@synod/rpc';
-import { Gate } from '../access/gate.js';
-import { Refusals } from '../access/refusals.js';
-import { LeaderLoop } from '../leader/leader-loop.js';
-import type { Replication } from './replication.js';
+import { Gate } from '../api/access/gate.js';
+import { Refusals } from '../api/access/refusals.js';
+import { LeaderLoop } from '../kernel/leadership/leader-loop.js';
+import type { Replication } from '../kernel/replica/replication.js';
 
 export interface AccessModules {
   readonly replication: Replication;

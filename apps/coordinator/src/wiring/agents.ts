@@ -5,26 +5,26 @@ import { ballotFromWire, heartbeatFromWire } from '@synod/contracts';
 import type { Command, JobId, JobRecord } from '@synod/jobs';
 import { messagesOf, unavailable } from '@synod/rpc';
 import { Planner } from '@synod/scheduling';
-import { AgentSessions } from '../agents/agent-sessions.js';
-import { HeardWorkers } from '../agents/heard-workers.js';
-import { HeartbeatHub } from '../agents/heartbeat-hub.js';
-import { HeartbeatPace } from '../agents/heartbeat-pace.js';
-import { WorkerLiveness } from '../agents/worker-liveness.js';
-import { JobChanges } from '../events/job-changes.js';
-import { LinkBroken } from '../leader/leader-link.js';
-import { LostDeclarer } from '../leader/lost-declarer.js';
-import { PlannerLoop } from '../leader/planner-loop.js';
-import { ScheduleLoop } from '../leader/schedule-loop.js';
-import { SpeedObserver } from '../leader/speed-observer.js';
-import { TimeKeeper } from '../leader/time-keeper.js';
-import { WorkerEvictor } from '../leader/worker-evictor.js';
-import { JobLogs } from '../logs/job-logs.js';
-import type { LogArchive } from '../logs/log-archive.js';
-import { LogKeeper } from '../logs/log-keeper.js';
-import { LogTails } from '../logs/log-tails.js';
-import { relayedMetadata } from '../services/relayed.js';
-import type { Replication } from './replication.js';
-import type { Transport } from './transport.js';
+import { AgentSessions } from '../features/workers/agent-sessions.js';
+import { HeardWorkers } from '../features/workers/heard-workers.js';
+import { HeartbeatHub } from '../features/workers/heartbeat-hub.js';
+import { HeartbeatPace } from '../features/workers/heartbeat-pace.js';
+import { WorkerLiveness } from '../features/workers/worker-liveness.js';
+import { JobChanges } from '../kernel/state/job-changes.js';
+import { LinkBroken } from '../kernel/leadership/leader-link.js';
+import { LostDeclarer } from '../features/workers/lost-declarer.js';
+import { PlannerLoop } from '../features/placement/planner-loop.js';
+import { ScheduleLoop } from '../features/schedules/schedule-loop.js';
+import { SpeedObserver } from '../features/placement/speed-observer.js';
+import { TimeAdvancer } from '../features/jobs/time-advancer.js';
+import { WorkerEvictor } from '../features/workers/worker-evictor.js';
+import { JobLogs } from '../features/logs/job-logs.js';
+import type { LogArchive } from '../features/logs/log-archive.js';
+import { LogCollector } from '../features/logs/log-collector.js';
+import { LogTails } from '../features/logs/log-tails.js';
+import { relayedMetadata } from '../api/relayed.js';
+import type { Replication } from '../kernel/replica/replication.js';
+import type { Transport } from '../kernel/transport/transport.js';
 
 export interface AgentsModules {
   readonly nodeId: string;
@@ -56,9 +56,9 @@ export interface Agents {
   readonly jobLogs: JobLogs;
   readonly jobChanges: JobChanges;
   /** Undefined when no logs are kept. */
-  readonly logKeeper: LogKeeper | undefined;
+  readonly logKeeper: LogCollector | undefined;
   readonly plannerLoop: PlannerLoop;
-  readonly timeKeeper: TimeKeeper;
+  readonly timeKeeper: TimeAdvancer;
   readonly scheduleLoop: ScheduleLoop;
 }
 
@@ -85,7 +85,7 @@ export function buildAgents(modules: AgentsModules): Agents {
     ...(modules.planned === undefined ? {} : { planned: modules.planned }),
   });
   const stamps = { view, clock: replication.stampClock, timers, logger, propose };
-  const timeKeeper = new TimeKeeper(stamps);
+  const timeKeeper = new TimeAdvancer(stamps);
   const scheduleLoop = new ScheduleLoop(stamps);
   const heartbeats = buildHeartbeats(modules, liveness, plannerLoop);
   const heardWorkers = new HeardWorkers({
@@ -107,7 +107,7 @@ export function buildAgents(modules: AgentsModules): Agents {
   const jobLogs = buildJobLogs(modules, sessions, tails, jobChanges);
   const session = (workerId: string) => sessions.session(workerId);
   const { logArchive: archive } = modules;
-  const logKeeper = archive === undefined ? undefined : new LogKeeper({ archive, tails, session, timers, logger });
+  const logKeeper = archive === undefined ? undefined : new LogCollector({ archive, tails, session, timers, logger });
   const leaderParts = { plannerLoop, timeKeeper, scheduleLoop };
   const leadOrYield = leading(Object.values(leaderParts), () => replication.host.serving && view.hold === undefined);
   replication.state.onApplied((applied) => {

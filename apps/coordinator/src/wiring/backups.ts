@@ -3,20 +3,20 @@ import { callOnOwnConnection, callUnary, messagesOf } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogStore } from '@synod/storage';
 import { services } from '@synod/wire';
-import { BackupCommand } from '../backup/backup-command.js';
-import { BackupDirectory } from '../backup/backup-directory.js';
-import { BackupKeeper } from '../backup/backup-keeper.js';
-import type { PeerBackups } from '../backup/backup-keeper.js';
-import type { BackupPlan } from '../backup/backup-options.js';
-import { backupFromWire } from '../backup/backup-status.js';
-import type { BackupStore } from '../backup/backup-store.js';
-import { makeBackup } from '../backup/make-backup.js';
-import type { Roster } from '../members/roster.js';
-import type { SnapshotSource } from '../replica/snapshot-source.js';
-import type { CatchUp } from './catch-up.js';
-import { GROUP_ID } from './durable.js';
-import type { Replication } from './replication.js';
-import type { Transport } from './transport.js';
+import { BackupCommand } from '../features/backup/backup-command.js';
+import { BackupDirectory } from '../features/backup/backup-directory.js';
+import { BackupManager } from '../features/backup/backup-manager.js';
+import type { PeerBackups } from '../features/backup/backup-manager.js';
+import type { BackupPlan } from '../features/backup/backup-options.js';
+import { backupFromWire } from '../features/backup/backup-status.js';
+import type { BackupStore } from '../features/backup/backup-store.js';
+import { makeBackup } from '../features/backup/make-backup.js';
+import type { Roster } from '../kernel/members/roster.js';
+import type { SnapshotSource } from '../kernel/snapshots/snapshot-source.js';
+import type { CatchUp } from '../kernel/snapshots/catch-up.js';
+import { GROUP_ID } from '../kernel/storage/data-directory.js';
+import type { Replication } from '../kernel/replica/replication.js';
+import type { Transport } from '../kernel/transport/transport.js';
 
 /** A backup waits so long for a leader. */
 const READ_PATIENCE_MS = 10_000;
@@ -44,7 +44,7 @@ export interface BackupsModules extends BackupSourceModules {
 
 /** The backups that this coordinator has a part in. */
 export interface Backups {
-  readonly keeper: BackupKeeper;
+  readonly keeper: BackupManager;
   readonly store: BackupStore;
 }
 
@@ -63,7 +63,7 @@ export function backupSource(modules: BackupSourceModules): (passphrase: string)
       await replication.reads.pass(READ_PATIENCE_MS);
       return replication.state.view.appliedSlot;
     },
-    imageReaches: () => replication.checkpointWriter.flush(),
+    checkpointReaches: () => replication.checkpointWriter.flush(),
     history: catchUp.serveHistory,
   };
   return (passphrase) => makeBackup(source, passphrase);
@@ -88,7 +88,7 @@ export function buildBackups(modules: BackupsModules): Backups | undefined {
       return [];
     }
   };
-  const keeper = new BackupKeeper({
+  const keeper = new BackupManager({
     clusterId,
     store,
     times,

@@ -1,18 +1,18 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
-import type { BackupPlan } from '../backup/backup-options.js';
-import { addNotificationMetrics, addScheduleMetrics, endedJobMetrics } from '../metrics/outcome-metrics.js';
-import { Courier } from '../notify/courier.js';
-import { Lookout } from '../notify/lookout.js';
-import type { NotifySettings } from '../notify/notify-options.js';
-import { sender } from '../notify/send.js';
-import type { NotificationModules } from '../services/notification-service.js';
-import { JobStats } from '../stats/job-stats.js';
-import { endedJobs } from '../stats/job-times.js';
-import { TraceExport } from '../traces/trace-export.js';
+import type { BackupPlan } from '../features/backup/backup-options.js';
+import { addNotificationMetrics, addScheduleMetrics, endedJobMetrics } from '../features/telemetry/job-metrics.js';
+import { NotificationDispatcher } from '../features/notifications/notification-dispatcher.js';
+import { AlertMonitor } from '../features/notifications/alert-monitor.js';
+import type { NotifySettings } from '../features/notifications/notify-options.js';
+import { sender } from '../features/notifications/send.js';
+import type { NotificationModules } from '../features/notifications/notification-rpcs.js';
+import { JobStats } from '../features/stats/job-stats.js';
+import { endedJobs } from '../features/stats/job-times.js';
+import { TraceExport } from '../features/telemetry/trace-export.js';
 import { leading } from './agents.js';
-import type { Durable } from './durable.js';
-import type { Replication } from './replication.js';
+import type { Durable } from '../kernel/storage/data-directory.js';
+import type { Replication } from '../kernel/replica/replication.js';
 
 export interface OutcomesModules {
   readonly durable: Pick<Durable, 'log' | 'history'>;
@@ -41,13 +41,13 @@ export function buildOutcomes(modules: OutcomesModules): Outcomes {
   const send = sender(notify.smtp, () => clock.wallMs());
   const consoleUrl = () => notify.consoleUrl ?? modules.ownUrl();
   const shared = { clusterId, coordinatorId, view, clock: replication.stampClock, timers, logger };
-  const courier = new Courier({
+  const courier = new NotificationDispatcher({
     ...shared,
     send,
     consoleUrl,
     propose: (command) => replication.propose(command, { sheddable: false }),
   });
-  const lookout = new Lookout({
+  const lookout = new AlertMonitor({
     ...shared,
     peers: () => host.status()?.peers ?? [],
     propose: (command) => replication.propose(command, { sheddable: false, once: true }),

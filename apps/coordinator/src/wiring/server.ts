@@ -12,47 +12,47 @@ import type { CallContext, Handlers, OwnCertificate, RpcSecurity, RpcServer } fr
 import type { LogStore } from '@synod/storage';
 import { services } from '@synod/wire';
 import type { StatusDescription, WireJoinGroupRequest } from '@synod/wire';
-import { knowsProcesses } from '../access/access-options.js';
-import { methodAt } from '../access/permissions.js';
-import { proposeForCallers } from '../access/propose-for.js';
-import type { EventLog } from '../events/event-log.js';
-import { EventWatch } from '../events/event-watch.js';
-import { backupToWire } from '../backup/backup-status.js';
-import { timedProposals } from '../metrics/coordinator-metrics.js';
-import type { MemberKeeper } from '../members/member-keeper.js';
-import type { Roster } from '../members/roster.js';
-import { accessServiceHandlers } from '../services/access-service.js';
-import { agentServiceHandlers } from '../services/agent-service.js';
-import type { DiskWatch } from '../replica/disk-watch.js';
-import type { SnapshotSource } from '../replica/snapshot-source.js';
-import { atLeader } from '../services/at-leader.js';
-import { clusterServiceHandlers } from '../services/cluster-service.js';
-import { describeRefusal } from '../services/describe-refusal.js';
-import { jobServiceHandlers } from '../services/job-service.js';
-import { NO_LEADERSHIP } from '../services/member-status.js';
-import type { OwnStatus } from '../services/member-status.js';
-import { noteRequest } from '../services/note-request.js';
-import { notificationServiceHandlers } from '../services/notification-service.js';
-import { paxosServiceHandlers } from '../services/paxos-service.js';
-import { placementServiceHandlers } from '../services/placement-service.js';
-import { queueServiceHandlers } from '../services/queue-service.js';
-import { isRelayed, relayedMetadata } from '../services/relayed.js';
-import type { ServiceContext } from '../services/service-context.js';
-import { scheduleServiceHandlers } from '../services/schedule-service.js';
-import { Submissions } from '../services/submissions.js';
-import { workerServiceHandlers } from '../services/worker-service.js';
-import type { Signer } from '../signing/signer.js';
-import type { History } from '../state/history.js';
+import { knowsProcesses } from '../api/access/access-options.js';
+import { methodAt } from '../api/access/permissions.js';
+import { proposeForCallers } from '../api/access/propose-for.js';
+import type { EventLog } from '../features/events/event-log.js';
+import { EventWatch } from '../features/events/event-watch.js';
+import { backupToWire } from '../features/backup/backup-status.js';
+import { timedProposals } from '../kernel/kernel-metrics.js';
+import type { MemberManager } from '../kernel/members/member-manager.js';
+import type { Roster } from '../kernel/members/roster.js';
+import { accessServiceHandlers } from '../features/access/access-rpcs.js';
+import { agentServiceHandlers } from '../features/workers/agent-rpcs.js';
+import type { DiskWatch } from '../kernel/replica/disk-watch.js';
+import type { SnapshotSource } from '../kernel/snapshots/snapshot-source.js';
+import { atLeader } from '../api/at-leader.js';
+import { clusterServiceHandlers } from '../features/cluster/cluster-rpcs.js';
+import { describeRefusal } from '../api/describe-refusal.js';
+import { jobServiceHandlers } from '../features/jobs/job-rpcs.js';
+import { NO_LEADERSHIP } from '../kernel/member-status.js';
+import type { OwnStatus } from '../kernel/member-status.js';
+import { noteRequest } from '../api/access/note-request.js';
+import { notificationServiceHandlers } from '../features/notifications/notification-rpcs.js';
+import { paxosServiceHandlers } from '../features/peers/peer-rpcs.js';
+import { placementServiceHandlers } from '../features/placement/placement-rpcs.js';
+import { queueServiceHandlers } from '../features/queues/queue-rpcs.js';
+import { isRelayed, relayedMetadata } from '../api/relayed.js';
+import type { RpcContext } from '../api/rpc-context.js';
+import { scheduleServiceHandlers } from '../features/schedules/schedule-rpcs.js';
+import { Submissions } from '../features/jobs/submissions.js';
+import { workerServiceHandlers } from '../features/workers/worker-rpcs.js';
+import type { Signer } from '../features/join/signer.js';
+import type { History } from '../kernel/history/history.js';
 import type { Access } from './access.js';
 import type { Agents } from './agents.js';
 import { backupSource } from './backups.js';
 import type { Backups } from './backups.js';
-import type { CatchUp } from './catch-up.js';
-import { GROUP_ID } from './durable.js';
+import type { CatchUp } from '../kernel/snapshots/catch-up.js';
+import { GROUP_ID } from '../kernel/storage/data-directory.js';
 import type { Outcomes } from './outcomes.js';
-import type { OutsideStores } from './outside-stores.js';
-import type { Replication } from './replication.js';
-import type { Transport } from './transport.js';
+import type { OutsideStores } from '../features/task-store/index.js';
+import type { Replication } from '../kernel/replica/replication.js';
+import type { Transport } from '../kernel/transport/transport.js';
 
 /** What has to know all that was acknowledged waits so long for a leader. */
 const READ_PATIENCE_MS = 10_000;
@@ -63,7 +63,7 @@ export interface ServerModules {
   readonly log: LogStore;
   readonly history: History;
   readonly roster: Roster;
-  readonly keeper: MemberKeeper;
+  readonly keeper: MemberManager;
   /** Undefined without the authority's key. */
   readonly signer: Signer | undefined;
   readonly snapshots: SnapshotSource;
@@ -96,7 +96,7 @@ export interface ServerModules {
 
 /** What answers clients, whichever door they come through. */
 export interface ClientDoor {
-  readonly context: ServiceContext;
+  readonly context: RpcContext;
   readonly eventWatch: EventWatch;
   readonly describe: (error: unknown) => StatusDescription | undefined;
   readonly handlers: ClientHandlers;
@@ -112,7 +112,7 @@ type ClientHandlers = {
 /** Handlers of the services that clients use: those of gRPC and of HTTP are the same ones. */
 export function buildClientDoor(modules: ServerModules): ClientDoor {
   const { log, replication, metrics, clock } = modules;
-  const context: ServiceContext = {
+  const context: RpcContext = {
     coordinatorId: log.identity.nodeId,
     clusterId: log.identity.clusterId,
     view: replication.state.view,
@@ -215,7 +215,7 @@ export function buildServer(modules: ServerModules, { context, handlers, describ
 }
 
 /** What workers use. */
-function addAgentService(server: RpcServer, modules: ServerModules, context: ServiceContext): void {
+function addAgentService(server: RpcServer, modules: ServerModules, context: RpcContext): void {
   const { log, replication, agents } = modules;
   const { clusterId, nodeId } = log.identity;
   server.addService(
@@ -330,7 +330,7 @@ function storageIdOf({ roster, replication }: ServerModules, peer: string): stri
     : member.storageId;
 }
 
-function clusterHandlers(modules: ServerModules, context: ServiceContext) {
+function clusterHandlers(modules: ServerModules, context: RpcContext) {
   const { log, replication } = modules;
   return clusterServiceHandlers({
     clusterId: context.clusterId,

@@ -1,0 +1,225 @@
+import type { CancelTimer, Clock, Timers } from '@synod/base';
+import { RequestRefusedError } from '@synod/contracts';
+import type { AccessMode, AccessView } from '@synod/jobs';
+import { clusterKeyIn, rpcError, tokenIn } from '@synod/rpc';
+import type { CallContext, Guard, RpcSecurity } from '@synod/rpc';
+import type { StatusDescription } from '@synod/wire';
+import type { ReadGate } from '../../kernel/leadership/read-gate.js';
+import { patienceMs } from '../rpc-context.js';
+import { knowsProcesses } from './access-options.js';
+import { callerOf, setCaller } from './caller.js';
+import type { Caller } from './caller.js';
+import { innerGuard } from '../../features/join/founding-guard.js';
+import { isProcessFor, judge, tokenName } from './judge.js';
+import type { Credentials, Denial } from './judge.js';
+import { permissionOf } from './permissions.js';
+import type { Permission } from './permissions.js';
+import type { Refusals } from './refusals.js';
+import { digestOf } from './token-secrets.js';
+import type { TokenDigest } from './token-secrets.js';
+
+export interface GateModules {
+  readonly access: Pick<AccessView, 'mode' | 'token'>;
+  /** What counts until the state says it. */
+  readonly firstMode: AccessMode;
+  readonly security: RpcSecurity;
+  readonly reads: Pick<ReadGate, 'pass'>;
+  readonly refusals: Pick<Refusals, 'count' | 'record'>;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+/** How often open calls are checked for tokens that have expired. */
+const SWEEP_MS = 500;
+/** How often a leader is asked whether this coordinator knows all revocations. */
+const CONFIRM_EVERY_MS = 2_000;
+/** Without its answer, tokens are believed for this long. */
+const MAX_UNCONFIRMED_MS = 10_000;
+
+/** A call, with what it has shown. */
+interface Visit extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
+  readonly call: CallContext;
+  readonly method: string;
+  readonly permission: Permission;
+  readonly address: string;
+  readonly digest: TokenDigest | undefined;
+}
+
+/**
+ * Every call of gRPC and HTTP passes here before its handler.
+ *
+ * Tokens are looked up in this replica's state, which may lag. That is safe: a change is checked again when it is applied, and a read waits until
+ * this replica has applied all that was acknowledged before it. Applying a revocation ends the calls of that token, this read among them.
+ */
+export class Gate {
+  /** Reads and streams under way, but for those of the cluster's own processes. */
+  private readonly open = new Set<Visit>();
+  private confirmedAtMs = -Infinity;
+  /** An open cluster asks for no confirmation. Streams that were let in then get their time from the end of that. */
+  private lastOpenAtMs = -Infinity;
+  private readonly takesUnidentified: boolean;
+  private readonly cancelTimers: readonly CancelTimer[];
+
+  constructor(private readonly modules: GateModules) {
+    this.takesUnidentified = modules.security.allowUnidentified === true || !knowsProcesses(modules.security);
+    const confirm = (): void => {
+      // A failure shows as the time passes.
+      if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
+    };
+    this.cancelTimers = [
+      modules.timers.every(SWEEP_MS, () => this.sweep()),
+      modules.timers.every(CONFIRM_EVERY_MS, confirm),
+    ];
+  }
+
+  get mode(): AccessMode {
+    return this.modules.access.mode() ?? this.modules.firstMode;
+  }
+
+  /** By the name of a method, or the `operationId` of a route. */
+  guard(method: string): Guard {
+    const permission = permissionOf(method);
+    if (permission === undefined) {
+      return () => {
+        throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `Nothing says who may call ${method}, so nobody may.`);
+      };
+    }
+    const key = clusterKeyIn(this.modules.security);
+    const whileOpen = innerGuard(this.modules.security)(method);
+    return (call) => {
+      const secret = tokenIn(call.metadata);
+      const visit = {
+        call,
+        method,
+        permission,
+        address: hostOf(call.peer),
+        identity: call.identity,
+        hasClusterKey: key?.matches(call.metadata) === true,
+        digest: secret === undefined ? undefined : digestOf(secret),
+      };
+      if (!this.isInDoubt(visit)) return this.admit(visit, whileOpen);
+      return this.confirm(Math.min(CONFIRM_EVERY_MS, patienceMs(call.remainingMs))).then(() =>
+        this.admit(visit, whileOpen),
+      );
+    };
+  }
+
+  /** Told of every failed call, as handlers refuse too: for a wrong queue, or another's name. */
+  failed(call: CallContext, { status, reason }: Pick<StatusDescription, 'status' | 'reason'>): void {
+    const caller = callerOf(call);
+    if (caller !== undefined && (status === 'UNAUTHENTICATED' || status === 'PERMISSION_DENIED'))
+      this.modules.refusals.record(caller, reason);
+  }
+
+  /** Ends the calls that would not be let in now. Called as soon as tokens or the mode have changed. */
+  sweep(): void {
+    const nowMs = this.modules.clock.monotonicMs();
+    if (this.mode === 'open') {
+      this.lastOpenAtMs = nowMs;
+      return;
+    }
+    const isCutOff = this.isUnconfirmed && nowMs - this.lastOpenAtMs > MAX_UNCONFIRMED_MS;
+    for (const visit of this.open) {
+      const { caller, denial } = this.judge(visit);
+      const endedBy = denial ? errorOf(denial) : isCutOff ? noLeader() : undefined;
+      if (endedBy === undefined) continue;
+      this.open.delete(visit);
+      setCaller(visit.call, { ...caller, endedBy });
+      visit.call.fail(endedBy);
+    }
+  }
+
+  /** Calls under way that would end if tokens were needed. */
+  tolerated(): readonly { readonly caller: Caller; readonly reason: string }[] {
+    return [...this.open]
+      .map((visit) => this.judge(visit))
+      .flatMap(({ caller, denial }) => (denial ? [{ caller, reason: denial.reason }] : []));
+  }
+
+  stop(): void {
+    for (const cancel of this.cancelTimers) cancel();
+  }
+
+  private get isUnconfirmed(): boolean {
+    return this.modules.clock.monotonicMs() - this.confirmedAtMs > MAX_UNCONFIRMED_MS;
+  }
+
+  /** A token that is unknown here may have been made a moment ago; one that is known may have been revoked while this coordinator was cut off. */
+  private isInDoubt(visit: Visit): boolean {
+    const { digest, permission } = visit;
+    if (digest === undefined || permission.public) return false;
+    const credentials = this.credentialsOf(visit);
+    if (this.mode === 'open') return permission.inner === true && credentials.token === undefined;
+    return credentials.token === undefined || this.isUnconfirmed;
+  }
+
+  private async confirm(waitMs: number): Promise<void> {
+    const askedAtMs = this.modules.clock.monotonicMs();
+    await this.modules.reads.pass(waitMs);
+    this.confirmedAtMs = Math.max(this.confirmedAtMs, askedAtMs);
+  }
+
+  private admit(visit: Visit, whileOpen: ((call: CallContext) => void) | undefined): void {
+    const { call, permission } = visit;
+    const { caller, denial } = this.judge(visit);
+    if (denial !== undefined) {
+      if (this.mode === 'tokens') throw errorOf(denial);
+      whileOpen?.(call);
+      this.modules.refusals.count(caller, denial.reason);
+    }
+    if (caller.trusted || permission.public || permission.isChange) return;
+    this.open.add(visit);
+    call.onEnd(() => this.open.delete(visit));
+  }
+
+  /** Also tells the call's handler who calls. */
+  private judge(visit: Visit): { readonly caller: Caller; readonly denial: Denial | undefined } {
+    const { call, method, address, permission, identity } = visit;
+    const credentials = this.credentialsOf(visit);
+    const denial = judge(permission, credentials, this.modules.clock.wallMs());
+    const trusted = isProcessFor(permission, credentials);
+    const token = denial !== undefined || trusted || permission.public ? undefined : credentials.token;
+    const principal = credentials.token
+      ? tokenName(credentials.token)
+      : identity
+        ? `${identity.role} ${identity.name}`
+        : '';
+    const caller = {
+      method,
+      address,
+      principal,
+      trusted,
+      token,
+      mayRelay: identity
+        ? identity.role === 'coordinator'
+        : visit.hasClusterKey || (this.takesUnidentified && this.mode === 'open'),
+      tokenId: token?.tokenId ?? '',
+      queues: token?.queues ?? [],
+    };
+    setCaller(call, caller);
+    return { caller, denial };
+  }
+
+  private credentialsOf({ identity, hasClusterKey, digest }: Visit): Credentials {
+    const known = digest && this.modules.access.token(digest.tokenId);
+    return {
+      identity,
+      hasClusterKey,
+      showsToken: digest !== undefined,
+      token: known?.hash === digest?.hash ? known : undefined,
+    };
+  }
+}
+
+function errorOf({ status, reason, message }: Denial): Error {
+  return rpcError(status, reason, message);
+}
+
+function noLeader(): Error {
+  return new RequestRefusedError({ code: 'noLeader', retryAfterMs: SWEEP_MS });
+}
+
+/** Without the port, which is another for each connection. */
+function hostOf(peer: string): string {
+  return peer.replace(/:\d+$/, '').replace(/^::ffff:/, '');
+}

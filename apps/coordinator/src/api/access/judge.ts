@@ -1,0 +1,83 @@
+import type { Identity } from '@synod/base';
+import { tokenState } from '@synod/jobs';
+import type { TokenRecord } from '@synod/jobs';
+import type { Permission } from './permissions.js';
+
+/** What a caller has shown. */
+export interface Credentials {
+  readonly identity: Identity | undefined;
+  readonly hasClusterKey: boolean;
+  readonly showsToken: boolean;
+  /** Undefined also for one that the cluster doesn't know. */
+  readonly token: TokenRecord | undefined;
+}
+
+/** No error: an open cluster finds one for most calls, and throws none of them. */
+export interface Denial {
+  readonly status: 'UNAUTHENTICATED' | 'PERMISSION_DENIED';
+  readonly reason: string;
+  readonly message: string;
+}
+
+const TOKEN_MISSING = unknown(
+  'TOKEN_MISSING',
+  'This cluster needs a token: give it by `synod login`, SYNOD_TOKEN or the header Authorization: Bearer. The first one is made on the host of a coordinator: synod token bootstrap --data DIR',
+);
+const TOKEN_INVALID = unknown(
+  'TOKEN_INVALID',
+  'This cluster doesn’t know this token: is it whole, and for this cluster?',
+);
+const UNIDENTIFIED = unknown(
+  'UNIDENTIFIED',
+  'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may show a token of the role worker instead.',
+);
+
+/** Whether it is one of the cluster's processes that this method is for. Who shows a token is judged by that alone. */
+export function isProcessFor(
+  { processes = [] }: Permission,
+  { identity, hasClusterKey, showsToken }: Credentials,
+): boolean {
+  if (showsToken) return false;
+  return identity === undefined ? hasClusterKey && processes.length > 0 : processes.includes(identity.role);
+}
+
+/** Why a cluster that needs tokens refuses this call; undefined: it doesn't. */
+export function judge(permission: Permission, credentials: Credentials, nowMs: number): Denial | undefined {
+  if (permission.public || isProcessFor(permission, credentials)) return undefined;
+  const { token, showsToken, identity } = credentials;
+  if (!showsToken && permission.inner)
+    return identity === undefined ? UNIDENTIFIED : wrongRole(permission, identity.role);
+  if (token === undefined) return showsToken ? TOKEN_INVALID : TOKEN_MISSING;
+  const state = tokenState(token, nowMs);
+  if (state !== 'valid') {
+    return unknown(
+      `TOKEN_${state.toUpperCase()}`,
+      `The ${tokenName(token)} ${state === 'revoked' ? 'was revoked' : 'has expired'}: ask an admin for another.`,
+    );
+  }
+  if (!permission.roles.includes(token.role)) return wrongRole(permission, token.role);
+  if (token.queues.length === 0 || permission.byQueue) return undefined;
+  return {
+    status: 'PERMISSION_DENIED',
+    reason: 'WRONG_QUEUE',
+    message: `This needs a token for all queues, and the ${tokenName(token)} is for ${token.queues.join(', ')}.`,
+  };
+}
+
+/** As records name who showed it. */
+export function tokenName({ name, tokenId }: TokenRecord): string {
+  return `token ${name} (${tokenId})`;
+}
+
+function unknown(reason: string, message: string): Denial {
+  return { status: 'UNAUTHENTICATED', reason, message };
+}
+
+function wrongRole({ roles, inner, processes = [] }: Permission, role: string): Denial {
+  const wanted = [...(inner ? processes : []), ...roles].join(' or ');
+  return {
+    status: 'PERMISSION_DENIED',
+    reason: 'WRONG_ROLE',
+    message: `This is for the role ${wanted}, and the caller has the role ${role}.`,
+  };
+}

@@ -1,0 +1,30 @@
+import type { NodeId } from '@synod/consensus';
+import { describeError, RequestRefusedError } from '@synod/contracts';
+import type { StatusDescription } from '@synod/wire';
+import { whyNoLeader } from '../kernel/replica/fitness.js';
+import { hearsMajority } from '../kernel/member-status.js';
+import type { OwnStatus } from '../kernel/member-status.js';
+
+export interface Refusing extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
+  readonly nodeId: NodeId;
+}
+
+/**
+ * What a caller is told. Where there is no leader that is the reason, with all that is known of it: queues that are full then are only what comes
+ * of it, and more patience or less load would not help.
+ */
+export function describeRefusal(error: unknown, refusing: () => Refusing): StatusDescription | undefined {
+  const described = describeError(error);
+  if (described === undefined || !ABOUT_LEADERS.has(described.reason)) return described;
+  const own = refusing();
+  const isLed = own.leader !== undefined && hearsMajority(own);
+  if (isLed && described.reason !== 'NO_LEADER') return described;
+  const said = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
+  const why = whyNoLeader(own.nodeId, own.replica, own.nowMs);
+  return why === '' ? said : { ...said, message: `${said.message} As ${own.nodeId} sees it: ${why}.` };
+}
+
+/** What may come of it that there is no leader. */
+const ABOUT_LEADERS: ReadonlySet<string> = new Set(['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN']);
+/** An election takes about half a second. */
+const NO_LEADER = new RequestRefusedError({ code: 'noLeader', retryAfterMs: 500 });

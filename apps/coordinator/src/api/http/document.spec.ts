@@ -1,0 +1,101 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { services } from '@synod/wire';
+import { HttpBench } from '../../testing/http.spec-support.js';
+import { operationsOf } from '../../testing/http-fuzz.spec-support.js';
+import type { OpenApiDocument } from './document.js';
+
+let document: OpenApiDocument;
+let bench: HttpBench;
+
+beforeAll(async () => {
+  bench = await HttpBench.start();
+  document = await bench.document();
+});
+afterAll(() => bench.stop());
+
+/** Methods that have no route of their own, and why. */
+const WITHOUT_ROUTE = {
+  submitJob: 'POST /v1/jobs is both',
+  submitStream: 'HTTP has no such streams: submit several at once',
+  getMemberStatus: 'one coordinator’s part of GET /v1/cluster, for other coordinators',
+  bootstrapToken: 'needs a file on the host of the coordinator: `synod token bootstrap` makes it',
+  makeBackup: 'a stream of bytes: `synod cluster backup` writes them into a file',
+};
+
+describe('the OpenAPI document', () => {
+  it('is valid OpenAPI 3.1, by a validator that knows nothing of Synod', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'synod-openapi-'));
+    try {
+      const file = join(folder, 'openapi.json');
+      writeFileSync(file, JSON.stringify(document));
+      const manifest = createRequire(__filename).resolve('@seriousme/openapi-schema-validator/package.json');
+      const said = execFileSync(process.execPath, [join(dirname(manifest), 'bin/validate-api-cli.js'), file], {
+        encoding: 'utf8',
+      });
+      expect(JSON.parse(said)).toMatchObject({ valid: true });
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  });
+
+  it('has every method that clients have over gRPC', () => {
+    const operations = new Set(operationsOf(document).map(({ operation }) => operation.operationId));
+    const client = [
+      'JobService',
+      'QueueService',
+      'WorkerService',
+      'ScheduleService',
+      'PlacementService',
+      'ClusterService',
+      'AccessService',
+      'NotificationService',
+    ];
+    const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
+    const missing = methods
+      .map((name) => `${name.charAt(0).toLowerCase()}${name.slice(1)}`)
+      .filter((name) => !operations.has(name) && !(name in WITHOUT_ROUTE));
+    expect(missing).toEqual([]);
+  });
+
+  it('says of each operation what it does, what it may answer, and that of an error in the same form', () => {
+    for (const { path, method, operation } of operationsOf(document)) {
+      const { summary, responses } = operation as unknown as {
+        readonly summary: string;
+        readonly responses: Readonly<Record<string, { readonly description: string; readonly content: object }>>;
+      };
+      expect(`${method} ${path} ${summary}`).toMatch(/\S{3,} \S+ \S{2,}/);
+      for (const [status, { description, content }] of Object.entries(responses)) {
+        expect(description).not.toBe('');
+        if (Number(status) >= 400 && !path.endsWith('z'))
+          expect(Object.keys(content)).toEqual(['application/problem+json']);
+      }
+      expect(Object.keys(responses)).toEqual(expect.arrayContaining(['400', '500', '503']));
+    }
+  });
+
+  it('has for each body an example that the server takes: what /docs offers can be sent as it is', async () => {
+    for (const { path, method, operation } of operationsOf(document)) {
+      const body = operation.requestBody?.content['application/json'] as { readonly example?: unknown } | undefined;
+      if (body === undefined) continue;
+      const { status, text } = await bench.call(method, path.replace(/\{\w+\}/, 'some'), body.example);
+      expect({ method, path, status, text }).not.toMatchObject({ status: 400 });
+      if (operation.operationId === 'submitJobs') expect(status).toBe(201);
+    }
+  });
+
+  it('has no conditions, which programs that make types of it pass over', () => {
+    const submit = operationsOf(document).find(({ operation }) => operation.operationId === 'submitJobs')?.operation;
+    const { anyOf } = submit?.requestBody?.content['application/json']?.schema ?? {};
+    expect(anyOf).toEqual([{ $ref: '#/components/schemas/JobSpec' }, expect.objectContaining({ required: ['jobs'] })]);
+    expect(JSON.stringify(document)).not.toContain('"if":');
+  });
+
+  it('speaks of words and names as JSON has them, not of those of the wire', () => {
+    const texts = JSON.stringify(document);
+    expect(texts).not.toMatch(/_UNSPECIFIED|INVALID_ARGUMENT|NOT_FOUND|FAILED_PRECONDITION|page_token|job_id/);
+  });
+});

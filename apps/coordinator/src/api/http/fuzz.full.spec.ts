@@ -1,0 +1,138 @@
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import type { ValidateFunction } from 'ajv/dist/2020.js';
+import fc from 'fast-check';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { HttpBench } from '../../testing/http.spec-support.js';
+import { operationsOf, RequestFuzzer } from '../../testing/http-fuzz.spec-support.js';
+import type { FuzzedRequest, Operation } from '../../testing/http-fuzz.spec-support.js';
+import type { OpenApiDocument } from './document.js';
+import { PROBLEM_TYPE } from './problems.js';
+import { SSE_TYPE } from './sse.js';
+
+/** `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test coordinator -- fuzz` */
+const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
+/** The default is fixed, because the test demands that the requests reach every operation. */
+const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
+
+/** A stream that says nothing for so long has begun well. */
+const STREAM_PATIENCE_MS = 150;
+
+/** Looks whether what was answered is what the document says. */
+class Judge {
+  private readonly operations: ReadonlyMap<string, Operation>;
+  private readonly ajv = new Ajv2020({ strict: false, validateSchema: false });
+  private readonly validators = new Map<string, ValidateFunction>();
+  /** By operation: how often which status was seen. */
+  readonly seen = new Map<string, Map<number, number>>();
+
+  constructor(document: OpenApiDocument) {
+    this.operations = new Map(operationsOf(document).map(({ operation }) => [operation.operationId, operation]));
+    this.ajv.addSchema(document, 'api');
+  }
+
+  judge(request: FuzzedRequest, status: number, headers: Headers, text: string): void {
+    const counts = this.seen.get(request.operationId) ?? new Map<number, number>();
+    this.seen.set(request.operationId, counts.set(status, (counts.get(status) ?? 0) + 1));
+    if (status >= 500 && status !== 503) throw new Error(`a bug: ${String(status)} ${text}`);
+    if ((status === 503 || status === 429) && headers.get('retry-after') === null) throw new Error('no Retry-After');
+    const response = this.operations.get(request.operationId)?.responses[String(status)];
+    if (response === undefined)
+      throw new Error(`${request.operationId} says nothing of status ${String(status)}: ${text}`);
+    const type = (headers.get('content-type') ?? '').split(';')[0] ?? '';
+    if (response.content?.[type] === undefined) throw new Error(`${request.operationId} says nothing of ${type}`);
+    if (type !== 'application/json' && type !== PROBLEM_TYPE) return;
+    const json = JSON.parse(text) as { readonly status?: number };
+    const validate = this.validator(request, status, type);
+    if (!validate(json))
+      throw new Error(`not as the document says: ${this.ajv.errorsText(validate.errors)} in ${text}`);
+    if (type === PROBLEM_TYPE && json.status !== status) throw new Error('the problem has another status');
+  }
+
+  private validator({ path, method }: FuzzedRequest, status: number, type: string): ValidateFunction {
+    const parts = ['paths', path, method.toLowerCase(), 'responses', String(status), 'content', type, 'schema'];
+    const pointer = parts.map((part) => encodeURIComponent(part.replaceAll('~', '~0').replaceAll('/', '~1'))).join('/');
+    let validate = this.validators.get(pointer);
+    if (validate === undefined) {
+      validate = this.ajv.compile({ $ref: `api#/${pointer}` });
+      this.validators.set(pointer, validate);
+    }
+    return validate;
+  }
+}
+
+/** How often each streaming operation was abandoned without an answer. */
+const abandoned = new Map<string, number>();
+
+/** How long to wait for a stream to begin. Until an operation has answered once, each abandoned request doubles the wait. */
+function streamPatienceMs(operationId: string, judge: Judge): number {
+  if (judge.seen.has(operationId)) return STREAM_PATIENCE_MS;
+  return Math.min(HANG_LIMIT_MS, STREAM_PATIENCE_MS * 2 ** (abandoned.get(operationId) ?? 0));
+}
+
+async function send(bench: HttpBench, request: FuzzedRequest, judge: Judge): Promise<void> {
+  const abort = new AbortController();
+  const { method, headers, body, url } = request;
+  const patience = setTimeout(
+    () => {
+      abort.abort();
+    },
+    streamPatienceMs(request.operationId, judge),
+  );
+  const isStream = request.operationId === 'watchEvents' || request.operationId === 'getJobLogs';
+  if (!isStream) clearTimeout(patience);
+  try {
+    const sent = { method, headers, signal: abort.signal, ...(body === undefined ? {} : { body }) };
+    const response = await fetch(`${bench.url}${url}`, sent);
+    const type = response.headers.get('content-type') ?? '';
+    const text = type.startsWith(SSE_TYPE) ? '' : await response.text();
+    judge.judge(request, response.status, response.headers, text);
+    if (type.startsWith(SSE_TYPE)) await response.body?.cancel();
+  } catch (error) {
+    // Output that is waited for has not begun.
+    if (!abort.signal.aborted) throw error;
+    abandoned.set(request.operationId, (abandoned.get(request.operationId) ?? 0) + 1);
+  } finally {
+    clearTimeout(patience);
+  }
+}
+
+describe('whatever is sent', () => {
+  let bench: HttpBench;
+  beforeAll(async () => {
+    bench = await HttpBench.start();
+  });
+  afterAll(() => bench.stop());
+
+  it(`${String(REQUESTS)} requests made of the document: each answer is one that the document describes, and none is a failure`, async () => {
+    const document = await bench.document();
+    const jobId = [await bench.submit(), await bench.submit({ handler: { handler: 'noop' }, delayMs: 3_600_000 })];
+    const fuzzer = new RequestFuzzer(document, {
+      jobId,
+      jobIds: jobId,
+      scheduleId: ['s1', 's2'],
+      queue: ['q1', 'default'],
+      workerId: ['w1'],
+      command: ['true'],
+      expression: ['30 2 * * *'],
+      timeZone: ['UTC'],
+      everyMs: ['60000'],
+      targetId: ['c1'],
+      types: ['jobSubmitted'],
+      exec: [{ command: 'true' }],
+      timing: [{ interval: { everyMs: '60000' } }],
+      job: [{ exec: { command: 'true' } }],
+      settings: [{ maxRunning: 3 }],
+    });
+    const judge = new Judge(document);
+    // Some of the requests have the cluster demand tokens.
+    const authorization = `Bearer ${String((await bench.post('/v1/tokens', { role: 'admin' })).json?.['token'])}`;
+    const property = fc.asyncProperty(fuzzer.requests(), (request) =>
+      send(bench, { ...request, headers: { ...request.headers, authorization } }, judge),
+    );
+    await fc.assert(property, { numRuns: REQUESTS, seed: SEED });
+    // It came through to what it is about: most operations did what they are for at least once.
+    const done = [...judge.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
+    expect(judge.seen.size).toBe(operationsOf(document).length);
+    expect(done.length).toBeGreaterThan(judge.seen.size / 2);
+  });
+});

@@ -1,0 +1,61 @@
+import type { OwnStatus } from '../../kernel/member-status.js';
+import { liveness, readiness } from './health.js';
+import type { HealthModules } from './health.js';
+
+const NOW_MS = 9_000;
+const peer = (nodeId: string, heardAtMs: number) => ({ nodeId, learner: false, heardAtMs });
+const REPLICA = {
+  stopped: false,
+  needsSnapshot: false,
+  installingSnapshot: false,
+  set: { members: [{ nodeId: 'c1', votes: true }] },
+  peers: [peer('c2', NOW_MS - 100), peer('c3', NOW_MS - 5_000)],
+} as unknown as OwnStatus['replica'];
+
+function member(changes: Partial<OwnStatus> = {}, modules: Partial<HealthModules> = {}): HealthModules {
+  const own = { role: 'follower', leader: 'c2', appliedSlot: 7, disk: 'ok', snapshot: undefined, replica: REPLICA };
+  return {
+    own: () => ({ ...own, nowMs: NOW_MS, ...changes }) as OwnStatus,
+    coordinatorId: 'c1',
+    stopping: () => false,
+    whyNoLeader: () => 'c2: disk full',
+    ...modules,
+  };
+}
+
+const failing = (modules: HealthModules): string[] =>
+  readiness(modules)
+    .checks.filter(({ ok }) => !ok)
+    .map(({ name, message }) => `${name}: ${message}`);
+
+describe('health', () => {
+  it('a follower of a leader with state and room is ready, and so is the leader', () => {
+    expect(failing(member())).toEqual([]);
+    expect(failing(member({ role: 'leader', leader: 'c1' }))).toEqual([]);
+    expect(failing(member({ disk: 'low' }))).toEqual([]);
+  });
+
+  it.each<[string, Partial<OwnStatus>, ...RegExp[]]>([
+    ['nobody leads', { leader: undefined }, /^leader: .*c2: disk full/],
+    ['it is elected and does not lead yet', { leader: 'c1', role: 'candidate' }, /^leader: /],
+    ['the state is loaded', { leader: undefined, replica: undefined }, /^leader: /, /^state: /],
+    ['it waits for a snapshot', { replica: { ...REPLICA, needsSnapshot: true } as never }, /^state: .*snapshot/],
+    [
+      'it leads two that it does not hear',
+      { leader: 'c1', role: 'leader', replica: { ...REPLICA, peers: [peer('c2', 1), peer('c3', 5_000)] } as never },
+      /^leader: .*no majority/,
+    ],
+    ['it follows one that it does not hear', { leader: 'c3' }, /^leader: .*doesn't hear/],
+    ['the disk is full', { disk: 'full' }, /^disk: /],
+  ])('not ready, and well all the same, while %s', (_what, changes, ...says) => {
+    const modules = member(changes);
+    expect(failing(modules)).toEqual(says.map((it) => expect.stringMatching(it) as string));
+    expect(liveness(modules).ok).toBe(true);
+  });
+
+  it('not well: a replica that has stopped, a process that stops', () => {
+    expect(liveness(member({ replica: { ...REPLICA, stopped: true } as never })).ok).toBe(false);
+    expect(liveness(member({}, { stopping: () => true })).ok).toBe(false);
+    expect(failing(member({}, { stopping: () => true }))).toEqual([expect.stringMatching(/^process: .*another/)]);
+  });
+});

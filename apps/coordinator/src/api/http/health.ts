@@ -1,0 +1,112 @@
+import { whyTurnAway } from '../../kernel/members/turn-away.js';
+import { isHeard } from '../../kernel/replica/fitness.js';
+import { hearsMajority } from '../../kernel/member-status.js';
+import type { OwnStatus } from '../../kernel/member-status.js';
+
+/** One thing that is looked at. */
+export interface HealthCheck {
+  readonly name: 'process' | 'leader' | 'state' | 'disk' | 'history';
+  readonly ok: boolean;
+  /** Why not, and what to do; or how it is. */
+  readonly message: string;
+}
+
+export interface Health {
+  readonly ok: boolean;
+  readonly checks: readonly HealthCheck[];
+}
+
+export interface HealthModules {
+  readonly own: () => OwnStatus;
+  readonly coordinatorId: string;
+  readonly stopping: () => boolean;
+  /** What is known of why nobody leads; may be empty. */
+  readonly whyNoLeader: () => string;
+}
+
+/** Whether this process works at all: one that doesn't should be started again. That it has no leader is no reason. */
+export function liveness(modules: HealthModules): Health {
+  return outcome([processCheck(modules)]);
+}
+
+/** Whether requests may be sent here: it knows a leader, has its state, and can write. */
+export function readiness(modules: HealthModules): Health {
+  const own = modules.own();
+  return outcome([processCheck(modules), leaderCheck(modules, own), stateCheck(modules, own), diskCheck(own)]);
+}
+
+function outcome(checks: readonly HealthCheck[]): Health {
+  return { ok: checks.every(({ ok }) => ok), checks };
+}
+
+function processCheck({ own, stopping }: HealthModules): HealthCheck {
+  const { replica } = own();
+  if (stopping()) return { name: 'process', ok: false, message: 'it is stopping: ask another coordinator' };
+  if (replica?.stopped === true) return { name: 'process', ok: false, message: 'its replica has stopped: see its log' };
+  return { name: 'process', ok: true, message: replica === undefined ? 'it is starting' : 'it runs' };
+}
+
+function leaderCheck({ coordinatorId, whyNoLeader }: HealthModules, own: OwnStatus): HealthCheck {
+  const { leader, role } = own;
+  if (leader === undefined) {
+    const why = whyNoLeader();
+    return {
+      name: 'leader',
+      ok: false,
+      message: why === '' ? 'no coordinator leads' : `no coordinator leads (${why})`,
+    };
+  }
+  if (leader === coordinatorId && role !== 'leader')
+    return { name: 'leader', ok: false, message: 'it is about to lead' };
+  if (leader === coordinatorId) {
+    return hearsMajority(own)
+      ? { name: 'leader', ok: true, message: 'it leads' }
+      : { name: 'leader', ok: false, message: `it leads, and no majority can follow (${whyNoLeader()})` };
+  }
+  // Whom it follows is what it knew last: a follower that is cut off never learns of another one.
+  return hears(own, leader)
+    ? { name: 'leader', ok: true, message: `it follows ${leader}` }
+    : { name: 'leader', ok: false, message: `it follows ${leader}, and doesn't hear it (${whyNoLeader()})` };
+}
+
+function hears({ replica, nowMs }: OwnStatus, leader: string): boolean {
+  return replica?.peers.some((peer) => peer.nodeId === leader && isHeard(peer, nowMs)) === true;
+}
+
+function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appliedSlot }: OwnStatus): HealthCheck {
+  const name = 'state';
+  if (replica === undefined) return { name, ok: false, message: 'the state is being loaded' };
+  if (replica.needsSnapshot || replica.installingSnapshot || snapshot !== undefined) {
+    return { name, ok: false, message: 'the state waits for a snapshot of another coordinator' };
+  }
+  const self = replica.set.members.find(({ nodeId }) => nodeId === coordinatorId);
+  if (whyTurnAway(self, () => replica) !== undefined) {
+    return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and catches up' };
+  }
+  return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };
+}
+
+function diskCheck({ disk }: OwnStatus): HealthCheck {
+  switch (disk) {
+    case 'full':
+      return {
+        name: 'disk',
+        ok: false,
+        message: 'no room: free or add space where its data lies, it goes on by itself',
+      };
+    case 'low':
+      return {
+        name: 'disk',
+        ok: true,
+        message: 'little room: it leads only while nobody is better off, free or add space',
+      };
+    case 'slow':
+      return {
+        name: 'disk',
+        ok: true,
+        message: 'a write takes long: it leads only while nobody is better off, look at the disk',
+      };
+    case 'ok':
+      return { name: 'disk', ok: true, message: 'there is room' };
+  }
+}

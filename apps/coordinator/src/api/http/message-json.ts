@@ -1,0 +1,96 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { loadWire, messageShape } from '@synod/wire';
+import type { FieldShape } from '@synod/wire';
+import { WORD_OF, wordsOf } from './enum-names.js';
+import { aliasesOf } from './field-aliases.js';
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** Exactly what the gRPC door would hand over: through the bytes and back, so that both doors fill in and drop the same. */
+function asReceived(message: string, value: object): Values {
+  const codec = codecOf(message);
+  return codec.deserialize(codec.serialize(value)) as Values;
+}
+
+function codecOf(message: string): Codec {
+  const codec = (loadWire().messages as unknown as Readonly<Record<string, Codec>>)[message];
+  if (codec === undefined) throw new TypeError(`${message} is no message`);
+  return codec;
+}
+
+interface Codec {
+  serialize(value: object): Buffer;
+  deserialize(bytes: Buffer): object;
+}
+
+/** A message as a gRPC handler takes it, from JSON that its schema has let through. */
+export function wireFromJson(message: string, json: Values): Values {
+  return asReceived(message, toWire(message, json));
+}
+
+/** Items of a long list that are encoded before others get their turn. */
+const SLICE_ITEMS = 100;
+
+/** The same as bytes, for a handler that takes those. The list `field` may be long, and is encoded in slices: messages in a row are one message. */
+export async function bytesFromJson(message: string, json: Values, field: string): Promise<Buffer> {
+  const codec = codecOf(message);
+  const { [field]: list, ...rest } = json;
+  const items = list as readonly unknown[];
+  const parts = [codec.serialize(toWire(message, rest))];
+  for (let from = 0; from < items.length; from += SLICE_ITEMS) {
+    if (from > 0) await nextTurn();
+    parts.push(codec.serialize(toWire(message, { [field]: items.slice(from, from + SLICE_ITEMS) })));
+  }
+  return Buffer.concat(parts);
+}
+
+function toWire(message: string, json: Values): Values {
+  const wire: Record<string, unknown> = {};
+  for (const field of messageShape(message).fields) {
+    const value = Object.hasOwn(json, field.name) ? json[field.name] : undefined;
+    if (value === undefined || value === null) continue;
+    if (field.repeated) wire[field.name] = (value as readonly unknown[]).map((item) => partToWire(field, item));
+    else if (field.isMap) wire[field.name] = value;
+    else wire[field.name] = partToWire(field, value);
+  }
+  for (const [name, { field, toBytes }] of Object.entries(aliasesOf(message))) {
+    if (Object.hasOwn(json, name)) wire[field] = toBytes(json[name]);
+  }
+  return wire;
+}
+
+function partToWire({ kind, type }: FieldShape, value: unknown): unknown {
+  if (kind === 'message') return toWire(type, value as Values);
+  if (kind === 'enum') return wordsOf(type)[value as string];
+  if (type === 'bytes') return Buffer.from(value as string, 'base64');
+  return type === 'uint64' || type === 'int64' ? String(value) : value;
+}
+
+/** What a gRPC handler answered, as JSON: defaults are there, what is unset or unspecified is not. */
+export function jsonFromWire(message: string, response: object): Record<string, unknown> {
+  return toJson(message, asReceived(message, response));
+}
+
+function toJson(message: string, wire: Values): Record<string, unknown> {
+  const json: Record<string, unknown> = {};
+  for (const field of messageShape(message).fields) {
+    const value = wire[field.name];
+    if (value === undefined || value === null) continue;
+    if (field.isMap) {
+      json[field.name] = value;
+      continue;
+    }
+    const part = field.repeated
+      ? (value as readonly unknown[]).map((item) => partToJson(field, item)).filter((item) => item !== undefined)
+      : partToJson(field, value);
+    if (part !== undefined) json[field.name] = part;
+  }
+  return json;
+}
+
+function partToJson({ kind, type }: FieldShape, value: unknown): unknown {
+  if (kind === 'message') return toJson(type, value as Values);
+  // A number that a newer program sent has no word here.
+  if (kind === 'enum') return WORD_OF.get(value);
+  return value instanceof Uint8Array ? Buffer.from(value).toString('base64') : value;
+}

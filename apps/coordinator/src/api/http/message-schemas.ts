@@ -1,0 +1,167 @@
+import { commentOf, messageShape, TOKEN_FIELDS } from '@synod/wire';
+import type { FieldShape, ScalarType } from '@synod/wire';
+import { inJsonWords, wordsOf } from './enum-names.js';
+import { aliasesOf } from './field-aliases.js';
+
+/** A JSON schema of draft 2020-12, which is what OpenAPI 3.1 has. */
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
+const UNSIGNED_64 = '^(?:0|[1-9][0-9]{0,15})$';
+const SIGNED_64 = '^-?(?:0|[1-9][0-9]{0,15})$';
+const BASE64 = '^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$';
+/** More than any field may hold; the pattern can't be looked for in some millions of characters, where the stack ends. */
+const BASE64_MAX_CHARACTERS = 2 ** 20;
+const MAX_SAFE = Number.MAX_SAFE_INTEGER;
+/** Fencing tokens use all 64 bits. */
+const TOKEN_64 = '^(?:0|[1-9][0-9]{0,19})$';
+const TOKEN: JsonSchema = { type: 'string', pattern: TOKEN_64, examples: ['281474976710657'] };
+
+/** Of an entry of a map in a query. */
+export const NAME_VALUE = '^[^=]+=';
+
+/** What the patterns of these schemas ask for, in words: "must be …". */
+export const PATTERN_WORDS: Readonly<Record<string, string>> = {
+  [UNSIGNED_64]: 'a whole number from 0 on, as a string or a number',
+  [SIGNED_64]: 'a whole number, as a string or a number',
+  [TOKEN_64]: 'a fencing token: digits, as a string',
+  [BASE64]: 'base64',
+  [NAME_VALUE]: 'name=value',
+};
+
+/** Where schemas of messages lie in the document. */
+export const SCHEMAS_PATH = '#/components/schemas/';
+
+/**
+ * JSON schemas of wire messages, collected as they are asked for. The JSON is that of Protocol Buffers (camelCase names, 64-bit numbers as
+ * text, bytes as base64), with words for enums. A message that a request may hold is closed: a misspelt name is an error, not silence.
+ */
+export class MessageSchemas {
+  readonly schemas: Record<string, JsonSchema> = {};
+  private readonly inRequests = new Set<string>();
+
+  /** A reference to the schema of a message that a request may hold. Ask for these before any {@link inResponse}. */
+  inRequest(message: string): JsonSchema {
+    this.add(message, true);
+    return reference(message);
+  }
+
+  inResponse(message: string): JsonSchema {
+    this.add(message, false);
+    return reference(message);
+  }
+
+  /** The same without some fields, which the request has elsewhere. */
+  requestBody(message: string, without: readonly string[]): JsonSchema {
+    return this.object(message, true, without);
+  }
+
+  /** The schema of one field, as a parameter or a property. */
+  property(message: string, field: string, isRequest = true): JsonSchema {
+    const found = messageShape(message).fields.find(({ name }) => name === field);
+    if (found === undefined) throw new TypeError(`${message} has no ${field}`);
+    return this.field(message, found, isRequest);
+  }
+
+  private add(message: string, isRequest: boolean): void {
+    if (this.inRequests.has(message) || (!isRequest && this.schemas[message] !== undefined)) return;
+    if (isRequest) this.inRequests.add(message);
+    this.schemas[message] = {};
+    this.schemas[message] = this.object(message, isRequest, []);
+  }
+
+  private object(message: string, isRequest: boolean, without: readonly string[]): JsonSchema {
+    const shape = messageShape(message);
+    const fields = shape.fields.filter(({ name }) => !without.includes(name));
+    const required = fields.filter((field) => isAlwaysThere(field)).map(({ name }) => name);
+    const aliases = Object.entries(isRequest ? aliasesOf(message) : {});
+    const groups = [...shape.alternatives, ...aliases.map(([name, { field }]) => [field, name])];
+    return {
+      type: 'object',
+      ...described(message),
+      properties: Object.fromEntries([
+        ...fields.map((field) => [field.name, this.field(message, field, isRequest)] as const),
+        ...aliases.map(([name, { schema }]) => [name, schema] as const),
+      ]),
+      ...(isRequest ? { additionalProperties: false, ...oneAtMost(groups) } : {}),
+      ...(isRequest || required.length === 0 ? {} : { required }),
+    };
+  }
+
+  private field(message: string, field: FieldShape, isRequest: boolean): JsonSchema {
+    const path = `${message}.${field.name}`;
+    const value = TOKEN_FIELDS.has(path) ? TOKEN : this.value(field, isRequest);
+    const about = described(path);
+    if (field.isMap) return { type: 'object', ...about, additionalProperties: value };
+    if (field.repeated) return { type: 'array', ...about, items: value };
+    // 2020-12 allows words beside a reference.
+    return { ...value, ...(about.description === undefined ? {} : about) };
+  }
+
+  private value({ type, kind }: FieldShape, isRequest: boolean): JsonSchema {
+    if (kind === 'message') return isRequest ? this.inRequest(type) : this.inResponse(type);
+    if (kind === 'enum') return enumSchema(type);
+    return scalarSchema(type as ScalarType, isRequest);
+  }
+}
+
+/** Whether a response always has it: what may be absent in the schema, and enums that may be unspecified, are left out then. */
+function isAlwaysThere({ optional, kind, repeated, isMap }: FieldShape): boolean {
+  return repeated || isMap || (!optional && kind === 'scalar');
+}
+
+/** On the wire the last one would win, silently. */
+function oneAtMost(groups: readonly (readonly string[])[]): JsonSchema {
+  const pairs = groups.flatMap((group) =>
+    group.flatMap((one, index) => group.slice(index + 1).map((other) => ({ required: [one, other] }))),
+  );
+  return pairs.length === 0 ? {} : { not: { anyOf: pairs } };
+}
+
+function reference(message: string): JsonSchema {
+  return { $ref: `${SCHEMAS_PATH}${message}` };
+}
+
+function described(path: string): { readonly description?: string } {
+  const comment = commentOf(path);
+  return comment === '' ? {} : { description: inJsonWords(comment) };
+}
+
+function enumSchema(name: string): JsonSchema {
+  const words = wordsOf(name);
+  const meanings = Object.entries(words).map(([word, value]) => [word, commentOf(`${name}.${value}`)]);
+  const told = [...meanings, ['Absent', commentOf(`${name}.UNSPECIFIED`)]].filter(([, comment]) => comment !== '');
+  const description = told.map(([word, comment = '']) => `${word}: ${inJsonWords(comment)}`).join(' ');
+  return { type: 'string', enum: Object.keys(words), ...(description === '' ? {} : { description }) };
+}
+
+function scalarSchema(type: ScalarType, isRequest: boolean): JsonSchema {
+  switch (type) {
+    case 'string':
+      return { type: 'string' };
+    case 'bytes':
+      return {
+        type: 'string',
+        contentEncoding: 'base64',
+        pattern: BASE64,
+        ...(isRequest ? { maxLength: BASE64_MAX_CHARACTERS } : {}),
+      };
+    case 'bool':
+      return { type: 'boolean' };
+    case 'double':
+    case 'float':
+      return { type: 'number' };
+    case 'int32':
+    case 'sint32':
+      return { type: 'integer', minimum: -(2 ** 31), maximum: 2 ** 31 - 1 };
+    case 'uint32':
+      return { type: 'integer', minimum: 0, maximum: 2 ** 32 - 1 };
+    case 'int64':
+      return isRequest
+        ? { type: ['string', 'integer'], pattern: SIGNED_64, minimum: -MAX_SAFE, maximum: MAX_SAFE }
+        : { type: 'string', pattern: SIGNED_64 };
+    case 'uint64':
+      return isRequest
+        ? { type: ['string', 'integer'], pattern: UNSIGNED_64, minimum: 0, maximum: MAX_SAFE }
+        : { type: 'string', pattern: UNSIGNED_64 };
+  }
+}

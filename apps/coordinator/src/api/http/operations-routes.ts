@@ -1,0 +1,85 @@
+import type { ExposedMetrics } from '@synod/observability';
+import type { JsonSchema } from './message-schemas.js';
+import { liveness, readiness } from './health.js';
+import type { Health, HealthModules } from './health.js';
+import { problemOf, PROBLEM_TYPE } from './problems.js';
+import { OPERATIONS_TAG } from './route.js';
+import type { Route, RouteAnswer } from './route.js';
+
+export interface OperationsModules {
+  readonly health: HealthModules;
+  readonly metrics: Pick<ExposedMetrics, 'exposition' | 'contentType'>;
+  readonly document: () => unknown;
+}
+
+const HEALTH_SCHEMA: JsonSchema = {
+  type: 'object',
+  properties: {
+    status: { type: 'string', enum: ['ok', 'unavailable'] },
+    checks: {
+      type: 'array',
+      items: {
+        type: 'object',
+        properties: { name: { type: 'string' }, ok: { type: 'boolean' }, message: { type: 'string' } },
+        required: ['name', 'ok', 'message'],
+      },
+    },
+  },
+  required: ['status', 'checks'],
+};
+
+/** What machines that look after a coordinator ask for. */
+export function operationsRoutes({ health, metrics, document }: OperationsModules): Route[] {
+  const of = { method: 'GET', tag: OPERATIONS_TAG } as const;
+  const well = { description: 'It is well.', content: { 'application/json': HEALTH_SCHEMA } };
+  const unwell = { description: 'It is not, and says why.', content: { 'application/json': HEALTH_SCHEMA } };
+  return [
+    {
+      ...of,
+      path: '/healthz',
+      operationId: 'health',
+      summary: 'Whether this process works',
+      description: 'Start it again when it does not. Without a leader it still does.',
+      responses: { 200: well, 503: unwell },
+      handle: () => answer(liveness(health)),
+    },
+    {
+      ...of,
+      path: '/readyz',
+      operationId: 'readiness',
+      summary: 'Whether requests may be sent here',
+      description: 'It knows a leader, has its state, and can write to its disk.',
+      responses: { 200: well, 503: unwell },
+      handle: () => answer(readiness(health)),
+    },
+    {
+      ...of,
+      path: '/metrics',
+      operationId: 'metrics',
+      summary: "Metrics in Prometheus' text format",
+      responses: { 200: { description: 'The metrics.', content: { 'text/plain': { type: 'string' } } } },
+      handle: async () => ({ status: 200, text: await metrics.exposition(), contentType: metrics.contentType }),
+    },
+    {
+      ...of,
+      path: '/openapi.json',
+      operationId: 'openapi',
+      summary: 'This description',
+      responses: {
+        200: { description: 'An OpenAPI 3.1 document.', content: { 'application/json': { type: 'object' } } },
+      },
+      handle: () => ({ status: 200, json: document() }),
+    },
+  ];
+}
+
+function answer({ ok, checks }: Health): RouteAnswer {
+  if (ok) return { status: 200, json: { status: 'ok', checks } };
+  return { status: 503, json: { status: 'unavailable', checks }, headers: { 'retry-after': '1' } };
+}
+
+/** For a path that is none of ours. */
+export function noSuchPath(method: string, path: string): { readonly json: unknown; readonly contentType: string } {
+  const detail = `There is no ${method} ${path.slice(0, 200)}: /docs and /openapi.json say what there is.`;
+  return { json: problemOf(404, 'PATH_UNKNOWN', 'Not found', detail), contentType: PROBLEM_TYPE };
+}

@@ -1,0 +1,180 @@
+import { randomUUID } from 'node:crypto';
+import type { Logger } from '@synod/base';
+import { RpcError } from '@synod/rpc';
+import type { FieldViolation, StatusDescription, StatusName } from '@synod/wire';
+import { camelCase, inJsonWords } from './enum-names.js';
+
+/** An error as RFC 9457 has it. `type` and `code` are stable: programs match on them. */
+export interface Problem {
+  readonly type: string;
+  readonly title: string;
+  readonly status: number;
+  readonly detail: string;
+  readonly code: string;
+  readonly violations?: readonly FieldViolation[];
+  readonly retryAfterMs?: number;
+  readonly metadata?: Readonly<Record<string, string>>;
+}
+
+export const PROBLEM_TYPE = 'application/problem+json';
+
+/** Of what carries no time of its own, such as a coordinator that stops. */
+const RETRY_AFTER_DEFAULT_MS = 1_000;
+
+const STATUSES: Readonly<Record<Exclude<StatusName, 'OK'>, readonly [status: number, title: string]>> = {
+  INVALID_ARGUMENT: [400, 'The request is invalid'],
+  UNAUTHENTICATED: [401, 'Credentials are missing or wrong'],
+  PERMISSION_DENIED: [403, 'Not allowed'],
+  NOT_FOUND: [404, 'Not found'],
+  ALREADY_EXISTS: [409, 'It exists already'],
+  ABORTED: [409, 'It was changed meanwhile'],
+  FAILED_PRECONDITION: [409, 'Not possible in this state'],
+  OUT_OF_RANGE: [410, 'No longer kept'],
+  RESOURCE_EXHAUSTED: [429, 'Too much at the moment'],
+  CANCELLED: [503, 'The call was ended'],
+  INTERNAL: [500, 'Unexpected failure'],
+  UNKNOWN: [500, 'Unexpected failure'],
+  DATA_LOSS: [500, 'Unexpected failure'],
+  UNIMPLEMENTED: [501, 'Not implemented'],
+  UNAVAILABLE: [503, 'Not available now'],
+  DEADLINE_EXCEEDED: [503, 'It took too long'],
+};
+
+/** Thrown by the HTTP room itself, where no other protocol has a word for it. */
+export class HttpError extends Error {
+  constructor(readonly problem: Problem) {
+    super(problem.detail);
+  }
+}
+
+/** `code` UPPER_SNAKE; the type is made of it. */
+export function problemOf(
+  status: number,
+  code: string,
+  title: string,
+  detail: string,
+  extras: Partial<Pick<Problem, 'violations' | 'retryAfterMs' | 'metadata'>> = {},
+): Problem {
+  return {
+    type: `urn:synod:problem:${code.toLowerCase().replaceAll('_', '-')}`,
+    title,
+    status,
+    detail,
+    code,
+    ...extras,
+  };
+}
+
+/** A request that is not of the form that its schema demands. */
+export function invalid(violations: readonly FieldViolation[]): HttpError {
+  return new HttpError(
+    problemOf(400, 'INVALID_REQUEST', STATUSES.INVALID_ARGUMENT[1], listed(violations), { violations }),
+  );
+}
+
+function listed(violations: readonly FieldViolation[]): string {
+  const shown = violations
+    .slice(0, 3)
+    .map(({ field, description }) => (field === '' ? description : `${field}: ${description}`));
+  const more = violations.length - shown.length;
+  return `${shown.join('; ')}${more > 0 ? `; and ${String(more)} more` : ''}.`;
+}
+
+/** How fields of a gRPC request are called in this one. */
+export type FieldNames = (field: string) => string;
+
+export interface ProblemModules {
+  readonly describe: (error: unknown) => StatusDescription | undefined;
+  readonly logger: Logger;
+}
+
+/** What a caller is told of an error; one that nobody can describe is logged, and told with an id only. */
+export function toProblem(error: unknown, modules: ProblemModules, fieldNames: FieldNames = (field) => field): Problem {
+  if (error instanceof HttpError) return error.problem;
+  const described = error instanceof RpcError ? error.facts : modules.describe(error);
+  if (described !== undefined && described.status !== 'OK') return fromStatus(described, fieldNames);
+  const framework = fromFramework(error);
+  if (framework !== undefined) return framework;
+  const errorId = randomUUID();
+  const cause = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  modules.logger.error({ errorId, cause }, 'an HTTP request failed unexpectedly');
+  const detail = `The log of this coordinator has the cause under errorId ${errorId}.`;
+  return problemOf(500, 'INTERNAL', STATUSES.INTERNAL[1], detail, { metadata: { errorId } });
+}
+
+function fromStatus(described: StatusDescription, fieldNames: FieldNames): Problem {
+  const [status, title] =
+    described.reason === 'REQUEST_TOO_LARGE'
+      ? ([413, 'Too large'] as const)
+      : STATUSES[described.status as keyof typeof STATUSES];
+  const violations = described.violations.map(({ field, description }) => ({
+    field: camelCase(fieldNames(field)),
+    description: inJsonWords(description),
+  }));
+  const retryAfterMs = described.retryAfterMs ?? (status === 503 ? RETRY_AFTER_DEFAULT_MS : undefined);
+  return problemOf(
+    status,
+    described.reason === '' ? described.status : described.reason,
+    title,
+    described.reason === 'INVALID_REQUEST' && violations.length > 0 ? listed(violations) : described.message,
+    {
+      ...(violations.length === 0 ? {} : { violations }),
+      ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+      ...(Object.keys(described.metadata).length === 0 ? {} : { metadata: described.metadata }),
+    },
+  );
+}
+
+/** What Fastify refuses before a handler runs. */
+function fromFramework(error: unknown): Problem | undefined {
+  const { code, statusCode } = error as { readonly code?: unknown; readonly statusCode?: unknown };
+  switch (code) {
+    case 'FST_ERR_CTP_BODY_TOO_LARGE':
+      return problemOf(
+        413,
+        'REQUEST_TOO_LARGE',
+        'Too large',
+        'The body is larger than this route takes: submit in parts, and keep large data in a store.',
+      );
+    case 'FST_ERR_CTP_INVALID_MEDIA_TYPE':
+      return problemOf(
+        415,
+        'MEDIA_TYPE_UNKNOWN',
+        'Unknown media type',
+        'Bodies are JSON: send the header Content-Type: application/json.',
+      );
+    case 'FST_ERR_BAD_URL':
+      return problemOf(400, 'URL_INVALID', 'The URL is invalid', 'The path is not properly percent-encoded.');
+    default:
+      if (typeof statusCode !== 'number' || statusCode < 400 || statusCode >= 500) return undefined;
+      return problemOf(
+        statusCode === 413 || statusCode === 415 ? statusCode : 400,
+        'BODY_INVALID',
+        'The body is invalid',
+        (error as Error).message,
+      );
+  }
+}
+
+/** For bytes that are no request that could be routed; `code` is that of Node. */
+export function unreadable(code: string): Problem {
+  switch (code) {
+    case 'HPE_HEADER_OVERFLOW':
+      return problemOf(431, 'HEADERS_TOO_LARGE', 'Too large', 'Path and headers have more than 16 KiB: shorten them.');
+    case 'ERR_HTTP_REQUEST_TIMEOUT':
+      return problemOf(
+        408,
+        'REQUEST_TIMEOUT',
+        'It took too long',
+        'The request did not come within 30 s: send it again.',
+      );
+    default:
+      return problemOf(400, 'REQUEST_INVALID', 'The request is invalid', 'This is not HTTP/1.1 as it should be.');
+  }
+}
+
+/** Seconds, as the header has it. */
+export function retryAfterHeader({ retryAfterMs, status }: Problem): string | undefined {
+  if (retryAfterMs === undefined && status !== 503 && status !== 429) return undefined;
+  return String(Math.max(1, Math.ceil((retryAfterMs ?? RETRY_AFTER_DEFAULT_MS) / 1_000)));
+}

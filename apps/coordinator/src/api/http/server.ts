@@ -1,0 +1,332 @@
+import type { Socket } from 'node:net';
+import { Readable } from 'node:stream';
+import type { Server as TlsServer } from 'node:tls';
+import fastify from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { formatAddress } from '@synod/base';
+import type { Histogram, Logger, Timers } from '@synod/base';
+import type { ExposedMetrics } from '@synod/observability';
+import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, RpcSetupError } from '@synod/rpc';
+import type { CallContext, RpcSecurity } from '@synod/rpc';
+import type { Gate } from '../access/gate.js';
+import { permissionOf } from '../access/permissions.js';
+import { admitConsoles, askForCertificates } from './browsers.js';
+import { addConsole } from './console.js';
+import { addDocs } from './docs.js';
+import type { OpenApiDocument } from './document.js';
+import { isLoopbackAddress } from './guards.js';
+import { httpCall } from './http-call.js';
+import { readBody } from './json-body.js';
+import type { MemberOrigins } from './member-origins.js';
+import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
+import type { ProblemModules } from './problems.js';
+import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
+import type { Route, RouteAnswer } from './route.js';
+import { noSuchPath } from './operations-routes.js';
+import { cookieName } from './session-routes.js';
+import { RequestChecks } from './validation.js';
+
+export interface HttpServerModules extends ProblemModules {
+  readonly routes: readonly Route[];
+  readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
+  readonly clusterId: string;
+  readonly origins: MemberOrigins;
+  readonly handshakeRefused: (address: string, reason: string) => void;
+  readonly document: OpenApiDocument;
+  readonly metrics: ExposedMetrics;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly security: RpcSecurity;
+  /** host:port; decides whether TLS is needed and which names it answers to. */
+  readonly address: string;
+  /** Whether the state is still being loaded: until then only health checks are answered. */
+  readonly starting: () => boolean;
+}
+
+export interface HttpServer {
+  /** For tests: requests without a connection. */
+  readonly app: FastifyInstance;
+  readonly scheme: 'http' | 'https';
+  /**
+   * Serves, and resolves with the bound address. Rejects with RpcSetupError `addressInUse`, `addressUnavailable`.
+   */
+  listen(): Promise<string>;
+  /** Ends streams, takes no more requests, lets those under way end for `graceMs`. Twice is fine. */
+  stop(graceMs: number): Promise<void>;
+}
+
+/** Of answers that are streams: a proxy that gathers one before it passes it on would hold events back. */
+const STREAM_HEADER = 'x-accel-buffering';
+/** Seconds. */
+const DURATION_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+/** A client may take so long to send a request. */
+const REQUEST_TIMEOUT_MS = 30_000;
+
+/** Throws RpcSetupError `insecureAddress`, `tls…` as a gRPC server at this address would. */
+export function createHttpServer(modules: HttpServerModules): HttpServer {
+  const { security, address } = modules;
+  const tls = httpsCredentials(address, security);
+  const app = fastify({
+    ...(tls === undefined ? {} : { https: { ...tls } }),
+    bodyLimit: BODY_MAX_BYTES,
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    forceCloseConnections: 'idle',
+    rewriteUrl: (request) => innerUrl(request.method ?? '', request.url ?? '/'),
+    // What is too long for an id is said by those who know ids.
+    routerOptions: { maxParamLength: 16_384 },
+    clientErrorHandler: answerUnreadable,
+    frameworkErrors: (error, _request, reply) => {
+      void sendProblem(reply, toProblem(error, modules));
+    },
+  }) as unknown as FastifyInstance;
+  const calls = new Set<AbortController>();
+  // What a browser may send without asking first is not taken for a request.
+  app.removeContentTypeParser('text/plain');
+  app.removeContentTypeParser('application/json');
+  const parseJson = app.getDefaultJsonParser('error', 'error');
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, body, done) => {
+    const parse = (text: string, parsed: typeof done) => void parseJson(request, text, parsed);
+    let json: unknown;
+    try {
+      json = body.length === 0 ? undefined : readBody(body as Buffer, parse);
+    } catch (error) {
+      return done(error as Error);
+    }
+    done(null, json);
+  });
+  if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
+  admitConsoles(app, modules.origins, tls === undefined && isLoopbackAddress(address));
+  observe(app, modules.metrics);
+  addDocs(app);
+  addConsole(app, modules.origins);
+  const checks = new RequestChecks(modules.document);
+  for (const route of modules.routes) addRoute(app, route, checks, modules, calls);
+  app.setErrorHandler((error, _request, reply) => sendProblem(reply, toProblem(error, modules)));
+  app.setNotFoundHandler((request, reply) => {
+    const { json, contentType } = noSuchPath(request.method, request.originalUrl);
+    return reply.status(404).type(contentType).send(lineOf(json));
+  });
+  onHandshakeRefused(app.server as unknown as TlsServer, modules.handshakeRefused);
+  const stopRenewing = onHttpsRenewed(security, (renewed) => {
+    (app.server as unknown as TlsServer).setSecureContext(renewed);
+  });
+  app.addHook('onClose', async () => {
+    stopRenewing();
+  });
+  return new FastifyHttpServer(app, tls === undefined ? 'http' : 'https', address, calls, modules.timers);
+}
+
+class FastifyHttpServer implements HttpServer {
+  private stopping: Promise<void> | undefined;
+
+  constructor(
+    readonly app: FastifyInstance,
+    readonly scheme: HttpServer['scheme'],
+    private readonly address: string,
+    /** One for each request under way. */
+    private readonly calls: ReadonlySet<AbortController>,
+    private readonly timers: Timers,
+  ) {}
+
+  async listen(): Promise<string> {
+    const { host, port } = parseAddress(this.address);
+    try {
+      await this.app.listen({ host: host.toLowerCase() === 'localhost' ? '127.0.0.1' : host, port });
+    } catch (cause) {
+      throw listenError(this.address, cause as NodeJS.ErrnoException);
+    }
+    const bound = this.app.server.address();
+    const boundPort = bound !== null && typeof bound === 'object' ? bound.port : port;
+    return formatAddress({ host, port: boundPort });
+  }
+
+  stop(graceMs: number): Promise<void> {
+    this.stopping ??= this.stopOnce(graceMs);
+    return this.stopping;
+  }
+
+  private async stopOnce(graceMs: number): Promise<void> {
+    for (const call of this.calls) call.abort();
+    const cancel = this.timers.after(graceMs, () => {
+      this.app.server.closeAllConnections();
+    });
+    try {
+      await this.app.close();
+    } finally {
+      cancel();
+    }
+  }
+}
+
+function listenError(address: string, cause: NodeJS.ErrnoException): RpcSetupError {
+  if (cause.code === 'EADDRINUSE') {
+    const message = `The HTTP address ${address} is in use by another process: stop that one, or choose another with --http-listen (off: no HTTP).`;
+    return new RpcSetupError({ code: 'addressInUse', address }, message, { cause });
+  }
+  const message = `HTTP can't be served at ${address} (${cause.code ?? cause.message}): choose another address with --http-listen.`;
+  return new RpcSetupError({ code: 'addressUnavailable', address }, message, { cause });
+}
+
+/** The last colon of a POST's path stands before what is to be done; ids may have colons of their own. */
+const ACTION = /^(\/v1\/[^?]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
+
+/** Others have one only behind the name of a collection. */
+const QUESTION = /^(\/v1\/[a-z]+)(?::|%3A)([A-Za-z]+)(\?|$)/i;
+
+function innerUrl(method: string, url: string): string {
+  return url.replace(method === 'POST' ? ACTION : QUESTION, '$1/~$2$3');
+}
+
+/** How a route of the document is called within. */
+function innerPath(path: string): string {
+  return path.replace(/:([A-Za-z]+)$/, '/~$1').replace(/\{(\w+)\}/g, ':$1');
+}
+
+function addRoute(
+  app: FastifyInstance,
+  route: Route,
+  checks: RequestChecks,
+  modules: HttpServerModules,
+  calls: Set<AbortController>,
+): void {
+  const check = checks.of(route);
+  const guard = modules.gate.guard(route.operationId);
+  // Whether the others need a token is known only once the state is loaded.
+  const isPublic = permissionOf(route.operationId)?.public === true;
+  const cookie = cookieName(modules.clusterId);
+  const admitted = new WeakMap<FastifyRequest, CallContext>();
+  app.route({
+    method: route.method,
+    url: innerPath(route.path),
+    exposeHeadRoute: route.tag === OPERATIONS_TAG,
+    ...(route.body?.maxBytes === undefined ? {} : { bodyLimit: route.body.maxBytes }),
+    config: { path: route.path },
+    // Before the body is read: a stranger's is never parsed.
+    onRequest: async (request, reply) => {
+      const gone = new AbortController();
+      calls.add(gone);
+      reply.raw.once('close', () => {
+        calls.delete(gone);
+        gone.abort();
+      });
+      const call = httpCall(request, cookie, gone.signal, (error) => {
+        if (!reply.sent) fail(reply, call, toProblem(error, modules, route.fieldNames), modules.gate);
+      });
+      try {
+        if (!isPublic && modules.starting()) throw stillStarting();
+        await guard(call);
+        admitted.set(request, call);
+      } catch (error) {
+        call.fail(error);
+        await reply;
+      }
+    },
+    handler: async (request, reply) => {
+      const call = admitted.get(request);
+      // Fastify goes on to here when a refused caller hangs up.
+      if (call === undefined) return reply;
+      try {
+        const given = check({
+          path: request.params as object,
+          query: request.query as object,
+          headers: headersOf(route, request),
+          body: request.body,
+        });
+        const { accept = '', origin = '' } = request.headers;
+        const isSecure = request.protocol === 'https' || origin.startsWith('https:');
+        const answer = await route.handle({ ...given, accept, isSecure, call });
+        if (!reply.sent) void sendAnswer(reply, answer);
+      } catch (error) {
+        call.fail(error);
+      }
+      return reply;
+    },
+  });
+}
+
+/** A stream that has begun is cut off, so that nobody takes it for whole. */
+function fail(
+  reply: FastifyReply,
+  call: CallContext,
+  problem: ReturnType<typeof toProblem>,
+  gate: HttpServerModules['gate'],
+): void {
+  if (problem.status === 401) gate.failed(call, { status: 'UNAUTHENTICATED', reason: problem.code });
+  if (problem.status === 403) gate.failed(call, { status: 'PERMISSION_DENIED', reason: problem.code });
+  if (reply.hasHeader(STREAM_HEADER)) reply.raw.destroy();
+  else void sendProblem(reply, problem);
+}
+
+function stillStarting(): HttpError {
+  const detail = 'This coordinator still loads its state: ask another one, or try again in a moment.';
+  return new HttpError(problemOf(503, 'STARTING', 'Not available now', detail, { retryAfterMs: 1_000 }));
+}
+
+function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<string, string> {
+  const given: Record<string, string> = {};
+  for (const name of Object.keys(headers)) {
+    const value = request.headers[name.toLowerCase()];
+    if (typeof value === 'string') given[name] = value;
+  }
+  return given;
+}
+
+function sendAnswer(reply: FastifyReply, answer: RouteAnswer): FastifyReply {
+  reply.status(answer.status).header('cache-control', 'no-store');
+  if ('json' in answer) {
+    return reply
+      .headers(answer.headers ?? {})
+      .type('application/json; charset=utf-8')
+      .send(lineOf(answer.json));
+  }
+  if ('text' in answer) return reply.type(answer.contentType).send(answer.text);
+  return reply
+    .header(STREAM_HEADER, 'no')
+    .type(answer.contentType)
+    .send(Readable.from(answer.chunks, { objectMode: false }));
+}
+
+/** With an end of line: answers are read in terminals, too. */
+function lineOf(json: unknown): string {
+  return `${JSON.stringify(json)}\n`;
+}
+
+function sendProblem(reply: FastifyReply, problem: ReturnType<typeof toProblem>): FastifyReply {
+  if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
+  const retryAfter = retryAfterHeader(problem);
+  if (retryAfter !== undefined) reply.header('retry-after', retryAfter);
+  return reply.status(problem.status).header('cache-control', 'no-store').type(PROBLEM_TYPE).send(lineOf(problem));
+}
+
+/** What never becomes a request is answered on its socket, in the form of all other problems. */
+function answerUnreadable(error: Error & { readonly code: string }, socket: Socket): void {
+  if (error.code === 'ECONNRESET' || socket.destroyed) return;
+  const problem = unreadable(error.code);
+  const body = lineOf(problem);
+  const head = [
+    `HTTP/1.1 ${String(problem.status)} ${problem.title}`,
+    `Content-Type: ${PROBLEM_TYPE}`,
+    `Content-Length: ${String(Buffer.byteLength(body))}`,
+    'Connection: close',
+  ];
+  if (socket.writable) socket.write(`${head.join('\r\n')}\r\n\r\n${body}`);
+  socket.destroy(error);
+}
+
+/** Requests by route, for what a route does and how long it takes; a stream counts when it ends. */
+function observe(app: FastifyInstance, metrics: ExposedMetrics): void {
+  const labels = ['method', 'route', 'status'];
+  const requests = metrics.counter('synod_http_requests_total', 'Requests over HTTP that were answered', labels);
+  const durations: Histogram = metrics.histogram(
+    ...(['synod_http_request_duration_seconds', 'From the request to the end of its answer; without streams'] as const),
+    ...([DURATION_BUCKETS, ['method', 'route']] as const),
+  );
+  app.addHook('onResponse', (request, reply, done) => {
+    const { path = 'other' } = request.routeOptions.config as { readonly path?: string };
+    const { method } = request;
+    requests.add(1, { method, route: path, status: String(reply.statusCode) });
+    const type = String(reply.getHeader('content-type') ?? '');
+    if (!type.startsWith('text/event-stream')) durations.observe(reply.elapsedTime / 1_000, { method, route: path });
+    done();
+  });
+}

@@ -1,0 +1,40 @@
+import { tokenIn } from '@synod/rpc';
+import { callerOf } from '../access/caller.js';
+import type { Route, RouteAnswer, RouteInput } from './route.js';
+
+const KEPT_FOR_SECONDS = 30 * 86_400;
+
+/** Cookies don't tell ports apart: two clusters on one host need two names. */
+export function cookieName(clusterId: string): string {
+  return `synod-${clusterId.replace(/[^\w-]/g, '')}`;
+}
+
+/** A browser keeps its token in a cookie, where no script can read it. */
+export function sessionRoutes(clusterId: string): Route[] {
+  const of = {
+    path: '/v1/session',
+    tag: 'access',
+    responses: { 200: { description: 'Done.', content: { 'application/json': { type: 'object' } } } },
+  };
+  const keep = ({ isSecure }: RouteInput, token = ''): RouteAnswer => {
+    const rules = `Path=/v1; Max-Age=${token === '' ? 0 : KEPT_FOR_SECONDS}; HttpOnly; SameSite=Strict${isSecure ? '; Secure' : ''}`;
+    return { status: 200, json: {}, headers: { 'set-cookie': `${cookieName(clusterId)}=${token}; ${rules}` } };
+  };
+  return [
+    {
+      ...of,
+      method: 'POST',
+      operationId: 'logIn',
+      summary: 'Keep the token of this request in a cookie',
+      description: 'For browsers: the cookie then counts as the header Authorization does.',
+      handle: (input) => keep(input, callerOf(input.call)?.token && tokenIn(input.call.metadata)),
+    },
+    {
+      ...of,
+      method: 'DELETE',
+      operationId: 'logOut',
+      summary: 'Remove that cookie; the token stays valid',
+      handle: (input) => keep(input),
+    },
+  ];
+}

@@ -1,0 +1,154 @@
+import type { UnaryHandler } from '@synod/rpc';
+import { commentOf, methodShape, messageShape } from '@synod/wire';
+import { inJsonWords } from './enum-names.js';
+import { jsonFromWire, wireFromJson } from './message-json.js';
+import { NAME_VALUE } from './message-schemas.js';
+import type { JsonSchema, MessageSchemas } from './message-schemas.js';
+import type { FieldNames } from './problems.js';
+import type { Parameter, Route, RouteInput } from './route.js';
+
+/** The handlers of a gRPC service, as `libs/rpc` has them. */
+export type ServiceHandlers = Readonly<Record<string, unknown>>;
+
+export interface UnaryRoute {
+  readonly method: Route['method'];
+  readonly path: string;
+  readonly tag: string;
+  readonly summary: string;
+  readonly description?: string;
+  /** The gRPC service and its method, whose handler answers. */
+  readonly service: string;
+  readonly rpc: string;
+  /** Fields of the request that the path has, the query has; all others are the body's. A GET or DELETE has none. */
+  readonly inPath?: readonly string[];
+  readonly inQuery?: readonly string[];
+  /** A message of the request whose fields stand in the query beside those. */
+  readonly restOfQuery?: { readonly field: string; readonly message: string; readonly names: readonly string[] };
+  /** Of those in the query, the ones without which nothing can be asked. */
+  readonly required?: readonly string[];
+  /** The body is this one field rather than an object of all that is left. */
+  readonly bodyField?: string;
+  readonly bodyRequired?: boolean;
+  /** A body to begin with; default: an empty one. */
+  readonly example?: object;
+  /** Set by the route itself. */
+  readonly fixed?: Readonly<Record<string, unknown>>;
+  /** Fields that are of no use here. */
+  readonly leftOut?: readonly string[];
+  /** The answer is this one field of the response, which is a message. */
+  readonly responseField?: string;
+  readonly problems?: readonly number[];
+  readonly fieldNames?: FieldNames;
+}
+
+/** Makes routes of gRPC methods: the same handler answers at both doors. */
+export class UnaryRoutes {
+  constructor(
+    private readonly schemas: MessageSchemas,
+    private readonly services: Readonly<Record<string, ServiceHandlers>>,
+  ) {}
+
+  route(spec: UnaryRoute): Route {
+    const method = nameInSchema(spec.rpc);
+    const shape = methodShape(spec.service, method);
+    const { restOfQuery: rest } = spec;
+    const body = this.bodyOf(spec, shape.request);
+    return {
+      method: spec.method,
+      path: spec.path,
+      operationId: spec.rpc,
+      tag: spec.tag,
+      summary: spec.summary,
+      description: spec.description ?? inJsonWords(commentOf(`${spec.service}.${method}`)),
+      pathParameters: this.parameters(shape.request, spec.inPath),
+      query: {
+        ...this.parameters(shape.request, spec.inQuery, spec.required),
+        ...(rest && this.parameters(rest.message, rest.names)),
+      },
+      ...(body === undefined
+        ? {}
+        : { body: { schema: body, example: spec.example ?? {}, required: spec.bodyRequired ?? false } }),
+      responses: {
+        200: { description: 'Done.', content: { 'application/json': this.responseOf(spec, shape.response) } },
+      },
+      problems: [429, ...(spec.problems ?? [])],
+      ...(spec.fieldNames === undefined ? {} : { fieldNames: spec.fieldNames }),
+      handle: async (input) => {
+        const request = wireFromJson(shape.request, requestOf(spec, withMaps(rest?.message ?? shape.request, input)));
+        const response = await this.call(spec.service, spec.rpc, request, input);
+        const json = jsonFromWire(shape.response, response);
+        return { status: 200, json: spec.responseField === undefined ? json : json[spec.responseField] };
+      },
+    };
+  }
+
+  /** Calls the handler that answers this method over gRPC, with the request as that takes it: decoded, or as bytes. */
+  async call(service: string, rpc: string, request: object, input: RouteInput): Promise<object> {
+    const handler = this.services[service]?.[rpc] as UnaryHandler<object, object> | undefined;
+    if (handler?.kind !== 'unary') throw new TypeError(`${service}.${rpc} answers no single request`);
+    return handler.handle(request, input.call);
+  }
+
+  private bodyOf(spec: UnaryRoute, request: string): JsonSchema | undefined {
+    if (spec.method === 'GET' || spec.method === 'DELETE') return undefined;
+    if (spec.bodyField !== undefined) return this.schemas.property(request, spec.bodyField);
+    const { inPath = [], inQuery = [], leftOut = [], fixed = {} } = spec;
+    return this.schemas.requestBody(request, [...inPath, ...inQuery, ...leftOut, ...Object.keys(fixed)]);
+  }
+
+  private responseOf({ responseField }: UnaryRoute, response: string): JsonSchema {
+    return responseField === undefined
+      ? this.schemas.inResponse(response)
+      : this.schemas.property(response, responseField, false);
+  }
+
+  private parameters(
+    request: string,
+    names: readonly string[] = [],
+    required: readonly string[] = [],
+  ): Record<string, Parameter> {
+    const { fields } = messageShape(request);
+    return Object.fromEntries(
+      names.map((name) => {
+        if (fields.some((field) => field.name === name && field.isMap)) return [name, MAP_PARAMETER];
+        const { description, ...schema } = this.schemas.property(request, name);
+        const comment = commentOf(`${request}.${name}`);
+        const text = comment === '' ? description : inJsonWords(comment);
+        const about = typeof text === 'string' ? { description: text } : {};
+        return [name, { schema, ...about, ...(required.includes(name) ? { required: true } : {}) }];
+      }),
+    );
+  }
+}
+
+/** A map in a query: one `name=value` for each of its entries. */
+const MAP_PARAMETER: Parameter = {
+  schema: { type: 'array', items: { type: 'string', pattern: NAME_VALUE, examples: ['team=red'] } },
+  description: 'As name=value; several: all of them.',
+};
+
+function withMaps(request: string, input: RouteInput): RouteInput {
+  const maps = messageShape(request).fields.filter(({ name, isMap }) => isMap && Array.isArray(input.query[name]));
+  if (maps.length === 0) return input;
+  const entriesOf = (texts: readonly string[]) =>
+    texts.map((text) => [text.slice(0, text.indexOf('=')), text.slice(text.indexOf('=') + 1)] as const);
+  const read = maps.map(({ name }) => [name, Object.fromEntries(entriesOf(input.query[name] as string[]))] as const);
+  return { ...input, query: { ...input.query, ...Object.fromEntries(read) } };
+}
+
+/** `submitJobs` is `SubmitJobs` there. */
+function nameInSchema(rpc: string): string {
+  return `${rpc.charAt(0).toUpperCase()}${rpc.slice(1)}`;
+}
+
+function requestOf(
+  { bodyField, fixed, inQuery = [], restOfQuery }: UnaryRoute,
+  { path, query, body }: RouteInput,
+): Record<string, unknown> {
+  if (restOfQuery !== undefined) {
+    const part = (isOwn: boolean) =>
+      Object.fromEntries(Object.entries(query).filter(([name]) => inQuery.includes(name) === isOwn));
+    return { ...part(true), [restOfQuery.field]: part(false) };
+  }
+  return { ...(bodyField === undefined ? body : { [bodyField]: body }), ...query, ...path, ...fixed };
+}

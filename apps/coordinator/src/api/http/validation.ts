@@ -1,0 +1,161 @@
+import type { ErrorObject, ValidateFunction } from 'ajv/dist/2020.js';
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import type { FieldViolation } from '@synod/wire';
+import type { OpenApiDocument } from './document.js';
+import { PATTERN_WORDS } from './message-schemas.js';
+import { invalid } from './problems.js';
+import type { Parameter, Route, RouteInput } from './route.js';
+import { aliasNameOf } from './field-aliases.js';
+
+const DOCUMENT_ID = 'synod';
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** A request as it came in: texts, and whatever JSON its body was. */
+export interface RawRequest {
+  readonly path: object;
+  readonly query: object;
+  /** Those that the route declares, by its names. */
+  readonly headers: object;
+  readonly body: unknown;
+}
+
+/** What of a {@link RouteInput} a request has. */
+export type CheckedRequest = Pick<RouteInput, 'path' | 'query' | 'headers' | 'body'>;
+
+/** What is wrong with a request, by the schemas of the document itself. */
+export class RequestChecks {
+  private readonly bodies: () => Ajv2020;
+  private readonly parameters: () => Ajv2020;
+
+  constructor(document: OpenApiDocument) {
+    this.bodies = once(() => ajv(false).addSchema(document, DOCUMENT_ID));
+    this.parameters = once(() => ajv('array').addSchema(document, DOCUMENT_ID));
+  }
+
+  /**
+   * The checks of one route; they throw a problem with status 400. They are compiled with the first request: few are used in the life of a
+   * process, and none should hold up its start.
+   */
+  of(route: Route): (raw: RawRequest) => CheckedRequest {
+    const path = once(() => this.named(route.pathParameters));
+    const query = once(() => this.named(route.query));
+    const headers = once(() => this.named(route.headers));
+    const body = once(() => this.body(route));
+    return (raw) => ({
+      path: path()(raw.path) as RouteInput['path'],
+      query: query()(raw.query),
+      headers: headers()(raw.headers) as RouteInput['headers'],
+      body: body()(raw.body),
+    });
+  }
+
+  private body({ path, method, body }: Route): (value: unknown) => Values {
+    if (body === undefined) return () => ({});
+    const pointer = ['paths', path, method.toLowerCase(), 'requestBody', 'content', 'application/json', 'schema'];
+    const { formOf } = body;
+    const validatorAt = (...form: readonly string[]) =>
+      this.bodies().getSchema(`${DOCUMENT_ID}#/${[...pointer, ...form].map(escaped).join('/')}`) as ValidateFunction;
+    return (value) => {
+      if (value === undefined && body.required) {
+        throw invalid([{ field: '', description: 'the body is missing: send JSON' }]);
+      }
+      const given = value ?? {};
+      if (isDeeperThan(given, MAX_LEVELS)) {
+        throw invalid([{ field: '', description: `the body is nested too deeply: ${MAX_LEVELS} levels at the most` }]);
+      }
+      check(formOf === undefined ? validatorAt() : validatorAt('anyOf', String(formOf(given))), given);
+      return given as Values;
+    };
+  }
+
+  /** The same for parameters, which come as text. */
+  private named(declared: Readonly<Record<string, Parameter>> = {}): (value: object) => Values {
+    const properties = Object.fromEntries(Object.entries(declared).map(([name, { schema }]) => [name, schema]));
+    const required = Object.keys(declared).filter((name) => declared[name]?.required === true);
+    const validate = this.parameters().compile({ type: 'object', properties, required, additionalProperties: false });
+    return (value) => {
+      const given = { ...value };
+      check(validate, given);
+      return given;
+    };
+  }
+}
+
+/** Whatever checks, writes or reads a body goes down into it by recursion. Protocol Buffers end it at 100, with the request around the body. */
+const MAX_LEVELS = 90;
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((part) => isDeeperThan(part, levels - 1));
+}
+
+function once<T>(make: () => T): () => T {
+  let made: { readonly value: T } | undefined;
+  return () => (made ??= { value: make() }).value;
+}
+
+/** Numbers and flags of parameters are read from their text; a body has types of its own. */
+function ajv(coerceTypes: false | 'array'): Ajv2020 {
+  // The document is more than a schema: its other words are no mistakes.
+  return new Ajv2020({ coerceTypes, strict: false, validateSchema: false, allErrors: false, verbose: true });
+}
+
+function escaped(part: string): string {
+  return encodeURIComponent(part.replaceAll('~', '~0').replaceAll('/', '~1'));
+}
+
+function check(validate: ValidateFunction, value: unknown): void {
+  if (validate(value)) return;
+  throw invalid((validate.errors ?? []).slice(-MAX_TOLD).map(violationOf));
+}
+
+/** Where several forms are allowed, each of them tells why it does not fit. */
+const MAX_TOLD = 10;
+
+function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
+  const field = instancePath
+    .slice(1)
+    .split('/')
+    .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
+    .reduce((path, part) => (/^\d+$/.test(part) ? `${path}[${part}]` : path === '' ? part : `${path}.${part}`), '');
+  switch (keyword) {
+    case 'additionalProperties': {
+      const { additionalProperty } = params as { additionalProperty: string };
+      return {
+        field: field === '' ? additionalProperty : `${field}.${additionalProperty}`,
+        description: 'is not known here: check its spelling',
+      };
+    }
+    case 'required': {
+      const { missingProperty } = params as { missingProperty: string };
+      return { field: field === '' ? missingProperty : `${field}.${missingProperty}`, description: 'is missing' };
+    }
+    case 'enum':
+      return {
+        field,
+        description: `must be one of ${(params as { allowedValues: unknown[] }).allowedValues.join(', ')}`,
+      };
+    case 'not':
+      return { field, description: `give only one of ${alternativesOf(schema).join(', ')}` };
+    case 'type':
+    case 'pattern':
+      return { field, description: formOf(parentSchema, field) ?? message ?? 'is invalid' };
+    default:
+      return { field, description: message ?? 'is invalid' };
+  }
+}
+
+/** What a value of the schema must be, in words; undefined where the schema says it well enough. */
+function formOf(schema: unknown, field: string): string | undefined {
+  const words = PATTERN_WORDS[String((schema as { readonly pattern?: unknown } | undefined)?.pattern)];
+  const alias = aliasNameOf(field.slice(field.lastIndexOf('.') + 1));
+  if (words === undefined) return undefined;
+  return alias === undefined ? `must be ${words}` : `must be ${words}; or use ${alias}`;
+}
+
+/** Of a schema that excludes pairs; see `oneAtMost`. */
+function alternativesOf(schema: unknown): string[] {
+  const pairs = (schema as { readonly anyOf?: readonly { readonly required: readonly string[] }[] }).anyOf ?? [];
+  return [...new Set(pairs.flatMap(({ required }) => required))];
+}

@@ -1,0 +1,48 @@
+import { accessModes } from '@synod/contracts';
+import type { WireGetAccessReportResponse, WireGetAccessReportResponseInput } from '@synod/wire';
+import type { Gate } from '../../api/access/gate.js';
+import type { Refusals } from '../../api/access/refusals.js';
+
+export interface AccessReportModules {
+  readonly coordinatorId: string;
+  readonly gate: Pick<Gate, 'mode' | 'tolerated'>;
+  readonly refusals: Pick<Refusals, 'count' | 'report'>;
+  readonly knowsProcesses: () => boolean;
+  readonly peerIds: () => readonly string[];
+  readonly reportOf: (peerId: string) => Promise<WireGetAccessReportResponse>;
+}
+
+type Report = { [Key in keyof WireGetAccessReportResponseInput]-?: NonNullable<WireGetAccessReportResponseInput[Key]> };
+
+/** What this coordinator knows. */
+export function ownReport({ coordinatorId, gate, refusals, knowsProcesses, peerIds }: AccessReportModules): Report {
+  const tolerated = gate.tolerated();
+  // A stream that was opened long ago still calls now.
+  for (const { caller, reason } of tolerated) refusals.count(caller, reason, 0);
+  const obstacles = [];
+  if (peerIds().length > 0 && !knowsProcesses()) {
+    obstacles.push(`${coordinatorId} has neither a certificate that names it nor --cluster-key-file`);
+  } else if (tolerated.some(({ caller }) => caller.method === 'exchange')) {
+    obstacles.push(
+      `${coordinatorId} is called by a coordinator that shows neither its certificate nor the cluster key`,
+    );
+  }
+  const refused = refusals.report().map((it) => ({ ...it, coordinatorId }));
+  return { access: accessModes.toWire[gate.mode], refused, obstacles, unreachable: [] };
+}
+
+/** What all of them know. */
+export async function clusterReport(modules: AccessReportModules): Promise<Report> {
+  const peerIds = modules.peerIds();
+  const answers = await Promise.allSettled(peerIds.map(modules.reportOf));
+  const own = ownReport(modules);
+  const all: Report[] = [own, ...answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))];
+  return {
+    access: own.access,
+    refused: all
+      .flatMap(({ refused }) => refused)
+      .sort((left, right) => Number(right.lastAtMs) - Number(left.lastAtMs)),
+    obstacles: all.flatMap(({ obstacles }) => obstacles).sort(),
+    unreachable: peerIds.filter((_id, index) => answers[index]?.status === 'rejected'),
+  };
+}

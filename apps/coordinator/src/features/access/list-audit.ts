@@ -1,0 +1,60 @@
+import { auditRecordToWire, listAuditFromWire, specBytesBound } from '@synod/contracts';
+import type { AuditQuery } from '@synod/contracts';
+import type { AuditRecord } from '@synod/jobs';
+import { rpcError } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireListAuditRequest, WireListAuditResponseInput } from '@synod/wire';
+import { callerOf, checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { timingOfRecord } from '../schedules/schedule-timing.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+/** Of the schedules in one page; a message may have 8 MiB. */
+const MAX_PAGE_BYTES = 2 * 1024 * 1024;
+
+export async function listAudit(
+  modules: RpcContext,
+  request: WireListAuditRequest,
+  call: CallContext,
+): Promise<WireListAuditResponseInput> {
+  const query = listAuditFromWire(request);
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  await checkReader(modules, query, call);
+  const isVisible = ({ formerSchedule }: AuditRecord) =>
+    formerSchedule === undefined || maySeeSpec(call, formerSchedule.job);
+  const found = modules.view.access.audit((record) => matches(record, query) && isVisible(record), query.limit + 1);
+  const page: AuditRecord[] = [];
+  let bytes = 0;
+  for (const record of found) {
+    if (page.length === query.limit || bytes > MAX_PAGE_BYTES) break;
+    page.push(record);
+    if (record.formerSchedule) bytes += specBytesBound(record.formerSchedule.job);
+  }
+  return {
+    records: page.map((record) => auditRecordToWire(record, timingOfRecord)),
+    nextBefore: page.length < found.length ? (page.at(-1)?.sequence ?? 0) : 0,
+  };
+}
+
+function matches(record: AuditRecord, { sinceMs, subject, target, principal, before }: AuditQuery): boolean {
+  if (record.sequence >= before || record.atMs < sinceMs || !record.principal.includes(principal)) return false;
+  return (subject === undefined || record.subject === subject) && (target === '' || record.target === target);
+}
+
+/** Who may see a job or schedule may see who changed it. The rest is for those who operate the whole cluster. */
+async function checkReader(
+  { view, findJob }: RpcContext,
+  { subject, target }: AuditQuery,
+  call: CallContext,
+): Promise<void> {
+  const token = callerOf(call)?.token;
+  if (token === undefined || (token.queues.length === 0 && ['operator', 'admin'].includes(token.role))) return;
+  const job = subject === 'job' && target !== '' ? (await findJob(target))?.spec : undefined;
+  const spec = subject === 'schedule' ? view.schedule(target)?.spec.job : job;
+  if (spec !== undefined) return checkSpec(call, spec);
+  throw rpcError(
+    'PERMISSION_DENIED',
+    'WRONG_ROLE',
+    'The whole audit is for the role operator or admin with all queues. Others may name one job or schedule.',
+  );
+}

@@ -1,0 +1,130 @@
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { VirtualClock } from '@synod/testkit';
+import { quiet } from '../../testing/basics.spec-support.js';
+import { BackupDirectory } from './backup-directory.js';
+import { BackupEncoder } from './backup-file.js';
+import { backupName, timeInName } from './backup-store.js';
+
+const HOUR_MS = 3_600_000;
+const START_MS = Date.UTC(2026, 11, 22, 2, 30);
+const CLUSTER = 'synod-0123456789ab';
+
+describe('a directory of backups', () => {
+  let path = '';
+  let clock = new VirtualClock(START_MS);
+  let start: Buffer = Buffer.alloc(0);
+
+  beforeEach(async () => {
+    path = mkdtempSync(join(tmpdir(), 'synod-backups-'));
+    clock = new VirtualClock(START_MS);
+    ({ start } = await BackupEncoder.create(''));
+  });
+  afterEach(() => rmSync(path, { recursive: true }));
+
+  const directoryOf = (keep: number, keepForMs?: number): BackupDirectory =>
+    new BackupDirectory({ path, clusterId: CLUSTER, coordinatorId: 'c1', keep, keepForMs }, { clock, logger: quiet });
+  const never = new AbortController().signal;
+  const put = (directory: BackupDirectory, atMs = clock.wallMs()) =>
+    directory.store(backupName(CLUSTER, atMs), of(start, Buffer.from('rest')), never);
+
+  it('names have their time in front, so that they sort by it', () => {
+    const name = backupName(CLUSTER, START_MS);
+    expect(name).toBe('20261222T023000Z-synod-0123456789ab.backup');
+    expect(timeInName(CLUSTER, name)).toBe(START_MS);
+    expect(timeInName('synod-another', name)).toBeUndefined();
+    expect(timeInName(CLUSTER, name.replace('1222', '1232'))).toBeUndefined();
+  });
+
+  it('has a backup under its name when it is whole, for its owner alone', async () => {
+    const directory = directoryOf(3);
+    await expect(put(directory)).resolves.toBe(start.length + 4);
+    const [name = ''] = readdirSync(path);
+    expect(name).toBe(backupName(CLUSTER, START_MS));
+    expect(statSync(join(path, name)).mode & 0o777).toBe(0o600);
+    const made = { name, madeAtMs: START_MS, sizeBytes: start.length + 4, durationMs: 0 };
+    await expect(directory.newest()).resolves.toEqual(made);
+    await expect(directory.lacks(made)).resolves.toBe(false);
+    await expect(directory.lacks({ ...made, sizeBytes: 7 })).resolves.toBe(true);
+  });
+
+  it.each([
+    ['is closed to others', 'by-hand.backup', 0o700],
+    ['stays as it is with files of others in it', 'dpkg.status', 0o755],
+  ])('%s', async (_, name, mode) => {
+    chmodSync(path, 0o755);
+    writeFileSync(join(path, name), '');
+    await put(directoryOf(3));
+    expect(statSync(path).mode & 0o777).toBe(mode);
+  });
+
+  it('has nothing of one that breaks off, or that another process of this coordinator left behind', async () => {
+    const left = backupName(CLUSTER, START_MS - 1_000);
+    for (const name of [`${left}.c1.part`, `${left}.c2.part`]) writeFileSync(join(path, name), start);
+    const directory = directoryOf(3);
+    const broken = directory.store(backupName(CLUSTER, START_MS), failing(start), never);
+    await expect(broken).rejects.toThrow('the source is gone');
+    const breakOff = new AbortController();
+    breakOff.abort(new Error('too long'));
+    const late = directory.store(backupName(CLUSTER, START_MS), of(start), breakOff.signal);
+    await expect(late).rejects.toThrow('too long');
+    // The other coordinator may still be writing.
+    expect(readdirSync(path)).toEqual([`${left}.c2.part`]);
+  });
+
+  it('keeps the newest ones, and deletes nothing that it did not make', async () => {
+    const foreign = ['notes.txt', backupName('synod-another', START_MS), backupName(CLUSTER, START_MS - HOUR_MS)];
+    for (const name of foreign) writeFileSync(join(path, name), 'not a backup of this cluster');
+    const directory = directoryOf(2);
+    for (let count = 0; count < 4; count += 1) {
+      await put(directory);
+      clock.advance(HOUR_MS);
+    }
+    const kept = [2, 3].map((hours) => backupName(CLUSTER, START_MS + hours * HOUR_MS));
+    expect(readdirSync(path).sort()).toEqual([...foreign, ...kept].sort());
+  });
+
+  it('deletes by age, too, but never the last good one', async () => {
+    const directory = directoryOf(10, 2 * HOUR_MS);
+    await put(directory);
+    await put(directory, START_MS + HOUR_MS);
+    clock.advance(30 * HOUR_MS);
+    // A copy of an old one comes in: both are too old.
+    await put(directory, START_MS + 2 * HOUR_MS);
+    expect(readdirSync(path)).toEqual([backupName(CLUSTER, START_MS + 2 * HOUR_MS)]);
+    const damaged = backupName(CLUSTER, START_MS + 3 * HOUR_MS);
+    writeFileSync(join(path, damaged), '');
+    await put(directory, START_MS + HOUR_MS);
+    expect(readdirSync(path)).toEqual([backupName(CLUSTER, START_MS + 2 * HOUR_MS), damaged]);
+  });
+
+  it('says what to do when it is gone', async () => {
+    const gone = new BackupDirectory(
+      { path: join(path, 'gone'), clusterId: CLUSTER, coordinatorId: 'c1', keep: 1, keepForMs: undefined },
+      { clock, logger: quiet },
+    );
+    await expect(put(gone)).rejects.toThrow(/can't take the backup \(ENOENT.*see that it is there/);
+  });
+
+  it('gives what it has, and nothing beside it', async () => {
+    const directory = directoryOf(3);
+    await put(directory);
+    const parts: Uint8Array[] = [];
+    for await (const part of (await directory.read(backupName(CLUSTER, START_MS))) ?? []) parts.push(part);
+    expect(Buffer.concat(parts)).toEqual(readFileSync(join(path, backupName(CLUSTER, START_MS))));
+    writeFileSync(join(path, 'secret'), 'x');
+    for (const name of ['secret', '../passwd', backupName(CLUSTER, 0)]) {
+      await expect(directory.read(name)).resolves.toBeUndefined();
+    }
+  });
+});
+
+async function* of(...parts: readonly Buffer[]): AsyncGenerator<Buffer> {
+  yield* parts;
+}
+
+async function* failing(part: Buffer): AsyncGenerator<Buffer> {
+  yield part;
+  throw new Error('the source is gone');
+}

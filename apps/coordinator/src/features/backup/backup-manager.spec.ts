@@ -1,0 +1,237 @@
+import type { Logger } from '@synod/base';
+import { nominalTimes } from '@synod/cron';
+import { VirtualClock } from '@synod/testkit';
+import { advance, quiet } from '../../testing/basics.spec-support.js';
+import { BackupManager, LOOK_INTERVAL_MS, RETRY_MS } from './backup-manager.js';
+import type { BackupStore, MadeBackup } from './backup-store.js';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const TIMEOUT_MS = 10 * MINUTE_MS;
+/** Half past two. */
+const START_MS = Date.UTC(2026, 11, 22, 2, 30);
+
+/** Files in memory. With `gate` a write waits for it, or for its abort. */
+class Files implements BackupStore {
+  readonly sizes = new Map<string, number>();
+  gate: Promise<unknown> = Promise.resolve();
+  fault: Error | undefined;
+  writing = 0;
+  mostAtOnce = 0;
+
+  newest(): Promise<MadeBackup | undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  async store(name: string, parts: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+    this.writing += 1;
+    this.mostAtOnce = Math.max(this.mostAtOnce, this.writing);
+    try {
+      let size = 0;
+      for await (const part of parts) size += part.length;
+      await Promise.race([this.gate, new Promise((resolve) => signal.addEventListener('abort', resolve))]);
+      signal.throwIfAborted();
+      if (this.fault !== undefined) throw this.fault;
+      this.sizes.set(name, size);
+      return size;
+    } finally {
+      this.writing -= 1;
+    }
+  }
+
+  lacks({ name }: MadeBackup): Promise<boolean> {
+    return Promise.resolve(!this.sizes.has(name));
+  }
+
+  read(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+}
+
+/** Coordinators that hear each other; each has its own directory unless they share one. */
+class Group {
+  readonly clock = new VirtualClock(START_MS);
+  readonly files: readonly Files[];
+  readonly keepers: readonly BackupManager[];
+  readonly errors: string[] = [];
+  readonly away = new Set<number>();
+  held = false;
+
+  constructor(size: number, shared = false) {
+    const one = new Files();
+    this.files = Array.from({ length: size }, () => (shared ? one : new Files()));
+    this.keepers = this.files.map((files, index) => this.keeperOf(files, index));
+    for (const keeper of this.keepers) keeper.start();
+  }
+
+  private keeperOf(store: Files, index: number): BackupManager {
+    const error: Logger['error'] = (fields) => this.errors.push(`c${index}: ${(fields['error'] as Error).message}`);
+    const others = () =>
+      this.keepers.flatMap((keeper, at) => (at === index || this.away.has(at) ? [] : [{ at, keeper }]));
+    return new BackupManager({
+      clusterId: 'k',
+      store,
+      timeoutMs: TIMEOUT_MS,
+      clock: this.clock,
+      timers: this.clock,
+      logger: { ...quiet, error },
+      times: nominalTimes({ kind: 'every', everyMs: HOUR_MS, offsetMs: 0 }),
+      make: () => parts(7),
+      askOthers: () => Promise.resolve(others().map(({ at, keeper }) => ({ id: String(at), ...keeper.knowledge }))),
+      fetch: (from, name) => parts(this.files[Number(from)]?.sizes.get(name) ?? 0),
+      isHeld: () => this.held,
+    });
+  }
+
+  pass(durationMs: number): Promise<void> {
+    return advance(this.clock, durationMs, LOOK_INTERVAL_MS);
+  }
+
+  lead(index: number): void {
+    for (const [at, keeper] of this.keepers.entries()) if (at !== index) keeper.yield();
+    this.keepers[index]?.lead();
+  }
+
+  /** The times of the backups that each coordinator has. */
+  times(): string[] {
+    return this.files.map(({ sizes }) => [...sizes.keys()].map((name) => name.slice(9, 15)).join());
+  }
+}
+
+async function* parts(size: number): AsyncGenerator<Uint8Array> {
+  yield Buffer.alloc(size);
+}
+
+describe('backups by schedule', () => {
+  it('the leader makes the first at once and the others when they are due; each member has a copy', async () => {
+    const group = new Group(3);
+    await group.pass(MINUTE_MS);
+    expect(group.times()).toEqual(['', '', '']);
+    group.lead(0);
+    await group.pass(MINUTE_MS);
+    expect(group.times()).toEqual(['023105', '023105', '023105']);
+    await group.pass(HOUR_MS);
+    expect(group.times()).toEqual(['023105,030000', '023105,030000', '023105,030000']);
+    const last = { madeAtMs: Date.UTC(2026, 11, 22, 3), sizeBytes: 7 };
+    for (const { knowledge } of group.keepers) {
+      expect(knowledge).toMatchObject({ last, nextAtMs: Date.UTC(2026, 11, 22, 4), problem: '' });
+    }
+    expect(group.errors).toEqual([]);
+  });
+
+  it('members that share a directory have each backup once, written once', async () => {
+    const group = new Group(3, true);
+    const store = jest.spyOn(group.files[0] as Files, 'store');
+    group.lead(1);
+    await group.pass(MINUTE_MS);
+    expect(store).toHaveBeenCalledTimes(1);
+    expect(group.keepers.map(({ knowledge }) => knowledge.last?.name)).toEqual(
+      Array(3).fill('20261222T023005Z-k.backup'),
+    );
+  });
+
+  it('a leader that loses the lead in the midst of one breaks off, and the next one makes it', async () => {
+    const group = new Group(3);
+    const [first] = group.files as [Files];
+    first.gate = new Promise(() => undefined);
+    group.lead(0);
+    await group.pass(MINUTE_MS);
+    expect(first.writing).toBe(1);
+    group.lead(1);
+    await group.pass(0);
+    expect(first.writing).toBe(0);
+    first.gate = Promise.resolve();
+    await group.pass(MINUTE_MS);
+    expect(group.times()).toEqual(['023105', '023105', '023105']);
+    expect(group.errors).toEqual([]);
+  });
+
+  it('a leader that dies with a backup leaves the next one to the others, when it is due', async () => {
+    const group = new Group(3);
+    group.lead(0);
+    await group.pass(MINUTE_MS);
+    group.away.add(0);
+    await group.keepers[0]?.stop();
+    group.lead(2);
+    await group.pass(20 * MINUTE_MS);
+    expect(group.times()).toEqual(['023005', '023005', '023005']);
+    await group.pass(10 * MINUTE_MS);
+    expect(group.times()).toEqual(['023005', '023005,030000', '023005,030000']);
+  });
+
+  it('one that fails is told, and tried again until it succeeds', async () => {
+    const group = new Group(1);
+    const [files] = group.files as [Files];
+    files.fault = new Error('the disk is full');
+    group.lead(0);
+    await group.pass(RETRY_MS - MINUTE_MS);
+    expect(group.errors).toEqual(['c0: the disk is full']);
+    expect(group.keepers[0]?.knowledge).toMatchObject({ last: undefined, problem: 'the disk is full' });
+    files.fault = undefined;
+    await group.pass(2 * MINUTE_MS);
+    expect(group.keepers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+  });
+
+  it('one that hangs has failed when its time is over, and there are never two at once', async () => {
+    const group = new Group(1);
+    const [files] = group.files as [Files];
+    files.gate = new Promise(() => undefined);
+    group.lead(0);
+    await group.pass(TIMEOUT_MS + MINUTE_MS);
+    expect(group.errors).toEqual(['c0: it took longer than 10m: see what hangs, or raise --backup-timeout']);
+    expect(files.writing).toBe(0);
+    await group.pass(3 * HOUR_MS);
+    expect(files.mostAtOnce).toBe(1);
+  });
+
+  it('a copy that fails is told by the member that lacks it, and holds up no other', async () => {
+    const group = new Group(3);
+    const third = group.files[2] as Files;
+    third.fault = new Error('no such directory');
+    group.lead(0);
+    await group.pass(MINUTE_MS);
+    expect(group.times()).toEqual(['023005', '023005', '']);
+    expect(group.keepers.map(({ knowledge }) => knowledge.problem)).toEqual(['', '', 'no such directory']);
+    third.fault = undefined;
+    await group.pass(RETRY_MS);
+    expect(group.times()).toEqual(['023005', '023005', '023005']);
+    expect(group.keepers[2]?.knowledge.problem).toBe('');
+  });
+
+  it('a backup that nobody makes, as the leader has no options for it, is overdue', async () => {
+    const group = new Group(1);
+    await group.pass(TIMEOUT_MS);
+    expect(group.errors).toEqual([]);
+    await group.pass(MINUTE_MS);
+    expect(group.errors).toEqual([expect.stringContaining('no coordinator has made the backup of 2026-12-22T02:30')]);
+    group.lead(0);
+    await group.pass(RETRY_MS);
+    expect(group.keepers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+  });
+
+  it('a cluster that was restored makes none before it is released', async () => {
+    const group = new Group(1);
+    group.held = true;
+    group.lead(0);
+    await group.pass(HOUR_MS);
+    expect(group.times()).toEqual(['']);
+    expect(group.errors).toEqual([]);
+    group.held = false;
+    await group.pass(MINUTE_MS);
+    expect(group.times()).toEqual(['033005']);
+  });
+
+  it('a stop waits for what breaks off, but not for what hangs', async () => {
+    const group = new Group(1);
+    const [files] = group.files as [Files];
+    files.store = () => new Promise(() => undefined);
+    group.lead(0);
+    await group.pass(MINUTE_MS);
+    let stopped = false;
+    void group.keepers[0]?.stop().then(() => (stopped = true));
+    await group.pass(0);
+    expect(stopped).toBe(false);
+    await group.pass(MINUTE_MS);
+    expect(stopped).toBe(true);
+  });
+});

@@ -1,0 +1,62 @@
+import type { Clock } from '@synod/base';
+import type { Slot } from '@synod/consensus';
+import { unavailable } from '@synod/rpc';
+import type { WireFetchHistoryResponseInput } from '@synod/wire';
+import type { SnapshotSource } from '../../kernel/snapshots/snapshot-source.js';
+import type { HistoryQuery } from '../../kernel/history/history-server.js';
+import { BACKUP_FORMAT_VERSION, BackupEncoder } from './backup-file.js';
+import type { BackupPart } from './backup-file.js';
+import { plainPart } from './plain-chunks.js';
+
+export interface BackupModules {
+  readonly clusterId: string;
+  readonly formerClusterIds: readonly string[] | undefined;
+  readonly groupId: number;
+  readonly version: string;
+  readonly clock: Clock;
+  /** Resolves when this coordinator has applied all that was acknowledged before; gives the slot. */
+  readonly readPoint: () => Promise<Slot>;
+  /** Resolves when the image on the disk is of this slot, or a later one. */
+  readonly checkpointReaches: (slot: Slot) => Promise<void>;
+  readonly snapshots: Pick<SnapshotSource, 'latest'>;
+  readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
+}
+
+/** Between two parts, which cost this process some milliseconds each: it may lead. */
+const PAUSE_MS = 5;
+
+/**
+ * The bytes of a backup of the running group, with all that was acknowledged before it was asked for: the state at one slot, and the jobs that
+ * had left it by then.
+ */
+export async function* makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
+  const { clusterId, formerClusterIds, groupId, version, clock } = modules;
+  const slot = await modules.readPoint();
+  await modules.checkpointReaches(slot);
+  const snapshot = await modules.snapshots.latest({ aboveSlot: slot - 1 });
+  if (snapshot === undefined)
+    throw unavailable('NO_CHECKPOINT', 'This coordinator has no image of its state yet: try again in a moment.');
+  try {
+    const encoder = await BackupEncoder.create(passphrase);
+    const encode = (part: BackupPart) => encoder.part(passphrase === '' ? plainPart(part) : part);
+    yield encoder.start;
+    const { info } = snapshot;
+    const { stateHash, records, chunks } = info;
+    const of = { clusterId, formerClusterIds, groupId };
+    const made = { formatVersion: BACKUP_FORMAT_VERSION, ...of, madeAtMs: clock.wallMs(), version };
+    yield await encode({ kind: 'header', header: { ...made, slot: info.slot, stateHash, records } });
+    for (let index = 0; index < chunks; index += 1) {
+      yield await encode({ kind: 'state', data: (await snapshot.chunk(index)).data });
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    }
+    const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot) };
+    for await (const { blocks = [] } of modules.history(query)) {
+      for (const { slot: at, part = 0, records: data } of blocks ?? []) {
+        if (data instanceof Uint8Array) yield await encode({ kind: 'history', slot: Number(at), part, data });
+      }
+    }
+    yield await encoder.end();
+  } finally {
+    await snapshot.close();
+  }
+}

@@ -1,0 +1,159 @@
+import { randomBytes } from 'node:crypto';
+import type { Clock, Logger } from '@synod/base';
+import { UsageError } from '@synod/config';
+import { succeed } from '@synod/consensus';
+import type { FormerGroup, MemberSet } from '@synod/consensus';
+import { callUnary, ClientPool } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import type { LogIdentity } from '@synod/storage';
+import { services } from '@synod/wire';
+import type { FoundingAccess } from '../../api/access/access-options.js';
+import { firstStart } from '../../kernel/members/first-start.js';
+import { membersOf } from '../../kernel/members/roster.js';
+import { recoverState } from '../../kernel/state/load-state.js';
+import { restoreModules } from '../../kernel/snapshots/catch-up.js';
+import { isMember, openDurable } from '../../kernel/storage/data-directory.js';
+import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
+import { newMachine } from '../../kernel/replica/replication.js';
+import { ReplicatedState } from '../../kernel/state/replicated-state.js';
+import { decodeCommand } from '@synod/contracts';
+import { beginWith } from './restore-backup.js';
+import { applyAll, inOrder, withSurvivors } from './survivors.js';
+import type { Survivor } from './survivors.js';
+import { recoverWhole } from './unfinished.js';
+
+export interface RecoverOptions extends DurableOptions {
+  /** Data directories of others that are left. */
+  readonly survivors: readonly string[];
+  /** Goes on without what was accepted and can't be read. */
+  readonly acceptLoss: boolean;
+}
+
+interface RecoverModules {
+  readonly clock: Clock;
+  readonly timers: Parameters<typeof openDurable>[1]['timers'];
+  readonly logger: Logger;
+  readonly featureLevel: number;
+  readonly security: RpcSecurity;
+}
+
+/** The others have so long to say that they are there. */
+const ANSWER_DEADLINE_MS = 2_000;
+
+/**
+ * Makes a group of this one member, which has survived: it keeps all that it and other survivors ever accepted, as any of it may have been
+ * acknowledged. The group has another name than before, and counts from above all that the old one used: nobody takes them for one.
+ */
+export async function recoverGroup(options: RecoverOptions, modules: RecoverModules): Promise<Durable> {
+  const { directory } = options;
+  if (!isMember(directory)) {
+    throw new UsageError(
+      { code: 'invalidValue', option: 'data' },
+      `--data ${directory} belongs to no member of a group: name that of the survivor`,
+    );
+  }
+  const { state, identity } = await withSurvivors(options.survivors, directory, (others) =>
+    readFormer(options, others, modules),
+  );
+  const { clusterId, formerClusterIds = [] } = identity;
+  const durableOptions = { ...options, initialMembers: undefined };
+  const newId = await recoverWhole(directory, async () => {
+    const wallMs = modules.clock.wallMs();
+    const { storageId } = await firstStart(directory, wallMs);
+    const former = { clusterId, formerClusterIds, slot: state.appliedSlot, atMs: wallMs };
+    const identityIfNew = loneIdentity(options, storageId, former, wallMs);
+    const durable = await openDurable({ ...durableOptions, identityIfNew }, modules);
+    await beginWith(durable, state.machine).finally(() => closeDurable(durable));
+    return identityIfNew.clusterId;
+  });
+  modules.logger.warn(
+    { former: clusterId, clusterId: newId },
+    'the group was made anew of this member alone: let others join, and never start its former members again',
+  );
+  return { ...(await openDurable(durableOptions, modules)), imaged: state.machine };
+}
+
+/** A group of one that goes on with the state of another group, under a name that no other has. */
+export function loneIdentity(
+  {
+    id,
+    address,
+    clusterName,
+    access,
+  }: Pick<DurableOptions, 'id' | 'address' | 'clusterName'> & Pick<FoundingAccess, 'access'>,
+  storageId: string,
+  former: FormerGroup,
+  wallMs: number,
+): LogIdentity {
+  const succession = succeed(former, `${clusterName}-${randomBytes(6).toString('hex')}`, wallMs);
+  const initialMembers = [{ id, address, storageId }];
+  return {
+    formatVersion: 1,
+    groupId: 0,
+    nodeId: id,
+    storageId,
+    initialMembers,
+    ...succession,
+    ...(access === 'tokens' ? { needsTokens: true } : {}),
+  };
+}
+
+/** The state at the end of all that this member and the others have accepted, and whose it was. */
+async function readFormer(
+  options: RecoverOptions,
+  others: readonly Survivor[],
+  modules: RecoverModules,
+): Promise<{ readonly state: ReplicatedState; readonly identity: LogIdentity }> {
+  const durable = await openDurable({ ...options, initialMembers: undefined }, modules);
+  const { log, image, history } = durable;
+  const { identity } = log;
+  try {
+    const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommand);
+    state.onApplied((applied) => history.retired(applied.slot, applied.retired));
+    const restoring = restoreModules(modules.clock, modules.featureLevel);
+    const written = (): Promise<void> => history.written();
+    const found = await recoverState({ ...restoring, log, image, state, written, logger: modules.logger });
+    if (found.chosenThroughSlot < found.trimmedThroughSlot) {
+      const message = `--data ${options.directory} has lost its state: name another survivor, or restore a backup`;
+      throw new UsageError({ code: 'invalidValue', option: 'data' }, message);
+    }
+    const own = { directory: options.directory, log, found };
+    const ordered = inOrder(own, others, { ...options, ...modules });
+    await checkLost(identity, state.view.members ?? membersOf(identity), modules.security);
+    await applyAll(state, own, ordered, written);
+    return { state, identity };
+  } finally {
+    await closeDurable(durable);
+  }
+}
+
+/** A group with a majority needs no recovery: one that was made anew beside it would end its members, and lose what they have. */
+async function checkLost(
+  { nodeId, clusterId }: LogIdentity,
+  { members }: Pick<MemberSet, 'members'>,
+  security: RpcSecurity,
+): Promise<void> {
+  const voters = members.filter(({ votes }) => votes);
+  const clients = new ClientPool(services.PaxosService, security);
+  const isThere = async (member: (typeof voters)[number]): Promise<boolean> => {
+    if (member.nodeId === nodeId) return true;
+    try {
+      const client = clients.get(member.address);
+      const { group } = await callUnary(client, 'greet', { nodeId }, { deadlineMs: ANSWER_DEADLINE_MS });
+      return group?.clusterId === clusterId;
+    } catch {
+      return false;
+    }
+  };
+  const there = await Promise.all(voters.map(isThere));
+  clients.close();
+  const answering = voters.filter((_, index) => there[index]).map((member) => member.nodeId);
+  if (answering.length * 2 <= voters.length) return;
+  const message = `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. Start without --recover`;
+  throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
+}
+
+export async function closeDurable({ log, image, snapshots, history, logArchive }: Durable): Promise<void> {
+  await snapshots.close();
+  await Promise.all([image.close(), history.stop(), logArchive?.stop(), log.close()]);
+}

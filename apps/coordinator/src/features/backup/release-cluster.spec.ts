@@ -1,0 +1,30 @@
+import { VirtualClock } from '@synod/testkit';
+import { aFinishedJob, aSpec } from '../../testing/basics.spec-support.js';
+import { releaseCluster } from './release-cluster.js';
+import type { ReleaseModules } from './release-cluster.js';
+
+describe('what a release would do', () => {
+  it('counts a job that fails among those that fail alone', async () => {
+    const jobs = (['ready', 'ready', 'waiting'] as const).map((state, index) =>
+      aFinishedJob(index + 1, { state, spec: aSpec({ mode: index === 0 ? 'oneLiveHolder' : 'atMostOnce' }) }),
+    );
+    const view = {
+      hold: { backupMs: 1, restoredAtMs: 2, lostAfterMs: 3 },
+      counts: () => ({ ready: 2, waiting: 1 }),
+      listJobs: () => jobs,
+      scheduleIds: () => ['a', 'b'],
+      schedule: (id: string) => ({ paused: id === 'b' }),
+    } as unknown as ReleaseModules['view'];
+    const propose = jest.fn();
+    const readPoint = () => Promise.resolve();
+    await expect(releaseCluster({ clock: new VirtualClock(), view, readPoint, propose }, true)).resolves.toEqual({
+      wasHeld: true,
+      readyJobs: 1,
+      failedJobs: 2,
+      schedules: 1,
+      backupMs: '1',
+      notBeforeMs: '5',
+    });
+    expect(propose).not.toHaveBeenCalled();
+  });
+});

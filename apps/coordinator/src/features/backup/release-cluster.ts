@@ -1,0 +1,63 @@
+import type { Clock } from '@synod/base';
+import type { Command, CommandReply, Hold, JobId, JobsView } from '@synod/jobs';
+import type { WireHoldInput, WireReleaseClusterResponseInput } from '@synod/wire';
+import { expectReply } from '../../api/rpc-context.js';
+
+export interface ReleaseModules {
+  readonly clock: Clock;
+  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs'>;
+  readonly readPoint: () => Promise<unknown>;
+  readonly propose: (command: Command) => Promise<CommandReply>;
+}
+
+/** Jobs that are looked at before others get their turn. */
+const PAGE = 500;
+
+/** Lets a cluster go on that was restored from a backup, or says what that would do. */
+export async function releaseCluster(
+  modules: ReleaseModules,
+  dryRun: boolean,
+): Promise<WireReleaseClusterResponseInput> {
+  const { view, clock, propose } = modules;
+  await modules.readPoint();
+  const { hold } = view;
+  if (hold === undefined) return { wasHeld: false };
+  const held = { wasHeld: true, ...wireHold(hold) };
+  if (dryRun) {
+    const lost = await maybeStarted(view);
+    const readyJobs = view.counts().ready - lost.ready;
+    return { ...held, readyJobs, failedJobs: lost.ready + lost.waiting, schedules: running(view) };
+  }
+  const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
+  const { failedJobs, schedules } = expectReply(reply, 'released');
+  // Those that fail have done so by now.
+  return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };
+}
+
+export function wireHold(hold: Hold): WireHoldInput;
+export function wireHold(hold: Hold | undefined): WireHoldInput | null;
+export function wireHold(hold: Hold | undefined): WireHoldInput | null {
+  if (hold === undefined) return null;
+  return { backupMs: String(hold.backupMs), notBeforeMs: String(hold.restoredAtMs + hold.lostAfterMs) };
+}
+
+/** Jobs that may run at most once, and that no worker had when the backup was made: a release fails them. */
+async function maybeStarted(
+  view: ReleaseModules['view'],
+): Promise<{ readonly waiting: number; readonly ready: number }> {
+  const filter = { states: ['waiting', 'ready'], queue: '', labels: {} } as const;
+  const found = { waiting: 0, ready: 0 };
+  let before: JobId | undefined;
+  for (;;) {
+    const jobs = view.listJobs(filter, before, PAGE);
+    for (const { state, spec } of jobs)
+      if (spec.mode === 'atMostOnce') found[state === 'ready' ? 'ready' : 'waiting'] += 1;
+    before = jobs.at(-1)?.jobId;
+    if (jobs.length < PAGE) return found;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+}
+
+function running(view: ReleaseModules['view']): number {
+  return [...view.scheduleIds()].filter((id) => view.schedule(id)?.paused === false).length;
+}

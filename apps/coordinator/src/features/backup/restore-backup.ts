@@ -1,0 +1,124 @@
+import { createReadStream } from 'node:fs';
+import type { Clock, Logger } from '@synod/base';
+import { UsageError } from '@synod/config';
+import { encodeStateRecord } from '@synod/contracts';
+import type { JobsStateMachine } from '@synod/jobs';
+import { decodeSnapshotChunk } from '@synod/storage';
+import type { CheckpointRecord } from '@synod/storage';
+import type { Durable } from '../../kernel/storage/data-directory.js';
+import { restoreState } from '../../kernel/state/restore-state.js';
+import type { RestoreModules } from '../../kernel/state/restore-state.js';
+import { BackupError, decodeBackup } from './backup-file.js';
+import type { BackupHeader, BackupPart } from './backup-file.js';
+
+/** Finished jobs that are written at once, in bytes. */
+const WRITTEN_BYTES = 4 * 2 ** 20;
+
+/** The finished jobs of a backup on their way into history. */
+class FinishedJobs {
+  private blocks: { readonly slot: number; readonly part: number; readonly records: Uint8Array }[] = [];
+  private bytes = 0;
+
+  constructor(private readonly history: Durable['history']) {}
+
+  async add({ slot, part, data }: Extract<BackupPart, { kind: 'history' }>): Promise<void> {
+    this.blocks.push({ slot, part, records: data });
+    this.bytes += data.length;
+    if (this.bytes >= WRITTEN_BYTES) await this.write();
+  }
+
+  async write(): Promise<void> {
+    const last = this.blocks.at(-1);
+    if (last !== undefined) await this.history.fetched(this.blocks, { slot: last.slot, part: last.part + 1 });
+    this.blocks = [];
+    this.bytes = 0;
+  }
+}
+
+/** Records of an image that are written at once. */
+const RECORDS_PER_WRITE = 500;
+
+/** A backup that is being read; its state comes before its finished jobs. */
+export class BackupReader {
+  private constructor(
+    private readonly path: string,
+    readonly header: BackupHeader,
+    private readonly parts: AsyncGenerator<BackupPart>,
+  ) {}
+
+  /** `path` `-`: standard input. Throws UsageError for what is no backup, or needs another key. */
+  static async open(path: string, passphrase: string): Promise<BackupReader> {
+    const source = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 });
+    try {
+      const parts = decodeBackup(source as AsyncIterable<Buffer>, passphrase);
+      const first = await parts.next();
+      if (first.done === true || first.value.kind !== 'header') throw new Error('a backup has a header');
+      return new BackupReader(path, first.value.header, parts);
+    } catch (error) {
+      throw ofFile(path, error);
+    }
+  }
+
+  /**
+   * Puts the state and the finished jobs into a directory that was just formatted: the group goes on with them after its `base`, and is held.
+   * The state has the hash that it had when the backup was made, or nothing is written. Gives the state as the image has it.
+   */
+  async restoreInto(
+    { image, history, log }: Pick<Durable, 'image' | 'history' | 'log'>,
+    modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
+  ): Promise<JobsStateMachine> {
+    const { header, parts } = this;
+    const finished = new FinishedJobs(history);
+    async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
+      for await (const part of parts) {
+        if (part.kind === 'state') yield decodeSnapshotChunk(Buffer.from(part.data)) ?? [];
+        else if (part.kind === 'history') await finished.add(part);
+      }
+      await finished.write();
+    }
+    const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
+      throw ofFile(this.path, error);
+    });
+    await beginWith({ image, log }, machine, modules.clock.wallMs());
+    modules.logger.info(
+      { clusterId: header.clusterId, madeAtMs: header.madeAtMs, slot: header.slot },
+      'the backup is restored: the cluster is held, and starts nothing before `synod cluster release`',
+    );
+    return machine;
+  }
+}
+
+/** What is wrong with the file is for who named it; anything else stays what it is. */
+function ofFile(path: string, error: unknown): unknown {
+  if (!(error instanceof BackupError) && (error as NodeJS.ErrnoException).code === undefined) return error;
+  return new UsageError({ code: 'invalidValue', option: 'restore' }, `--restore ${path}: ${(error as Error).message}`);
+}
+
+/**
+ * Has a group that was just founded begin with this state, in place of an empty one. It is that of the slot after the group's `base`, and the log
+ * begins behind it: who joins, or loses its image, gets a snapshot. The directory has to be opened again then.
+ */
+export async function beginWith(
+  { log, image }: Pick<Durable, 'log' | 'image'>,
+  machine: JobsStateMachine,
+  restoredAtMs?: number,
+): Promise<void> {
+  const slot = (log.identity.base ?? 0) + 1;
+  machine.beginNewGroup(slot, restoredAtMs);
+  await writeCheckpoint(image, machine);
+  log.recover(slot);
+  await log.append([{ kind: 'trimmed', throughSlot: slot }]);
+}
+
+/** The whole state. Its changes so far are in it, and are taken: the image writer goes on from here. */
+async function writeCheckpoint(image: Durable['image'], machine: JobsStateMachine): Promise<void> {
+  machine.takeChanges();
+  const records: CheckpointRecord[] = [];
+  for (const record of machine.records()) records.push(encodeStateRecord(record));
+  async function* inBatches(): AsyncGenerator<readonly CheckpointRecord[]> {
+    for (let from = 0; from < records.length; from += RECORDS_PER_WRITE)
+      yield records.slice(from, from + RECORDS_PER_WRITE);
+  }
+  const state = { slot: machine.appliedSlot, stateHash: machine.stateHash(), records: records.length };
+  await image.replace(state, inBatches());
+}

@@ -1,0 +1,184 @@
+import { createHash } from 'node:crypto';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Slot } from '@synod/consensus';
+import { decodeCommand, encodeCommand } from '@synod/contracts';
+import { MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { systemClock, systemTimers } from '@synod/observability';
+import { recoverState } from '../../kernel/state/load-state.js';
+import { ReplicatedState } from '../../kernel/state/replicated-state.js';
+import { aSpec, ballot, quiet } from '../../testing/basics.spec-support.js';
+import { restoreModules } from '../../kernel/snapshots/catch-up.js';
+import { openDurable } from '../../kernel/storage/data-directory.js';
+import type { DurableOptions } from '../../kernel/storage/data-directory.js';
+import { newMachine } from '../../kernel/replica/replication.js';
+import { beginWith } from './restore-backup.js';
+import { closeDurable, recoverGroup } from './recover-group.js';
+
+const time = { clock: systemClock, timers: systemTimers };
+const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
+
+/** A job of this queue in the slot, accepted in this round. */
+interface Accepted {
+  readonly slot: Slot;
+  readonly queue: string;
+  readonly round?: number;
+}
+
+function entryOf({ slot, queue, round = 1 }: Accepted) {
+  const origin = { nodeId: 'c5', incarnation: 1, sequence: slot, acknowledgedBelow: 1 };
+  const body = { type: 'submitJobs', specs: [aSpec({ queue })], idempotencyKey: '' } as const;
+  const envelope = { groupId: 0, version: 1, stampMs: 1, principal: '', traceContext: '', origin, body };
+  return { slot, ballot: ballot(round), entry: { kind: 'commands' as const, commands: [encodeCommand(envelope)] } };
+}
+
+describe('recovery of a group of five with several survivors', () => {
+  let root: string;
+  /** Where the lost members were: nobody answers there. */
+  let gone: Server;
+
+  beforeAll(async () => {
+    gone = createServer((socket) => socket.destroy());
+    await new Promise<void>((resolve) => gone.listen(0, '127.0.0.1', resolve));
+  });
+  afterAll(() => new Promise((resolve) => gone.close(resolve)));
+
+  beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'synod-survivors-'))));
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  const optionsOf = (id: string, clusterId = 'synod-a'): DurableOptions => {
+    const address = `127.0.0.1:${(gone.address() as AddressInfo).port}`;
+    const initialMembers = IDS.map((member) => ({ id: member, address, storageId: `disk-${member}` }));
+    const own = { formatVersion: 1, groupId: 0, nodeId: id, storageId: `disk-${id}` };
+    const identityIfNew = { ...own, clusterId, initialMembers };
+    return { directory: join(root, id), id, address, clusterName: 'synod', initialMembers: undefined, identityIfNew };
+  };
+
+  /** A member that was stopped when it had accepted these, and knew them chosen up to a slot. */
+  const member = async (id: string, accepted: readonly Accepted[], chosenThrough = 0, clusterId?: string) => {
+    const durable = await openDurable(optionsOf(id, clusterId), { ...time, logger: quiet });
+    await durable.log.append([
+      ...accepted.map((each) => ({ kind: 'accepted' as const, accepted: entryOf(each) })),
+      { kind: 'chosenThrough', slot: chosenThrough, isAwaited: true },
+    ]);
+    await closeDurable(durable);
+    return join(root, id);
+  };
+
+  /** Queues of the jobs that the new group has, in the order of their slots. */
+  const recover = async (id: string, survivors: readonly string[], acceptLoss = false): Promise<readonly string[]> => {
+    const modules = { ...time, logger: quiet, featureLevel: MAX_FEATURE_LEVEL, security: { insecure: true } as never };
+    const { identityIfNew: _, ...options } = optionsOf(id);
+    const durable = await recoverGroup({ ...options, survivors, acceptLoss }, modules);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommand);
+    const written = () => durable.history.written();
+    const restoring = restoreModules(systemClock, MAX_FEATURE_LEVEL);
+    await recoverState({ ...restoring, ...durable, state, written, logger: quiet });
+    await closeDurable(durable);
+    return state.view
+      .listJobs({ states: [], queue: '' }, undefined, 100)
+      .map(({ spec }) => spec.queue)
+      .reverse();
+  };
+
+  /** All files below, with what they hold. */
+  const filesOf = (directory: string): readonly string[] =>
+    readdirSync(directory, { recursive: true, withFileTypes: true })
+      .filter((file) => file.isFile())
+      .map(({ parentPath, name }) => join(parentPath, name))
+      .map((file) => `${file} ${createHash('sha256').update(readFileSync(file)).digest('hex')}`)
+      .sort();
+
+  /** Flips a bit in each copy of the text that the file of the log has. */
+  const damage = (directory: string, text: string): void => {
+    const file = join(directory, 'log', 'log', 'data.mdb');
+    const bytes = readFileSync(file);
+    for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
+      bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+    writeFileSync(file, bytes);
+  };
+
+  const [first, second, third] = ['first', 'second', 'third'].map((queue, index) => ({ slot: index + 1, queue })) as [
+    Accepted,
+    Accepted,
+    Accepted,
+  ];
+
+  it('keeps a job that was acknowledged and lies on the second one alone, whose directory stays as it was', async () => {
+    await member('c1', [first], 1);
+    const other = await member('c2', [first, second, third], 1);
+    const before = filesOf(other);
+    expect(await recover('c1', [other])).toEqual(['first', 'second', 'third']);
+    expect(filesOf(other)).toEqual(before);
+    expect(readdirSync(join(root, 'c1')).filter((name) => name.startsWith('survivors'))).toEqual([]);
+  });
+
+  it('keeps the higher ballot for each slot, and what another one knows chosen', async () => {
+    await member('c1', [first, { ...second, queue: 'older' }, { ...third, round: 3 }]);
+    const others = [
+      await member('c2', [first, { ...second, round: 2 }, { ...third, queue: 'older', round: 2 }]),
+      await member('c3', [first, { ...second, round: 2 }, { ...third, round: 3 }, { slot: 4, queue: 'fourth' }], 4),
+    ];
+    expect(await recover('c1', others.slice(0, 1))).toEqual(['first', 'second', 'third']);
+    rmSync(join(root, 'c1'), { recursive: true });
+    await member('c1', [first]);
+    expect(await recover('c1', others)).toEqual(['first', 'second', 'third', 'fourth']);
+  });
+
+  it('says which member to recover where another one is too far ahead, and that works', async () => {
+    const behind = await member('c1', [first], 1);
+    const options = optionsOf('c2');
+    const durable = await openDurable(options, { ...time, logger: quiet });
+    await beginWith(durable, newMachine(MAX_FEATURE_LEVEL));
+    await durable.log.append([{ kind: 'trimmed', throughSlot: 1 }]);
+    await closeDurable(durable);
+    const ahead = options.directory;
+    const fresh = await member('c3', []);
+    await expect(recover('c3', [ahead])).rejects.toThrow(
+      `recover c2 instead, with --id c2 --data ${ahead} --survivor ${fresh}`,
+    );
+    expect(await recover('c2', [behind, fresh])).toEqual([]);
+  });
+
+  it('refuses what it can not use, and leaves the member as it was', async () => {
+    const own = await member('c1', [first], 1);
+    const good = await member('c2', [first]);
+    const foreign = await member('c3', [first], 0, 'synod-b');
+    const blank = await member('c4', [first]);
+    writeFileSync(join(blank, 'log', 'log', 'data.mdb'), '');
+    const copy = join(root, 'copy');
+    cpSync(good, copy, { recursive: true });
+    for (const [survivors, reason] of [
+      [[foreign], /is of cluster synod-b/],
+      [[good, copy], /is of member c2, which is there already/],
+      [[own], /is of member c1, which is there already/],
+      [[join(root, 'none')], /belongs to no member/],
+      [[blank], /can't be read \(the log is gone/],
+    ] as const) {
+      await expect(recover('c1', survivors)).rejects.toThrow(reason);
+    }
+    const running = await openDurable(optionsOf('c2'), { ...time, logger: quiet });
+    await expect(recover('c1', [good])).rejects.toThrow(/is in use by process \d+: stop that first/);
+    await closeDurable(running);
+    expect(await recover('c1', [good])).toEqual(['first']);
+  });
+
+  it('refuses to take what any of them can not read for nothing, unless told to', async () => {
+    const own = await member('c1', [first, second], 1);
+    const other = await member('c2', [first, second, third], 1);
+    damage(own, 'second');
+    await expect(recover('c1', [])).rejects.toThrow(`1 of the log entries that ${own} has accepted can't be read`);
+    damage(other, 'third');
+    await expect(recover('c1', [other])).rejects.toMatchObject({ facts: { option: 'accept-loss' } });
+    expect(await recover('c1', [other], true)).toEqual(['first', 'second']);
+  });
+
+  it('needs nobody told where another one knows chosen what is damaged here', async () => {
+    damage(await member('c1', [first, second], 1), 'second');
+    const other = await member('c2', [first, second], 2);
+    expect(await recover('c1', [other])).toEqual(['first', 'second']);
+  });
+});

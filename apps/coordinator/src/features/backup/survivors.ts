@@ -1,0 +1,153 @@
+import { constants, existsSync } from 'node:fs';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Logger } from '@synod/base';
+import { UsageError } from '@synod/config';
+import { survivingEntries } from '@synod/consensus';
+import type { Slot } from '@synod/consensus';
+import { lockToRead, openCheckpointStore, openLogStore, StorageError } from '@synod/storage';
+import type { LogIdentity, LogStore, RecoveredLog } from '@synod/storage';
+import { replay } from '../../kernel/replica/replay.js';
+import type { ReplicatedState } from '../../kernel/state/replicated-state.js';
+import { isMember, logOf, ownerOf } from '../../kernel/storage/data-directory.js';
+
+/** What a member that is left has on its disk. */
+export interface Survivor {
+  /** As it was named. */
+  readonly directory: string;
+  readonly log: Pick<LogStore, 'identity' | 'read'>;
+  readonly found: RecoveredLog;
+}
+
+/**
+ * Opening a log writes to it. So the others are copied into a new folder of `own` for as long as `use` takes, and stay as they are. The folder has a
+ * name of its own each time: the copies that were named may themselves be in `own`.
+ */
+export async function withSurvivors<T>(
+  directories: readonly string[],
+  own: string,
+  use: (survivors: readonly Survivor[]) => Promise<T>,
+): Promise<T> {
+  if (directories.length === 0) return use([]);
+  const logs: LogStore[] = [];
+  const scratch = await mkdtemp(join(own, 'survivors-being-read-'));
+  try {
+    const survivors: Survivor[] = [];
+    for (const directory of directories) {
+      const { log, imageSlot } = await openCopy(directory, join(scratch, `${logs.length + 1}`));
+      logs.push(log);
+      survivors.push({ directory, log, found: log.recover(imageSlot) });
+    }
+    return await use(survivors);
+  } finally {
+    await Promise.all(logs.map((log) => log.close()));
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+async function openCopy(
+  directory: string,
+  copy: string,
+): Promise<{ readonly log: LogStore; readonly imageSlot: Slot }> {
+  if (!isMember(directory)) throw refuse(directory, 'belongs to no member of a group');
+  try {
+    const lock = lockToRead(logOf(directory));
+    try {
+      for (const name of ['log', 'image']) {
+        const options = { recursive: true, dereference: true, mode: constants.COPYFILE_FICLONE };
+        if (existsSync(join(directory, name))) await cp(join(directory, name), join(copy, name), options);
+      }
+    } finally {
+      lock.release();
+    }
+    const identityIfNew = (): LogIdentity => {
+      throw new Error('it has no identity');
+    };
+    const log = await openLogStore({ directory: logOf(copy), identityIfNew });
+    const image = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
+    const imageSlot = image.state?.slot ?? 0;
+    await image.close();
+    return { log, imageSlot };
+  } catch (error) {
+    throw refuse(directory, reasonOf(error), error);
+  }
+}
+
+/** What the store says names the copy, and advises for a member that shall go on. */
+function reasonOf(error: unknown): string {
+  const facts = error instanceof StorageError ? error.facts : undefined;
+  if (facts?.code === 'directoryLocked') {
+    return `is in use by ${facts.pid === undefined ? 'another process' : `process ${facts.pid}`}: stop that first`;
+  }
+  const detail = facts !== undefined && 'detail' in facts ? facts.detail : (error as Error).message;
+  return `can't be read (${detail}): without it, what only this member had is lost`;
+}
+
+function refuse(directory: string, reason: string, cause?: unknown): UsageError {
+  return new UsageError({ code: 'invalidValue', option: 'survivor' }, `--survivor ${directory} ${reason}`, { cause });
+}
+
+/**
+ * The others in the order in which the state can follow them, from `own.found.chosenThroughSlot` on. Throws UsageError where they don't belong
+ * together, where one is too far ahead, and, unless `acceptLoss`, where any of them has accepted what it can't read: that is unknown, never empty.
+ */
+export function inOrder(
+  own: Survivor,
+  others: readonly Survivor[],
+  { acceptLoss, logger }: { readonly acceptLoss: boolean; readonly logger: Logger },
+): readonly Survivor[] {
+  const nodeIds = new Set([own.log.identity.nodeId]);
+  for (const { directory, log } of others) {
+    const { clusterId, nodeId } = log.identity;
+    const { clusterId: ownId } = own.log.identity;
+    if (clusterId !== ownId) throw refuse(directory, `is of cluster ${clusterId}, and --data of ${ownId}`);
+    if (nodeIds.has(nodeId)) throw refuse(directory, `is of member ${nodeId}, which is there already: name each once`);
+    nodeIds.add(nodeId);
+  }
+  const ordered = others.toSorted((a, b) => beginOf(a) - beginOf(b));
+  let throughSlot = own.found.chosenThroughSlot;
+  for (const other of ordered) {
+    if (beginOf(other) > throughSlot) throw tooFarAhead(other, own);
+    throughSlot = Math.max(throughSlot, other.found.chosenThroughSlot);
+  }
+  for (const { directory, found } of [own, ...others]) {
+    const slots = found.unknownSlots.filter((slot) => slot > throughSlot);
+    if (slots.length === 0) continue;
+    const message = `${slots.length} of the log entries that ${directory} has accepted can't be read any more, and may have been acknowledged`;
+    if (!acceptLoss) {
+      const advice = 'name others that are left with --survivor, look for a better copy, or give --accept-loss';
+      throw new UsageError({ code: 'invalidCombination', option: 'accept-loss' }, `${message}: ${advice}`);
+    }
+    logger.warn({ directory, slots: slots.slice(0, 100) }, `${message}: the recovery goes on without them`);
+  }
+  return ordered;
+}
+
+function tooFarAhead({ directory, log, found }: Survivor, own: Survivor): UsageError {
+  const { nodeId } = log.identity;
+  const hasState = found.chosenThroughSlot >= found.trimmedThroughSlot;
+  const advice = hasState
+    ? `recover ${nodeId} instead, with --id ${nodeId} --data ${directory} --survivor ${own.directory}`
+    : 'and has lost its state: leave it out, or restore a backup';
+  return refuse(directory, `is too far ahead of --data${hasState ? ':' : ','} ${advice}`);
+}
+
+/** Above this slot the log has all that its member knows. */
+function beginOf({ found }: Survivor): Slot {
+  return Math.max(found.trimmedThroughSlot, found.damagedSlots.at(-1) ?? 0);
+}
+
+/** Brings the state of `own` to the end of all that any of them has accepted. `others`: as {@link inOrder} gives them. */
+export async function applyAll(
+  state: Pick<ReplicatedState, 'appliedSlot' | 'apply'>,
+  own: Survivor,
+  others: readonly Survivor[],
+  written: () => Promise<void>,
+): Promise<void> {
+  for (const { log, found } of others) {
+    await replay(log, state.appliedSlot, found.chosenThroughSlot, (slot, entry) => state.apply(slot, entry), written);
+  }
+  const logs = [own, ...others].map(({ found }) => found.accepted);
+  for (const { slot, entry } of survivingEntries(state.appliedSlot, logs)) state.apply(slot, entry);
+  await written();
+}

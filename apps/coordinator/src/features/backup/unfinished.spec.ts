@@ -1,0 +1,77 @@
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { codeOf } from '../../testing/basics.spec-support.js';
+import { recoverWhole, restoreWhole, undoUnfinished } from './unfinished.js';
+
+describe('a directory in which a new group is being made', () => {
+  let root: string;
+  let directory: string;
+  /** The directory as a kill would have left it. */
+  let killed: string;
+
+  beforeEach(() => {
+    root = mkdtempSync(join(tmpdir(), 'synod-unfinished-'));
+    directory = join(root, 'data');
+    killed = join(root, 'killed');
+  });
+
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  const write = (name: string, text: string): void => {
+    mkdirSync(join(directory, name), { recursive: true });
+    writeFileSync(join(directory, name, 'data'), text);
+  };
+  const read = (...path: string[]): string => readFileSync(join(...path, 'data'), 'utf8');
+  const namesIn = (path: string): string[] => readdirSync(path).filter((name) => name !== 'lock');
+  const writeLogAndDie = (): Promise<void> => {
+    write('log', 'new');
+    cpSync(directory, killed, { recursive: true });
+    return Promise.resolve();
+  };
+
+  it('is that of the former member again after a recovery was killed, and keeps it aside after a whole one', async () => {
+    for (const name of ['log', 'image', 'history']) write(name, 'old');
+    await recoverWhole(directory, writeLogAndDie);
+    expect(await undoUnfinished(killed, false)).toBe('recovery');
+    expect(namesIn(killed).map((name) => `${name} ${read(killed, name)}`)).toEqual([
+      'history old',
+      'image old',
+      'log old',
+    ]);
+    expect(await undoUnfinished(directory, false)).toBeUndefined();
+    expect([read(directory, 'log'), read(directory, 'before-recovery-1', 'log')]).toEqual(['new', 'old']);
+  });
+
+  it('is as before when the work fails', async () => {
+    write('log', 'old');
+    const failing = () => writeLogAndDie().then(() => Promise.reject(new Error('no room')));
+    await expect(recoverWhole(directory, failing)).rejects.toThrow('no room');
+    expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'old']);
+  });
+
+  it('after a restore was killed refuses other starts, and deletes nothing for them, until a restore is whole', async () => {
+    await restoreWhole(directory, writeLogAndDie);
+    const otherStart = () => undoUnfinished(killed, false).catch(codeOf);
+    expect([await otherStart(), read(killed, 'log')]).toEqual(['invalidCombination', 'new']);
+    expect([await undoUnfinished(killed, true), namesIn(killed)]).toEqual(['restore', ['unfinished.json']]);
+    await expect(restoreWhole(killed, () => Promise.reject(new Error('cut short')))).rejects.toThrow('cut short');
+    expect(await otherStart()).toBe('invalidCombination');
+    await restoreWhole(killed, () => Promise.resolve());
+    expect(await otherStart()).toBeUndefined();
+  });
+
+  it('keeps the files of a coordinator that started there while a restore waited for its backup', async () => {
+    write('log', 'of another');
+    expect(await restoreWhole(directory, writeLogAndDie).catch(codeOf)).toBe('invalidCombination');
+    expect([namesIn(directory), read(directory, 'log')]).toEqual([['log'], 'of another']);
+  });
+
+  it('is left alone by a second start while the first still works', async () => {
+    await restoreWhole(directory, async () => {
+      write('log', 'new');
+      expect(await undoUnfinished(directory, true).catch(codeOf)).toBe('directoryLocked');
+    });
+    expect(read(directory, 'log')).toBe('new');
+  });
+});

@@ -1,0 +1,48 @@
+import { ClientPool } from '@synod/rpc';
+import type { CallContext, UnaryHandler } from '@synod/rpc';
+import { services } from '@synod/wire';
+import type { WireGetClusterStatusResponseInput } from '@synod/wire';
+import { ballot } from '../../testing/basics.spec-support.js';
+import { clusterServiceHandlers } from './cluster-rpcs.js';
+import type { ClusterServiceModules } from './cluster-rpcs.js';
+import type { OwnStatus } from '../../kernel/member-status.js';
+
+const NOW_MS = 9_000;
+
+describe('the status of a cluster of three, two of which do not answer', () => {
+  const pool = new ClientPool(services.ClusterService, { insecure: true });
+  afterAll(() => {
+    pool.close();
+  });
+
+  /** Whom c1 names as the leader. `heardAtMs`: when the replica heard from both others. */
+  async function leaderOf(own: Partial<OwnStatus>, heardAtMs: number): Promise<string | undefined> {
+    const peers = ['c2', 'c3'].map((id) => ({ id, address: '127.0.0.1:1' }));
+    const replica = { peers: peers.map(({ id }) => ({ nodeId: id, learner: false, heardAtMs })), unfitReason: '' };
+    const { getClusterStatus } = clusterServiceHandlers({
+      coordinatorId: 'c1',
+      clusterId: 'k',
+      address: '127.0.0.1:2',
+      incarnation: 1,
+      version: 'test',
+      peers: () => peers,
+      learners: () => [],
+      own: () =>
+        ({ ballot: ballot(1), disk: 'ok', stores: [], nowMs: NOW_MS, replica, ...own }) as unknown as OwnStatus,
+      client: () => pool.get('127.0.0.1:1'),
+      view: { counts: () => ({}), workers: () => [] },
+      clock: { wallMs: () => 0 },
+      ownBackups: () => null,
+    } as unknown as ClusterServiceModules);
+    const { handle } = getClusterStatus as UnaryHandler<object, WireGetClusterStatusResponseInput>;
+    return (await handle({}, {} as CallContext)).leaderId;
+  }
+
+  it.each([
+    ['nobody, when it follows one of them', { role: 'follower', leader: 'c2' }, 0, ''],
+    ['nobody, when it leads in name only', { role: 'leader', leader: 'c1' }, 0, ''],
+    ['itself, when it leads and hears them', { role: 'leader', leader: 'c1' }, NOW_MS - 100, 'c1'],
+  ] as const)('names as the leader %s', async (_what, own, heardAtMs, leader) => {
+    expect(await leaderOf(own, heardAtMs)).toBe(leader);
+  });
+});

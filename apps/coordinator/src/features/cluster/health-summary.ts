@@ -1,0 +1,156 @@
+import type { WorkerRecord } from '@synod/jobs';
+import { LOSS_IS_NEWS_MS, type WireMemberInput } from '@synod/wire';
+
+/** What the verdict is made of. */
+export interface Standing {
+  readonly members: readonly WireMemberInput[];
+  /** Empty when there is none. */
+  readonly leaderId: string;
+  readonly workers: readonly SummaryWorker[];
+  /** It was restored from a backup, and nobody has released it. */
+  readonly isHeld: boolean;
+  readonly backupFailed: boolean;
+  readonly nowMs: number;
+}
+
+type SummaryWorker = Pick<
+  WorkerRecord,
+  'workerId' | 'state' | 'lostAtMs' | 'movedJobs' | 'closedByItself' | 'schedulingReason'
+>;
+
+/** Workers that are named, of each kind of trouble. */
+const MOST_NAMED = 3;
+
+/** How the cluster is, in one line: "all well", or what is wrong, the worst first. */
+export function verdict(standing: Standing): string {
+  const { members, leaderId } = standing;
+  const outdated = members.map(({ problem = '' }) => OUTDATED[problem]).find((text) => text !== undefined);
+  if (outdated !== undefined) return outdated;
+  const votes = votesOf(members);
+  if (leaderId === '') return `no leader: ${whyNobodyLeads(votes)}`;
+  const troubles = [...troublesOfMembers(votes), ...troublesOfWork(standing)];
+  return troubles.length > 0 ? troubles.join('; ') : `all well: ${strength(votes, members)}; ${workersText(standing)}`;
+}
+
+/** Of such a cluster nothing else is true, however well its members are. */
+const OUTDATED: Readonly<Record<string, string>> = {
+  oldCopies:
+    'these coordinators run on older copies of their disks: a worker has served a later state of this cluster. ' +
+    'Stop them, and start them with the newest disks; if those are lost, back this cluster up and restore the backup',
+  leftBehind:
+    'this cluster may have been left behind: a worker has served one that was restored or recovered later. ' +
+    'If that was made of this one, stop these coordinators; if not, start the worker that their logs name with an empty data directory',
+};
+
+interface Votes {
+  readonly voters: readonly WireMemberInput[];
+  readonly away: readonly string[];
+  /** They are there, and can't write. */
+  readonly full: readonly string[];
+  readonly quorum: number;
+  /** So many more may fail; negative when too few are left. */
+  readonly spare: number;
+}
+
+function votesOf(members: readonly WireMemberInput[]): Votes {
+  const voters = members.filter(({ learner }) => learner !== true);
+  const away = idsOf(voters.filter(({ role }) => role === undefined));
+  const full = idsOf(voters.filter(({ problem }) => problem === 'diskFull'));
+  const quorum = Math.floor(voters.length / 2) + 1;
+  return { voters, away, full, quorum, spare: voters.length - away.length - full.length - quorum };
+}
+
+/** Whether too few have room to write anything: whoever leads then does so in name only. */
+export function lacksRoom(members: readonly WireMemberInput[]): boolean {
+  const { full, spare } = votesOf(members);
+  return full.length > 0 && spare < 0;
+}
+
+function whyNobodyLeads({ voters, away, quorum, spare }: Votes): string {
+  const needed = spare < 0 ? `, and ${quorum} of ${voters.length} coordinators are needed` : '';
+  const missing = away.length === 0 ? [] : [`${away.join(', ')} can't be reached${needed}`];
+  return [...missing, ...problemTexts(voters)].join('; ') || 'an election takes a second or two, look again';
+}
+
+function troublesOfMembers({ voters, away, full, spare }: Votes): string[] {
+  const troubles = [...(away.length === 0 ? [] : [`${away.join(', ')} can't be reached`]), ...problemTexts(voters)];
+  if (away.length + full.length === 0) return troubles;
+  return [...troubles, spare > 0 ? `${spare} more may fail` : 'no other coordinator may fail'];
+}
+
+/** By the problem of a member: what is said of one, and of several. */
+const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
+  diskFull: ['disk of % is full', 'disks of % are full'],
+  diskLow: ['disk of % is nearly full', 'disks of % are nearly full'],
+  disk: ['disk of % is slow', 'disks of % are slow'],
+  clock: ['clock of % is off', 'clocks of % are off'],
+  eventLoop: ['% does not get to run in time', '% do not get to run in time'],
+  damagedRecords: ['% mends damaged records', '% mend damaged records'],
+  starting: ['% starts', '% start'],
+  stopped: ['% has stopped', '% have stopped'],
+  needsSnapshot: ['% catches up', '% catch up'],
+  installingSnapshot: ['% catches up', '% catch up'],
+  historyGap: ['% fetches records of finished jobs', '% fetch records of finished jobs'],
+  certificateExpired: ['certificate of % has expired', 'certificates of % have expired'],
+  certificate: ['certificate of % ends soon', 'certificates of % end soon'],
+};
+
+function problemTexts(members: readonly WireMemberInput[]): string[] {
+  return Object.entries(PROBLEMS).flatMap(([name, [ofOne, ofSeveral]]) => {
+    const ids = idsOf(members.filter((member) => problemOf(member) === name));
+    return ids.length === 0 ? [] : [(ids.length === 1 ? ofOne : ofSeveral).replace('%', ids.join(', '))];
+  });
+}
+
+function problemOf({ problem, diskState }: WireMemberInput): string | undefined {
+  return problem === 'disk' && diskState === 'DISK_STATE_LOW' ? 'diskLow' : problem;
+}
+
+function troublesOfWork({ workers, isHeld, backupFailed, nowMs }: Standing): string[] {
+  const lost = workers
+    .filter(({ lostAtMs }) => lostAtMs !== undefined && nowMs - lostAtMs < LOSS_IS_NEWS_MS)
+    .sort((left, right) => (right.lostAtMs ?? 0) - (left.lostAtMs ?? 0));
+  const closed = workers.filter(({ state, closedByItself }) => state === 'online' && closedByItself);
+  return [
+    ...(isHeld ? ['restored from a backup, and starts nothing: synod cluster release lets it go on'] : []),
+    ...(workers.some(({ state }) => state === 'online') ? [] : ['no worker is there: jobs wait until one is started']),
+    ...named(lost, (worker) => lossText(worker, nowMs), 'lost'),
+    ...named(closed, ({ workerId, schedulingReason }) => `${workerId} takes no work: ${schedulingReason}`, 'closed'),
+    ...(backupFailed ? ['the last backup failed'] : []),
+  ];
+}
+
+function named(workers: readonly SummaryWorker[], text: (worker: SummaryWorker) => string, are: string): string[] {
+  const more = workers.length - MOST_NAMED;
+  return [...workers.slice(0, MOST_NAMED).map(text), ...(more > 0 ? [`${more} more ${are}`] : [])];
+}
+
+function lossText({ workerId, lostAtMs = 0, movedJobs }: SummaryWorker, nowMs: number): string {
+  const moved = movedJobs === 0 ? '' : `, ${movedJobs} job${movedJobs === 1 ? '' : 's'} moved`;
+  return `${workerId} lost ${roughly(nowMs - lostAtMs)} ago${moved}`;
+}
+
+/** `40 s`, `3 min`, `5 h`. */
+function roughly(durationMs: number): string {
+  const seconds = Math.max(0, Math.round(durationMs / 1_000));
+  if (seconds < 60) return `${seconds} s`;
+  return seconds < 3_600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
+}
+
+function strength({ voters, spare }: Votes, members: readonly WireMemberInput[]): string {
+  const joining = idsOf(members.filter(({ learner }) => learner === true));
+  if (voters.length > 1) {
+    return `${voters.length} coordinators, and ${spare === 0 ? 'none may fail until another one joins' : `${spare} of them may fail`}`;
+  }
+  if (joining.length > 0) return `one coordinator, and ${joining.join(', ')} gets its vote when a third one has joined`;
+  return 'one coordinator, and nothing is decided while it is away';
+}
+
+function workersText({ workers }: Standing): string {
+  const online = workers.filter(({ state }) => state === 'online').length;
+  return `${online} worker${online === 1 ? '' : 's'}`;
+}
+
+function idsOf(members: readonly WireMemberInput[]): string[] {
+  return members.map(({ id = '' }) => id);
+}

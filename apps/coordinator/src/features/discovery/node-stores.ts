@@ -1,0 +1,99 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import { consulSettings, zookeeperSettings } from '@synod/config';
+import type { ConsulValues, ZooKeeperValues } from '@synod/config';
+import { createConsulNodeStore, createEmbeddedNodeStore, createZooKeeperNodeStore } from '@synod/discovery';
+import type { EmbeddedNodeStore, NodeStore } from '@synod/discovery';
+import type { NodeRecord } from '@synod/jobs';
+import { systemRandom } from '@synod/observability';
+import type { StoreStatus } from '../../kernel/store-status.js';
+import type { Replication } from '../../kernel/replica/replication.js';
+
+/** The node store in this group's own log. */
+export function buildNodeStore(
+  replication: Replication,
+  modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
+): EmbeddedNodeStore {
+  const { state, board, host, link } = replication;
+  return createEmbeddedNodeStore(
+    {
+      propose: (command) => replication.propose(command, { sheddable: false, timeoutMs: PROPOSE_TIMEOUT_MS }),
+      nodes: () => state.view.nodes(),
+      leading: () => host.serving,
+      relay: (renewals) => {
+        const marks = renewals.map(({ nodeId, incarnation }) => ({ workerId: nodeId, incarnation, sequence: 0 }));
+        link.relayHeartbeats([], [], marks).catch(() => undefined);
+        return link.isUp;
+      },
+      onChange: (listener) => {
+        let listening = true;
+        state.onApplied(({ events }) => {
+          if (listening && events.some(({ type }) => type === 'nodeChanged')) listener();
+        });
+        for (const changes of [board.onChange.bind(board), state.onReplaced.bind(state)]) {
+          changes(() => {
+            if (listening) listener();
+          });
+        }
+        return () => {
+          listening = false;
+        };
+      },
+    },
+    { ...modules, random: systemRandom },
+  );
+}
+
+/** How to reach Consul and ZooKeeper, as the options say. */
+export interface DiscoverySettings extends ConsulValues, ZooKeeperValues {
+  readonly consul: string | undefined;
+}
+
+/** A node store outside the cluster, and where it is. */
+export interface OutsideNodeStore {
+  readonly place: string;
+  readonly store: NodeStore;
+}
+
+/** Where this coordinator makes itself known besides the group's own log: Consul and ZooKeeper, when their addresses are given. */
+export function outsideNodeStores(
+  settings: DiscoverySettings,
+  modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
+): readonly OutsideNodeStore[] {
+  const { consul: url } = settings;
+  const zookeeper = zookeeperSettings(settings);
+  const discovery = { ...modules, random: systemRandom };
+  const stores: OutsideNodeStore[] = [];
+  if (url !== undefined) {
+    const store = createConsulNodeStore(consulSettings(url, settings), discovery);
+    stores.push({ place: `Consul at ${new URL(url).host}`, store });
+  }
+  if (zookeeper !== undefined) {
+    const place = `ZooKeeper at ${zookeeper.servers.map(({ host, port }) => `${host}:${String(port)}`).join(',')}`;
+    stores.push({ place, store: createZooKeeperNodeStore(zookeeper, discovery) });
+  }
+  return stores;
+}
+
+/** How they are, as far as this coordinator knows. */
+export function statusOfNodeStore({ place, store }: OutsideNodeStore): StoreStatus {
+  const health = store.health();
+  const { reason = '', sinceMs } = health.healthy ? {} : health;
+  return { use: 'nodeStore', place, problem: reason, sinceMs };
+}
+
+/** Registers the node in each store. A store that is away is tried again by itself, and keeps nobody from serving. */
+export function join(stores: readonly NodeStore[], node: NodeRecord, logger: Logger): void {
+  for (const store of stores) {
+    store.register(node).catch((error: unknown) => {
+      logger.warn({ error }, 'this coordinator is not in a node store yet');
+    });
+  }
+}
+
+/** A registration that found no leader for so long is tried again by the store. */
+const PROPOSE_TIMEOUT_MS = 5_000;
+const TTL_MS = 10_000;
+
+export function ownNode(id: string, address: string, incarnation: number, version: string): NodeRecord {
+  return { nodeId: id, kind: 'coordinator', address, incarnation, labels: {}, capacity: 0, version, ttlMs: TTL_MS };
+}

@@ -1,0 +1,26 @@
+import type { CallContext } from '@synod/rpc';
+import type { WireWatchEventsResponseInput } from '@synod/wire';
+import { CHANGES_OMITTED } from './event-watch.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { maySeeSpec, queuesOf } from '../../api/access/caller.js';
+
+/** A caller that is kept to some queues gets the events of their jobs, and no others. */
+export async function* visibleEvents(
+  responses: AsyncIterable<WireWatchEventsResponseInput>,
+  call: CallContext,
+  findJob: RpcContext['findJob'],
+): AsyncGenerator<WireWatchEventsResponseInput> {
+  for await (const response of responses) {
+    if (queuesOf(call).length === 0) {
+      yield response;
+      continue;
+    }
+    const { events = [] } = response;
+    const visible = new Set<string | undefined>();
+    for (const jobId of new Set(events.map((event) => event.jobId))) {
+      const job = jobId ? await findJob(jobId) : undefined;
+      if (job !== undefined && maySeeSpec(call, job.spec)) visible.add(jobId);
+    }
+    yield { ...response, events: events.filter(({ jobId, type }) => visible.has(jobId) || type === CHANGES_OMITTED) };
+  }
+}

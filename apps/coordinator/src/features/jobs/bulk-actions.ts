@@ -1,0 +1,160 @@
+import { cancelJobsFromWire, changeJobsFromWire, RequestRefusedError, retryJobsFromWire } from '@synod/contracts';
+import type { Selection } from '@synod/contracts';
+import { lacksSecrets, matchesFilter } from '@synod/jobs';
+import type { JobRecord, JobState } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext, Handlers } from '@synod/rpc';
+import { BULK_MAX_JOBS } from '@synod/wire';
+import type { services, StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
+import { checkQueue } from '../../api/access/caller.js';
+import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
+import type { EndedJobModules } from './ended-jobs.js';
+import { matchingJobs } from './matching-jobs.js';
+import type { MatchingModules } from './matching-jobs.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHistory'> {
+  readonly describe: (error: unknown) => StatusDescription | undefined;
+}
+
+/** What is done to each job. */
+interface Action {
+  /** In which it can be done. */
+  readonly states: readonly JobState[];
+  /** Those that a filter without states finds; absent: the same. */
+  readonly usualStates?: readonly JobState[];
+  /** Why it isn't done to a job in one of them. */
+  readonly denial: (job: JobRecord) => string | undefined;
+  /** Says why nothing was done after all. */
+  readonly apply: (modules: EndedJobModules, job: JobRecord) => Promise<string | undefined>;
+}
+
+/** Commands under way; they share entries of the log. */
+const AT_ONCE = 200;
+/** Of one job. Any other error would meet the rest too, and ends the call. */
+const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
+
+export function bulkHandlers(
+  modules: BulkModules,
+): Pick<Handlers<(typeof services)['JobService']>, 'cancelJobs' | 'retryJobs' | 'changeJobs'> {
+  return {
+    cancelJobs: unary((request, call) => {
+      const { reason, ...selection } = cancelJobsFromWire(request);
+      return act(modules, selection, call, {
+        states: ['waiting', 'ready', 'assigned', 'running'],
+        denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
+        async apply(changing, { jobId, revision }) {
+          // Who cancels what waits doesn't mean what has started meanwhile.
+          const { states } = selection.filter;
+          const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
+          const hadEnded = await cancelJob(changing, { type: 'cancelJob', jobId, reason, ...condition });
+          return hadEnded ? 'it has ended meanwhile' : undefined;
+        },
+      });
+    }),
+    retryJobs: unary((request, call) =>
+      act(modules, retryJobsFromWire(request), call, {
+        states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
+        usualStates: ['failed', 'expired'],
+        denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
+        apply: async (changing, { jobId, revision: ifRevision }) =>
+          void (await retryJob(changing, { type: 'retryJob', jobId, ifRevision })),
+      }),
+    ),
+    changeJobs: unary((request, call) => {
+      const { priority, queue, ...selection } = changeJobsFromWire(request);
+      if (queue !== undefined) checkQueue(call, queue);
+      return act(modules, selection, call, {
+        states: ['waiting', 'ready'],
+        denial: ({ spec: { priority: own = 0, queue: its } }) =>
+          (priority ?? own) === own && (queue ?? its) === its ? 'it has that already' : undefined,
+        apply: async (changing, { jobId, revision: ifRevision }) =>
+          void (await changeJob(changing, { type: 'changeJob', jobId, ifRevision, priority, queue })),
+      });
+    }),
+  };
+}
+
+async function act(
+  modules: BulkModules,
+  selection: Selection,
+  call: CallContext,
+  action: Action,
+): Promise<{ result: WireBulkResultInput }> {
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const byFilter = selection.jobIds.length === 0;
+  const wanted = withStates(selection, action);
+  const found = byFilter ? await find(modules, wanted, action, call) : selection.jobIds;
+  const chosen = found.slice(0, BULK_MAX_JOBS);
+  const more = found.length > chosen.length;
+  if (byFilter && selection.dryRun) return { result: { jobIds: chosen, more } };
+  const jobIds: string[] = [];
+  const skipped: WireSkippedJobInput[] = [];
+  for (let at = 0; at < chosen.length; at += AT_ONCE) {
+    checkGoesOn(call);
+    const changing = changingFor(modules, call);
+    const some = chosen.slice(at, at + AT_ONCE);
+    const jobs = await Promise.all(some.map(changing.findJob));
+    const reasons = await Promise.all(
+      jobs.map((job) => actOn(job, wanted, action, changing).catch((error: unknown) => reasonOf(modules, error))),
+    );
+    for (const [index, jobId] of some.entries()) {
+      const reason = reasons[index];
+      if (reason === undefined) jobIds.push(jobId);
+      else skipped.push({ jobId, reason });
+    }
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  return { result: { jobIds, skipped, more } };
+}
+
+/** What is cut short must not look like the whole. */
+function checkGoesOn({ signal }: CallContext): void {
+  if (signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
+}
+
+function withStates(selection: Selection, { states, usualStates = states }: Action): Selection {
+  return selection.filter.states.length > 0
+    ? selection
+    : { ...selection, filter: { ...selection.filter, states: usualStates } };
+}
+
+/** Ends as soon as there are more than one call takes. */
+async function find(
+  modules: BulkModules,
+  { filter }: Selection,
+  action: Action,
+  call: CallContext,
+): Promise<readonly string[]> {
+  const jobIds: string[] = [];
+  for await (const jobs of matchingJobs(modules, filter, call)) {
+    for (const job of jobs) if (denialOf(job, action) === undefined) jobIds.push(job.jobId);
+    if (jobIds.length > BULK_MAX_JOBS) break;
+    checkGoesOn(call);
+  }
+  return jobIds;
+}
+
+/** Says why the job was skipped. */
+async function actOn(
+  job: JobRecord | undefined,
+  { filter, dryRun }: Selection,
+  action: Action,
+  changing: EndedJobModules,
+): Promise<string | undefined> {
+  if (job === undefined) return 'there is no such job';
+  if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
+  const denial = denialOf(job, action) ?? (matchesFilter(job, filter) ? undefined : 'the filter does not find it');
+  return denial !== undefined || dryRun ? denial : action.apply(changing, job);
+}
+
+function denialOf(job: JobRecord, { states, denial }: Action): string | undefined {
+  return states.includes(job.state) ? denial(job) : `its state is ${job.state}`;
+}
+
+function reasonOf({ describe }: BulkModules, error: unknown): string {
+  const refusal = describe(error);
+  if (refusal === undefined || !REFUSALS.has(refusal.status)) throw error;
+  return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
+}

@@ -1,0 +1,73 @@
+import { RequestRefusedError } from '@synod/contracts';
+import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, JobSpec, RetryJob } from '@synod/jobs';
+import { lacksSecrets } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { findJobFor } from '../../api/access/caller.js';
+import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+// Jobs leave the state machine when they have ended: what is asked of them then is answered from history.
+
+export interface EndedJobModules {
+  readonly propose: (command: Command) => Promise<CommandReply>;
+  /** In the active state or in history. */
+  readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
+}
+
+/** In the name of whoever makes this call. */
+export function changingFor({ propose, findJob }: RpcContext, call: CallContext): EndedJobModules {
+  const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+  return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
+}
+
+/** Whether the job had ended before. */
+export async function cancelJob({ propose, findJob }: EndedJobModules, command: CancelJob): Promise<boolean> {
+  const reply = await propose(command);
+  const hasLeft = isUnknown(reply) && (await findJob(command.jobId)) !== undefined;
+  return hasLeft || expectReply(reply, 'jobCancelled').alreadyFinal;
+}
+
+/** A job that has left comes back as history has it. Gives its revision. */
+export async function retryJob({ propose, findJob }: EndedJobModules, command: RetryJob): Promise<number> {
+  const reply = await propose(command);
+  const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
+  if (ended !== undefined) checkSecretsKept(ended);
+  const last = ended === undefined ? reply : await propose({ ...command, ended });
+  return expectReply(last, 'jobChanged').revision;
+}
+
+/** One that only history has is past changing. Gives its revision. */
+export async function changeJob({ propose, findJob }: EndedJobModules, command: ChangeJob): Promise<number> {
+  const reply = await propose(command);
+  const { jobId } = command;
+  if (isUnknown(reply) && (await findJob(jobId)) !== undefined) {
+    throw new RequestRefusedError({ code: 'jobRetired', jobId });
+  }
+  return expectReply(reply, 'jobChanged').revision;
+}
+
+/** For a new job like this one, which starts at once. */
+export function specToResubmit(job: JobRecord): JobSpec {
+  checkSecretsKept(job);
+  if (job.part !== undefined)
+    throw failedPrecondition(
+      'JOB_STATE_UNFIT',
+      `Job ${job.jobId} is a part of ${job.part.parent}, and would run without its input: retry it, or resubmit the whole.`,
+    );
+  const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
+  return spec;
+}
+
+function checkSecretsKept({ jobId, spec }: JobRecord): void {
+  if (!lacksSecrets(spec)) return;
+  const why = 'it comes from the task store, or from a backup without a passphrase';
+  throw failedPrecondition(
+    'SECRETS_NOT_KEPT',
+    `Job ${jobId} no longer has its secret values, as ${why}: submit it anew.`,
+  );
+}
+
+function isUnknown(reply: CommandReply): boolean {
+  return reply.type === 'refused' && reply.refusal.code === 'jobUnknown';
+}

@@ -1,0 +1,76 @@
+import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
+import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { Handlers } from '@synod/rpc';
+import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
+import type { PendingReason } from '@synod/scheduling';
+import { LOST_AFTER_DEFAULT_MS, type services, WORDS } from '@synod/wire';
+import { findJobFor } from '../../api/access/caller.js';
+import type { HeardWorkers } from '../workers/heard-workers.js';
+import { isChildName } from '../workflows/change-children.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+/** What jobs get that don't say it, by what is set of their queue as this replica knows it. */
+export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
+  // Ten thousand jobs of one request mostly have one queue.
+  let last: { readonly queue: string; readonly defaults: Pick<JobSpec, 'lostAfterMs'> } | undefined;
+  return (queue) => {
+    if (last?.queue === queue) return last.defaults;
+    const lostAfterMs = view.queue(queue)?.settings.lostAfterMs ?? 0;
+    last = { queue, defaults: { lostAfterMs: lostAfterMs === 0 ? LOST_AFTER_DEFAULT_MS : lostAfterMs } };
+    return last.defaults;
+  };
+}
+
+interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
+  readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
+}
+
+/** Linearizable, but for what only the leader knows of workers: those of which it says nothing count as heard. */
+export function explainJobHandler(modules: ExplainModules): Handlers<(typeof services)['JobService']>['explainJob'] {
+  const { view, reads, findJob, heardWorkers } = modules;
+  return unary(async (request, call) => {
+    const jobId = jobIdFromWire(request);
+    await reads.pass(patienceMs(call.remainingMs));
+    const job = await findJobFor(call, findJob)(jobId);
+    if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+    if (job.part !== undefined && job.state === 'waiting' && isChildName(job.jobId)) {
+      const hindrance = pendingReasonOfTurn(view, job.part);
+      return {
+        state: jobStates.toWire.waiting,
+        summary: hindrance.message,
+        hindrances: [pendingReasonToWire(hindrance)],
+      };
+    }
+    const heard = await heardWorkers.ask();
+    const explained = explainJob(view, job.jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
+    if (explained !== undefined) {
+      const { state, jobsBefore, summary, hindrances } = explained;
+      return {
+        state: jobStates.toWire[state],
+        ...(jobsBefore === undefined ? {} : { jobsBefore }),
+        summary,
+        hindrances: hindrances.map(pendingReasonToWire),
+        ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
+        ...choiceToWire(job),
+      };
+    }
+    return retiredToWire(jobId, await findJob(jobId));
+  });
+}
+
+function retiredToWire(jobId: string, job: JobRecord | undefined) {
+  if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  const why = job.part === undefined || job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
+  return { state: jobStates.toWire[job.state], summary: `it has ended${why}`, hindrances: [], ...choiceToWire(job) };
+}
+
+function choiceToWire({ attempts }: JobRecord) {
+  const choice = attempts.at(-1)?.choice;
+  return choice && { choice: { ...choice, policy: WORDS.PlacementPolicy[choice.policy] } };
+}
+
+function pendingReasonToWire({ code, message, remedy, untilMs }: PendingReason) {
+  return { code, message, remedy, ...(untilMs === undefined ? {} : { untilMs }) };
+}

@@ -1,0 +1,257 @@
+import {
+  jobIdFromWire,
+  jobLinesFromWire,
+  jobLogsFromWire,
+  jobToWire,
+  listJobsFromWire,
+  RequestRefusedError,
+  resubmitJobFromWire,
+  submitJobFromWire,
+  watchEventsFromWire,
+} from '@synod/contracts';
+import type { ListJobsQuery } from '@synod/contracts';
+import type { JobRecord, SubmitJobs } from '@synod/jobs';
+import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, serverStream, toRpcError, unary } from '@synod/rpc';
+import { writeWithBackpressure } from '@synod/rpc';
+import type { CallContext, Handlers } from '@synod/rpc';
+import { hasDemands } from '@synod/scheduling';
+import type {
+  services,
+  StatusDescription,
+  WireJobSpecInput,
+  WireListJobsRequest,
+  WireListJobsResponseInput,
+  WireSubmission,
+  WireSubmissionAnswerInput,
+  WireSubmitStreamRequest,
+  WireSubmitStreamResponseInput,
+} from '@synod/wire';
+import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
+import { visibleEvents } from '../events/visible-events.js';
+import type { HeardWorkers } from '../workers/heard-workers.js';
+import type { Pacing } from '../../kernel/pacing.js';
+import { listChildren } from '../workflows/list-children.js';
+import { untilEnded } from './until-ended.js';
+import type { History } from '../../kernel/history/history.js';
+import type { EventWatch } from '../events/event-watch.js';
+import type { JobChanges } from '../../kernel/state/job-changes.js';
+import { readJobLines } from '../logs/job-lines.js';
+import type { JobLogs } from '../logs/job-logs.js';
+import { answerEach } from '../../api/grpc/answer-each.js';
+import { bulkHandlers } from './bulk-actions.js';
+import { checkAttempt } from '../logs/check-attempt.js';
+import { checkFenceHandler } from './check-fence.js';
+import { explainJobHandler, queueDefaults } from './explain-job.js';
+import { changeHandlers } from './change-job.js';
+import { listJobs } from '../../kernel/history/list-jobs.js';
+import { specToResubmit } from './ended-jobs.js';
+import { figureHandlers } from './count-jobs.js';
+import type { FigureModules } from './count-jobs.js';
+import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import { historyIncomplete } from './matching-jobs.js';
+import { checkHoldable, planJobsHandler } from './plan-jobs.js';
+import { checkStepsInSlices, readEncodedSubmission, readSubmission } from './read-submission.js';
+import { isRelayed, relayedMetadata } from '../../api/relayed.js';
+import { patienceMs, readableBy } from '../../api/rpc-context.js';
+import type { Submissions } from './submissions.js';
+
+export interface JobServiceModules extends FigureModules {
+  readonly submissions: Submissions;
+  readonly pacing: Pick<Pacing, 'begin'>;
+  readonly jobLogs: JobLogs;
+  readonly eventWatch: EventWatch;
+  readonly jobChanges: Pick<JobChanges, 'ended'>;
+  readonly history: Pick<History, 'list'>;
+  /** Without what only a task store has. */
+  readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
+  readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
+  readonly describe: (error: unknown) => StatusDescription | undefined;
+  /** Told of a submission that fails while its stream goes on. */
+  readonly failed: (call: CallContext, status: StatusDescription) => void;
+  /** While records of finished jobs are missing here: the other members, to be asked instead. */
+  readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
+}
+
+/** Submissions of one SubmitStream under way, at most; the stream isn't read meanwhile. */
+const MAX_STREAM_IN_FLIGHT = 256;
+/** Of one message of answers: ids take 24 bytes, and a message 8 MiB at the most. */
+const MAX_BUNDLED_JOB_IDS = 50_000;
+
+/** JobService as clients see it. */
+export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof services)['JobService']> {
+  return {
+    ...figureHandlers(modules),
+    ...bulkHandlers(modules),
+    ...outputHandlers(modules),
+    submitJob: unary(async (request, call) => {
+      if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
+      const { jobIds, replayed } = await submit(
+        modules,
+        submitJobFromWire(request, queueDefaults(modules.view)),
+        call,
+        () => 'spec',
+      );
+      return { jobId: jobIds[0] ?? '', replayed };
+    }),
+    submitJobs: encodedUnary(async (request, call) =>
+      submit(modules, await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin()), call),
+    ),
+    submitStream: bidi((stream, call) =>
+      answerEach(stream, call, {
+        maxInFlight: MAX_STREAM_IN_FLIGHT,
+        requestsOf: ({ submissions }: WireSubmitStreamRequest) => submissions,
+        answer: (submission) => answerOnStream(modules, submission, call),
+        repliesOf: bundles,
+      }),
+    ),
+    getJob: unary(async (request, call) => {
+      const jobId = jobIdFromWire(request);
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
+      return { job: jobToWire(await knownJob(modules, jobId, call)) };
+    }),
+    resubmitJob: unary(async (request, call) => {
+      const jobId = jobIdFromWire(request);
+      const submission = resubmitJobFromWire(request);
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      const specs = [specToResubmit(await knownJob(modules, jobId, call))];
+      const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
+      return { jobId: jobIds[0] ?? '', replayed };
+    }),
+    listJobs: unary((request, call) => listVisible(modules, request, call)),
+    ...changeHandlers(modules),
+    explainJob: explainJobHandler(modules),
+    planJobs: planJobsHandler(modules),
+    watchEvents: serverStream(async (request, stream, call) => {
+      const query = watchEventsFromWire(request);
+      // A watch from now must stand behind everything that was acknowledged before it was asked for.
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      for await (const response of visibleEvents(modules.eventWatch.watch(query, call.signal), call, modules.findJob)) {
+        await writeWithBackpressure(stream, response);
+      }
+    }),
+    checkFence: checkFenceHandler(modules),
+  };
+}
+
+function outputHandlers(
+  modules: JobServiceModules,
+): Pick<Handlers<(typeof services)['JobService']>, 'getJobLines' | 'getJobLogs'> {
+  return {
+    getJobLines: unary(async (request, call) => {
+      const query = jobLinesFromWire(request);
+      await modules.reads.pass(patienceMs(call.remainingMs));
+      const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
+      return readJobLines(modules.jobLogs, job, query, call.signal);
+    }),
+    getJobLogs: serverStream(async (request, stream, call) => {
+      const query = jobLogsFromWire(request);
+      const relayed = isRelayed(call);
+      if (!relayed) {
+        await modules.reads.pass(patienceMs(call.remainingMs));
+        await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
+      }
+      for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))
+        await writeWithBackpressure(stream, chunk);
+    }),
+  };
+}
+
+async function knownJob({ findJob }: JobServiceModules, jobId: string, call: CallContext): Promise<JobRecord> {
+  const job = await findJobFor(call, findJob)(jobId);
+  if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return job;
+}
+
+/** A page of the jobs that the caller may see; it may be short, or empty, and not the last. */
+async function listVisible(
+  modules: JobServiceModules,
+  asked: WireListJobsRequest,
+  call: CallContext,
+): Promise<WireListJobsResponseInput> {
+  const [only = '', another] = queuesOf(call);
+  if (asked.queue !== '') checkQueue(call, asked.queue);
+  const request = asked.queue === '' && another === undefined ? { ...asked, queue: only } : asked;
+  const query = listJobsFromWire(request);
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const others = modules.relayedElsewhere();
+  const { jobs = [], nextPageToken } =
+    others === undefined
+      ? await pageOf(modules, query, call).then((page) => ({ ...page, jobs: page.jobs.map(jobToWire) }))
+      : await listElsewhere(others, request, call);
+  const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
+    maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
+  return { jobs: jobs.filter(({ spec }) => isVisible(spec)), nextPageToken };
+}
+
+async function pageOf(modules: JobServiceModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
+  const { parent: jobId } = query.filter;
+  if (jobId === undefined) return listJobs(modules, query, ({ spec }) => maySeeSpec(call, spec));
+  const parent = await findJobFor(call, modules.findJob)(jobId);
+  if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return listChildren({ ...modules, history: modules.ownHistory }, parent, query);
+}
+
+/** A list that would be short here, as another member gives it; one that misses records itself refuses a relayed call. */
+async function listElsewhere(
+  others: readonly InstanceType<(typeof services)['JobService']>[],
+  request: WireListJobsRequest,
+  call: CallContext,
+): Promise<WireListJobsResponseInput> {
+  if (isRelayed(call)) throw historyIncomplete();
+  const metadata = relayedMetadata(call);
+  for (const client of others) {
+    try {
+      return await callUnary(client, 'listJobs', request, { metadata, deadlineMs: call.remainingMs });
+    } catch (error) {
+      const code = error instanceof RpcError ? error.code : 'UNKNOWN';
+      if (code !== 'UNAVAILABLE' && code !== 'DEADLINE_EXCEEDED') throw error;
+    }
+  }
+  throw historyIncomplete();
+}
+
+async function submit(
+  modules: JobServiceModules,
+  submission: SubmitJobs,
+  call: CallContext,
+  fieldOf = (index: number) => `specs[${index}]`,
+): Promise<{ jobIds: string[]; replayed: boolean }> {
+  if (submission.specs.some(hasDemands)) {
+    await modules.reads.pass(patienceMs(call.remainingMs));
+    await checkHoldable(modules.view, submission.specs, fieldOf);
+  }
+  const { jobIds, replayed } = await modules.submissions.submit(readableBy(modules.view, submission), call);
+  return { jobIds: [...jobIds], replayed };
+}
+
+async function answerOnStream(
+  modules: JobServiceModules,
+  submission: WireSubmission,
+  call: CallContext,
+): Promise<WireSubmissionAnswerInput> {
+  const { requestId } = submission;
+  try {
+    const command = await readSubmission(submission, queueDefaults(modules.view), modules.pacing.begin());
+    return { requestId, ...(await submit(modules, command, call)) };
+  } catch (error) {
+    const status = modules.describe(error) ?? toRpcError(error).facts;
+    modules.failed(call, status);
+    return { requestId, error: encodeStatus(status) };
+  }
+}
+
+function bundles(answers: readonly WireSubmissionAnswerInput[]): WireSubmitStreamResponseInput[] {
+  const messages: { answers: WireSubmissionAnswerInput[] }[] = [];
+  let room = 0;
+  for (const answer of answers) {
+    const size = 1 + (answer.jobIds?.length ?? 0);
+    if (size > room) {
+      messages.push({ answers: [] });
+      room = MAX_BUNDLED_JOB_IDS;
+    }
+    messages.at(-1)?.answers.push(answer);
+    room -= size;
+  }
+  return messages;
+}

@@ -1,0 +1,47 @@
+import { setImmediate as othersTurn } from 'node:timers/promises';
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
+import { unavailable } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
+import type { History } from '../../kernel/history/history.js';
+
+export interface MatchingModules {
+  readonly view: Pick<JobsView, 'findJobs' | 'job'>;
+  readonly ownHistory: Pick<History, 'scan' | 'missing'>;
+}
+
+/** Some milliseconds. */
+const LOOKED_AT_ONCE = 2_000;
+
+/** All jobs of a filter that the caller may see, each once, in portions that may be empty: the active state, then history. */
+export async function* matchingJobs(
+  { view, ownHistory }: MatchingModules,
+  filter: JobFilter,
+  call: CallContext,
+): AsyncGenerator<readonly JobRecord[]> {
+  if (filter.queue !== '') checkQueue(call, filter.queue);
+  const needsHistory = filter.states.length === 0 || filter.states.some((state) => FINAL_JOB_STATES.has(state));
+  if (needsHistory && ownHistory.missing !== undefined) throw historyIncomplete();
+  const isVisible = ({ spec }: JobRecord): boolean => maySeeSpec(call, spec);
+  // They may end, and be in history, by the time that it is read.
+  const seen = new Set<JobId>();
+  let before: JobId | undefined;
+  do {
+    const { jobs, next } = view.findJobs(filter, before, LOOKED_AT_ONCE, LOOKED_AT_ONCE);
+    if (needsHistory) for (const { jobId } of jobs) seen.add(jobId);
+    yield jobs.filter(isVisible);
+    before = next;
+    await othersTurn();
+  } while (before !== undefined);
+  if (!needsHistory) return;
+  for await (const jobs of ownHistory.scan(filter))
+    yield jobs.filter((job) => isVisible(job) && !seen.has(job.jobId) && view.job(job.jobId) === undefined);
+}
+
+export function historyIncomplete(): Error {
+  return unavailable(
+    'HISTORY_INCOMPLETE',
+    'this coordinator fetches records of finished jobs that it missed: ask another, or try again',
+  );
+}

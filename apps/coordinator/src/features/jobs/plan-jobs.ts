@@ -1,0 +1,82 @@
+import { ContractError } from '@synod/contracts';
+import { stepsOf } from '@synod/jobs';
+import type { JobSpec, JobsView } from '@synod/jobs';
+import { invalidArgument, unary } from '@synod/rpc';
+import type { Handlers } from '@synod/rpc';
+import { SubmissionPlan } from '@synod/scheduling';
+import { STEPS_MAX } from '@synod/wire';
+import type { services, WirePlannedJobInput } from '@synod/wire';
+import { checkSpec } from '../../api/access/caller.js';
+import type { Pacing } from '../../kernel/pacing.js';
+import { queueDefaults } from './explain-job.js';
+import { readSubmission } from './read-submission.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+/** Jobs or steps that are held against all workers before others get their turn. */
+const LOOKED_AT_ONCE = 50;
+
+/** What a submission would do; it is checked as one is. */
+export function planJobsHandler({
+  view,
+  reads,
+  pacing,
+}: Pick<RpcContext, 'view' | 'reads'> & { readonly pacing: Pick<Pacing, 'begin'> }): Handlers<
+  (typeof services)['JobService']
+>['planJobs'] {
+  return unary(async (request, call) => {
+    const { specs } = await readSubmission(
+      { specs: request.specs, idempotencyKey: '' },
+      queueDefaults(view),
+      pacing.begin(),
+    );
+    for (const spec of specs) checkSpec(call, spec);
+    if (specs.reduce((sum, spec) => sum + (stepsOf(spec).length || 1), 0) > STEPS_MAX) {
+      throw invalidArgument([
+        { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in parts` },
+      ]);
+    }
+    await reads.pass(patienceMs(call.remainingMs));
+    const plan = new SubmissionPlan(view);
+    const jobs: WirePlannedJobInput[] = [];
+    for (const [index, spec] of specs.entries()) {
+      for (const planned of plan.outcomes(spec, Date.now())) {
+        if (jobs.push({ index, ...planned }) % LOOKED_AT_ONCE === 0) await othersTurn();
+      }
+    }
+    return { jobs };
+  });
+}
+
+/** Rejects with `invalidRequest` at the first job or step that no known worker could hold. `fieldOf` names a job of the request. */
+export async function checkHoldable(
+  view: JobsView,
+  specs: readonly JobSpec[],
+  fieldOf: (index: number) => string,
+): Promise<void> {
+  const plan = new SubmissionPlan(view);
+  let looked = 0;
+  for (const [index, spec] of specs.entries()) {
+    let step = 0;
+    for (const description of plan.refusals(spec)) {
+      if (description !== undefined) {
+        const field = fieldOf(index) + demandOf(spec, step);
+        throw new ContractError(
+          { code: 'invalidRequest', violations: [{ field, description }] },
+          `${field}: ${description}.`,
+        );
+      }
+      step += 1;
+      if ((looked += 1) % LOOKED_AT_ONCE === 0) await othersTurn();
+    }
+  }
+}
+
+function demandOf({ task, resources, constraints }: JobSpec, step: number): string {
+  if (task.kind === 'workflow') return `.workflow.steps[${step}]`;
+  return resources ? '.resources' : constraints ? '.constraints' : '.broadcast';
+}
+
+function othersTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}

@@ -1,0 +1,96 @@
+import { readStepsAhead, SubmissionReader } from '@synod/contracts';
+import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
+import type { SubmitJobs } from '@synod/jobs';
+import { loadWire, messageFields, messageIn, STEPS_MAX } from '@synod/wire';
+import type { WireJobSpec, WireStep } from '@synod/wire';
+import type { Pacer } from '../../kernel/pacing.js';
+import { MAX_UNSTAGED_JOBS } from './submissions.js';
+
+/** Jobs that are read before others get their turn, at about 10 µs each. */
+const SLICE_JOBS = 50;
+/** The same for jobs that are like the one before. */
+const SLICE_ALIKE_JOBS = 2_000;
+/** A job of this size may be a workflow of hundreds of steps. */
+const LARGE_JOB_BYTES = 8_192;
+/** Numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
+const SPECS_FIELD = 1;
+const WORKFLOW_FIELD = 15;
+
+/**
+ * A request of SubmitJobs, decoded and checked in slices. Of jobs that are alike and follow each other, as many files have them by the
+ * thousand, one is read. Rejects with `invalidRequest`.
+ */
+export async function readEncodedSubmission(
+  request: Uint8Array,
+  defaults: SpecDefaults,
+  pacer: Pacer,
+): Promise<SubmitJobs> {
+  const { deserialize } = loadWire().messages.SubmitJobsRequest;
+  const reader = new SubmissionReader(defaults);
+  let last: Buffer | undefined;
+  let read = 0;
+  let alike = 0;
+  for (const field of messageFields(request)) {
+    const bytes = Buffer.from(field.buffer, field.byteOffset, field.length);
+    if (last?.equals(bytes)) {
+      reader.addSame();
+      alike += 1;
+      if (alike % SLICE_ALIKE_JOBS === 0) await pacer.rest();
+      continue;
+    }
+    read += 1;
+    if (read % SLICE_JOBS === 0) await pauseAfter(read, pacer);
+    const large = bytes.length > LARGE_JOB_BYTES ? messageIn(bytes, SPECS_FIELD) : undefined;
+    const part =
+      large === undefined ? deserialize(bytes) : { specs: [await decodeInSlices(large)], idempotencyKey: '' };
+    if (part.specs[0]?.workflow) await checkStepsInSlices(part.specs[0], defaults);
+    last = part.specs.length === 1 ? bytes : undefined;
+    reader.add(part);
+  }
+  return reader.finish();
+}
+
+/** A submission that came decoded, checked in slices. Rejects with `invalidRequest`. */
+export async function readSubmission(
+  submission: WireSubmissionChunk,
+  defaults: SpecDefaults,
+  pacer: Pacer,
+): Promise<SubmitJobs> {
+  const reader = new SubmissionReader(defaults);
+  for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults);
+  for (let from = 0; from === 0 || from < submission.specs.length; from += SLICE_JOBS) {
+    if (from > 0) await pauseAfter(from, pacer);
+    reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
+  }
+  return reader.finish();
+}
+
+/** To be called before a workflow is read. */
+export async function checkStepsInSlices(spec: WireJobSpec, defaults: SpecDefaults): Promise<void> {
+  const steps = readStepsAhead(spec, defaults);
+  for (let read = 1; !steps.next().done; read += 1) if (read % SLICE_JOBS === 0) await nextTurn();
+}
+
+async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
+  const { JobSpec, WorkflowTask } = loadWire().messages;
+  const fields = messageFields(job);
+  const workflow = fields.map((field) => messageIn(field, WORKFLOW_FIELD)).findLast((it) => it !== undefined);
+  const spec = JobSpec.deserialize(Buffer.concat(fields.filter((field) => !messageIn(field, WORKFLOW_FIELD))));
+  if (workflow === undefined) return spec;
+  const encoded = messageFields(workflow);
+  const steps: WireStep[] = [];
+  for (let from = 0; from < encoded.length && steps.length <= STEPS_MAX; from += SLICE_JOBS) {
+    steps.push(...WorkflowTask.deserialize(Buffer.concat(encoded.slice(from, from + SLICE_JOBS))).steps);
+    await nextTurn();
+  }
+  return { ...spec, workflow: { steps } };
+}
+
+/** A submission that is small enough for one command is in a hurry; a larger one gives way. */
+function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
+  return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : nextTurn();
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}

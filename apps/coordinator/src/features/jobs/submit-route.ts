@@ -1,0 +1,201 @@
+import { methodShape, IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
+import { bytesFromJson, jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
+import type { JsonSchema, MessageSchemas } from '../../api/http/message-schemas.js';
+import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
+import type { UnaryRoute, UnaryRoutes } from '../../api/http/unary-route.js';
+
+/** A request of 4 MiB of jobs as the log holds them, and what JSON needs for the same. */
+const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
+
+const OF_JOB = { tag: 'jobs', service: 'JobService', inPath: ['jobId'] } as const;
+const PATH = '/v1/jobs/{jobId}';
+
+const ROUTES: readonly UnaryRoute[] = [
+  {
+    ...OF_JOB,
+    method: 'POST',
+    path: '/v1/jobs:plan',
+    rpc: 'planJobs',
+    inPath: [],
+    bodyRequired: true,
+    summary: 'What a submission would do now',
+    example: { specs: [{ exec: { command: 'true' }, resources: { cpu: 1 } }] },
+  },
+  {
+    ...OF_JOB,
+    method: 'GET',
+    path: PATH,
+    rpc: 'getJob',
+    responseField: 'job',
+    summary: 'One job with its attempts',
+    problems: [404],
+  },
+  {
+    ...OF_JOB,
+    method: 'PATCH',
+    path: PATH,
+    rpc: 'changeJob',
+    bodyRequired: true,
+    summary: 'Change the priority or the queue of a job that no worker has',
+    problems: [404, 409],
+    example: { priority: 5 },
+  },
+  {
+    ...OF_JOB,
+    method: 'POST',
+    path: `${PATH}:cancel`,
+    rpc: 'cancelJob',
+    summary: 'Cancel a job',
+    problems: [404, 409],
+    example: { reason: 'no longer needed' },
+  },
+  {
+    ...OF_JOB,
+    method: 'POST',
+    path: `${PATH}:retry`,
+    rpc: 'retryJob',
+    summary: 'Run a job again',
+    problems: [404, 409],
+  },
+  {
+    ...OF_JOB,
+    method: 'POST',
+    path: `${PATH}:resubmit`,
+    rpc: 'resubmitJob',
+    summary: 'Submit a new job like this one',
+    problems: [404, 409],
+  },
+  {
+    ...OF_JOB,
+    method: 'GET',
+    path: `${PATH}/lines`,
+    rpc: 'getJobLines',
+    inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
+    summary: 'Some lines of the output, from any place, and its size',
+    problems: [404],
+  },
+  {
+    ...OF_JOB,
+    method: 'GET',
+    path: `${PATH}/explain`,
+    rpc: 'explainJob',
+    summary: 'Why a job does not run, and what would start it',
+    problems: [404],
+  },
+  {
+    ...OF_JOB,
+    method: 'GET',
+    path: `${PATH}/fence`,
+    rpc: 'checkFence',
+    inQuery: ['fencingToken'],
+    required: ['fencingToken'],
+    summary: 'Whether a fencing token may still write',
+    problems: [404],
+  },
+];
+
+export function jobRoutes(unary: UnaryRoutes, schemas: MessageSchemas): Route[] {
+  return [submitRoute(unary, schemas), ...ROUTES.map((spec) => unary.route(spec))];
+}
+
+const TEXT: JsonSchema = { type: 'string' };
+const SUBMITTED_ONE: JsonSchema = {
+  type: 'object',
+  properties: { jobId: { type: 'string' }, replayed: { type: 'boolean' } },
+  required: ['jobId', 'replayed'],
+};
+const SUBMITTED_MANY: JsonSchema = {
+  type: 'object',
+  properties: { jobIds: { type: 'array', items: { type: 'string' } }, replayed: { type: 'boolean' } },
+  required: ['jobIds', 'replayed'],
+};
+
+/** One job as the whole body, or several that are submitted together. */
+function submitRoute(unary: UnaryRoutes, schemas: MessageSchemas): Route {
+  const spec = schemas.inRequest('JobSpec');
+  const several = {
+    type: 'object',
+    description: 'Several jobs: all of them or none.',
+    properties: { jobs: { type: 'array', items: spec, minItems: 1, maxItems: SUBMIT_MAX_JOBS } },
+    required: ['jobs'],
+    additionalProperties: false,
+  };
+  const { description: keyDescription, ...key } = schemas.property('SubmitJobRequest', 'idempotencyKey');
+  const { description: lifetimeDescription, ...lifetime } = schemas.property(
+    'SubmitJobRequest',
+    'idempotencyKeyLifetimeMs',
+  );
+  const location = { description: 'Where the job is, when it is one.', schema: { type: 'string' } };
+  const content = { 'application/json': { anyOf: [SUBMITTED_ONE, SUBMITTED_MANY] } };
+  return {
+    method: 'POST',
+    path: '/v1/jobs',
+    operationId: 'submitJobs',
+    tag: 'jobs',
+    summary: 'Submit a job, or several together',
+    description:
+      'The body is one job, or {"jobs": […]}: then all are submitted or none. It is answered when a majority of the coordinators has it on disk. ' +
+      'With an Idempotency-Key the request can be repeated safely: the same key with the same jobs gives the first answer again, with status 200.',
+    headers: {
+      'Idempotency-Key': { schema: { ...key, maxLength: IDEMPOTENCY_KEY_MAX_CHARACTERS }, ...textOf(keyDescription) },
+      'Idempotency-Key-Lifetime-Ms': { schema: lifetime, ...textOf(lifetimeDescription) },
+      'Synod-Submitter': { schema: TEXT, description: 'Who submits it, such as anna@web1: kept with the job.' },
+      'Synod-File': { schema: TEXT, description: 'The file that it stands in: kept with the job.' },
+    },
+    body: {
+      schema: { anyOf: [spec, several] },
+      formOf: (body) => (isSeveral(body) ? 1 : 0),
+      example: { exec: { command: 'echo', args: ['hello'] } },
+      required: true,
+      maxBytes: SUBMIT_BODY_MAX_BYTES,
+    },
+    responses: {
+      201: { description: 'Submitted.', content, headers: { Location: location } },
+      200: {
+        description: 'An earlier request had this Idempotency-Key; this was its answer.',
+        content,
+        headers: { Location: location },
+      },
+    },
+    problems: [409, 429],
+    fieldNames: (field) => {
+      if (field.startsWith('idempotency_key_lifetime')) return 'Idempotency-Key-Lifetime-Ms';
+      if (field.startsWith('idempotency_key')) return 'Idempotency-Key';
+      if (field === 'submitter') return 'Synod-Submitter';
+      if (field === 'file') return 'Synod-File';
+      return field.replace(/^specs\b/, 'jobs').replace(/^spec(?:\.|$)/, '');
+    },
+    handle: (input) => submit(unary, input),
+  };
+}
+
+function isSeveral(body: unknown): boolean {
+  return Object.hasOwn(body as object, 'jobs');
+}
+
+function textOf(description: unknown): { readonly description?: string } {
+  return typeof description === 'string' ? { description } : {};
+}
+
+async function submit(unary: UnaryRoutes, input: RouteInput): Promise<RouteAnswer> {
+  const { headers, body } = input;
+  const key = {
+    idempotencyKey: headers['Idempotency-Key'],
+    idempotencyKeyLifetimeMs: headers['Idempotency-Key-Lifetime-Ms'],
+    submitter: headers['Synod-Submitter'],
+    file: headers['Synod-File'],
+  };
+  const isOne = !isSeveral(body);
+  const rpc = isOne ? 'submitJob' : 'submitJobs';
+  const { request, response } = methodShape('JobService', isOne ? 'SubmitJob' : 'SubmitJobs');
+  const wire = isOne
+    ? wireFromJson(request, { spec: body, ...key })
+    : await bytesFromJson(request, { specs: body['jobs'], ...key }, 'specs');
+  const json = jsonFromWire(response, await unary.call('JobService', rpc, wire, input));
+  const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
+  return {
+    status: json['replayed'] === true ? 200 : 201,
+    json,
+    ...(location === undefined ? {} : { headers: location }),
+  };
+}

@@ -1,0 +1,27 @@
+import type { CallContext } from '@synod/rpc';
+import type { JobChanges } from '../../kernel/state/job-changes.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+import { isChildName } from '../workflows/change-children.js';
+
+interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
+  readonly jobChanges: Pick<JobChanges, 'ended'>;
+}
+
+const PART_LOOK_MS = 250;
+
+/** Waits for a job's end. A part that is no job yet, or quiet, has no events: it is looked for again from time to time, and when its parent ends. */
+export async function untilEnded(
+  { jobChanges, view, findJob }: WaitModules,
+  jobId: string,
+  { signal }: CallContext,
+  waitMs: number,
+): Promise<void> {
+  if (!isChildName(jobId)) return jobChanges.ended(jobId, view, signal, waitMs);
+  for (let leftMs = waitMs; leftMs > 0 && !signal.aborted; leftMs -= PART_LOOK_MS) {
+    const job = await findJob(jobId);
+    if (job?.part === undefined || isFinal(job)) return;
+    if (!isChildName(job.jobId) && !job.part.quiet) return jobChanges.ended(job.jobId, view, signal, leftMs);
+    await jobChanges.ended(job.part.parent, view, signal, Math.min(leftMs, PART_LOOK_MS));
+  }
+}

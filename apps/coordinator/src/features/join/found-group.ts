@@ -1,0 +1,198 @@
+import { createHash } from 'node:crypto';
+import { TypedError } from '@synod/base';
+import type { Logger, Timers } from '@synod/base';
+import { memberSetFromWire } from '@synod/contracts';
+import { UsageError } from '@synod/config';
+import type { MemberSet } from '@synod/consensus';
+import { callUnary, checkSpeaksAs, ClientPool, createRpcServer, failedPrecondition, RpcError, unary } from '@synod/rpc';
+import type { RpcSecurity, RpcServer } from '@synod/rpc';
+import type { LogIdentity } from '@synod/storage';
+import { services } from '@synod/wire';
+import type { WireGreetRequest, WireGreetResponse, WireGroupIdentity } from '@synod/wire';
+import { innerGuard } from './founding-guard.js';
+import { EXIT_STATUS, howToReplace } from '../../kernel/death.js';
+import type { Member } from '../../options.js';
+import type { FirstStart } from '../../kernel/members/first-start.js';
+import { refuseAll } from './not-yet.js';
+
+export interface FoundingModules {
+  readonly id: string;
+  readonly clusterName: string;
+  /** All that were named, this one among them, sorted by id. */
+  readonly members: readonly Member[];
+  readonly listen: string;
+  readonly first: FirstStart;
+  readonly needsTokens: boolean;
+  readonly security: RpcSecurity;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const GROUP_ID = 0;
+const GREET_INTERVAL_MS = 100;
+const GREET_DEADLINE_MS = 1_000;
+const TELL_INTERVAL_MS = 5_000;
+
+/**
+ * The first start of a group: each member asks all others with which directory they take part. Only when all have said so, and all are empty, is
+ * there a group; what it is called and from where it counts follows from their answers, so that all find the same.
+ *
+ * A majority wouldn't do: two whose disks were lost would found an empty group under the name of the one that the third still has.
+ */
+export async function foundGroup(modules: FoundingModules): Promise<LogIdentity> {
+  const { id, members, first } = modules;
+  const answers = new Map<string, FirstStart>([[id, first]]);
+  if (members.length === 1) return foundedBy(modules, answers);
+  const missing = (): Member[] => members.filter((member) => !answers.has(member.id));
+  const server = await answerOthers(modules, missing);
+  const clients = new ClientPool(services.PaxosService, modules.security);
+  /** Why a member hasn't answered. */
+  const reasons = new Map<string, string>();
+  try {
+    for (let toldAgoMs = 0; ; toldAgoMs += GREET_INTERVAL_MS) {
+      for (const answer of await Promise.all(missing().map((member) => greet(modules, clients, member, reasons)))) {
+        if (answer?.group) return admitted(modules, answer.group);
+        if (answer !== undefined) answers.set(answer.from, { storageId: answer.storageId, base: Number(answer.base) });
+      }
+      if (missing().length === 0) return foundedBy(modules, answers);
+      if (toldAgoMs % TELL_INTERVAL_MS === 0) {
+        modules.logger.info(
+          { waitsFor: missing().map((member) => ({ ...member, reason: reasons.get(member.id) })) },
+          'a new group is founded by all of its members together: waiting for the others',
+        );
+      }
+      await new Promise<void>((resolve) => void modules.timers.after(GREET_INTERVAL_MS, resolve));
+      modules.signal.throwIfAborted();
+    }
+  } finally {
+    clients.close();
+    await server.stop(0);
+  }
+}
+
+/** Tells the others with which directory this one takes part, until there is a group; clients are told to wait. */
+async function answerOthers(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
+  const { security, logger, first, listen } = modules;
+  const server = createRpcServer({ security, logger, reflection: false, guard: innerGuard(security) });
+  const why = (): string =>
+    `A new group is founded by all of its members together: ${modules.id} waits for ${missing()
+      .map(({ id, address }) => `${id} at ${address}`)
+      .join(' and ')}`;
+  refuseAll(server, why, {
+    greet: unary((request: WireGreetRequest, call) => {
+      checkSpeaksAs(request.nodeId, call);
+      checkSame(modules, request);
+      return { storageId: first.storageId, base: first.base };
+    }),
+  });
+  await server.listen(listen);
+  return server;
+}
+
+function checkSame({ id, clusterName, members, needsTokens }: FoundingModules, asker: WireGreetRequest): void {
+  const own = textOf(clusterName, needsTokens, members);
+  const others = textOf(
+    asker.clusterName,
+    asker.needsTokens,
+    asker.members.map(({ nodeId, address }) => ({ id: nodeId, address })),
+  );
+  if (own === others) return;
+  throw failedPrecondition(
+    'OTHER_GROUP',
+    `${id} was told of ${own}, and ${asker.nodeId} of ${others}: start all with the same`,
+  );
+}
+
+function textOf(clusterName: string, needsTokens: boolean, members: readonly Member[]): string {
+  return `--access ${needsTokens ? 'tokens' : 'open'} --cluster-name ${clusterName} --initial-members ${members.map(({ id, address }) => `${id}=${address}`).join(',')}`;
+}
+
+/** Undefined while the member isn't there. */
+async function greet(
+  { id, clusterName, members, first, needsTokens }: FoundingModules,
+  clients: ClientPool<InstanceType<(typeof services)['PaxosService']>>,
+  to: Member,
+  reasons: Map<string, string>,
+): Promise<(WireGreetResponse & { readonly from: string }) | undefined> {
+  const named = members.map((member) => ({ nodeId: member.id, address: member.address }));
+  const request = { clusterName, members: named, nodeId: id, storageId: first.storageId, needsTokens };
+  try {
+    return {
+      ...(await callUnary(clients.get(to.address), 'greet', request, { deadlineMs: GREET_DEADLINE_MS })),
+      from: to.id,
+    };
+  } catch (error) {
+    if (error instanceof RpcError && error.reason === 'OTHER_GROUP') throw unusable('initial-members', error.message);
+    if (error instanceof RpcError && error.status === 'UNIMPLEMENTED') {
+      throw unusable(
+        'initial-members',
+        `${to.id} at ${to.address} runs a version of synod that can't found a group with this one`,
+      );
+    }
+    if (error instanceof RpcError && ['UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.status))
+      throw unusable('tls-cert', `${to.id} at ${to.address} refuses this coordinator: ${error.message}`);
+    reasons.set(to.id, (error as Error).message);
+    return undefined;
+  }
+}
+
+/** Another member has founded the group already, and counts this directory in; or there was one before this directory. */
+function admitted(modules: FoundingModules, group: WireGroupIdentity): LogIdentity {
+  const { id, first, members } = modules;
+  const set = memberSetFromWire(group.members);
+  const own = set.members.find(({ nodeId }) => nodeId === id);
+  if (own?.storageId === first.storageId)
+    return identityOf({ ...modules, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
+  const others = members.filter((member) => member.id !== id).map(({ address }) => address);
+  if (own === undefined) {
+    throw unusable(
+      'initial-members',
+      `the group ${group.clusterId} is there already, without ${id}: ${howToReplace('ID', others)}`,
+    );
+  }
+  throw new DirectoryUnknown(
+    { code: 'directoryUnknown', clusterId: group.clusterId },
+    `the others know ${id} with another data directory than this empty one. If its disk was lost or replaced, ${howToReplace(id, others)}`,
+  );
+}
+
+/** Whoever restarts processes should not restart one that ended so. */
+class DirectoryUnknown extends TypedError<{ readonly code: 'directoryUnknown'; readonly clusterId: string }> {
+  readonly exitStatus = EXIT_STATUS.storageIdRefused;
+}
+
+function foundedBy(modules: FoundingModules, answers: ReadonlyMap<string, FirstStart>): LogIdentity {
+  const storageIds = modules.members.map(({ id }) => answers.get(id)?.storageId ?? '');
+  const digest = createHash('sha256').update(storageIds.join('\n')).digest('hex').slice(0, 12);
+  const base = Math.max(...[...answers.values()].map((answer) => answer.base));
+  const members = modules.members.map(({ id: nodeId, address }, index) => {
+    return { nodeId, address, storageId: storageIds[index] ?? '', votes: true };
+  });
+  return identityOf(modules, `${modules.clusterName}-${digest}`, base, { version: 0, members });
+}
+
+function identityOf(
+  { id, first, needsTokens }: FoundingModules,
+  clusterId: string,
+  base: number,
+  set: MemberSet,
+): LogIdentity {
+  const initialMembers = set.members.map(({ nodeId, address, storageId }) => ({ id: nodeId, address, storageId }));
+  const joined = set.version === 0 ? {} : { joined: set };
+  return {
+    formatVersion: 1,
+    clusterId,
+    groupId: GROUP_ID,
+    nodeId: id,
+    storageId: first.storageId,
+    initialMembers,
+    base,
+    ...joined,
+    ...(needsTokens ? { needsTokens } : {}),
+  };
+}
+
+function unusable(option: string, message: string): UsageError {
+  return new UsageError({ code: 'invalidCombination', option }, message);
+}

@@ -1,0 +1,79 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Client, ServiceDefinition } from '@grpc/grpc-js';
+import { connect, createRpcServer, toRpcError } from '@synod/rpc';
+import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
+import { services } from '@synod/wire';
+import { refuseAll } from './not-yet.js';
+import { innerGuard } from './founding-guard.js';
+
+/** What only processes of the cluster may call. */
+const INNER = [
+  '/synod.v1.AgentService/Heartbeat',
+  '/synod.v1.AgentService/PushLogs',
+  '/synod.v1.AgentService/ReportGuardEnded',
+  '/synod.v1.AgentService/Session',
+  '/synod.v1.PaxosService/Exchange',
+  '/synod.v1.PaxosService/FetchBackup',
+  '/synod.v1.PaxosService/FetchHistory',
+  '/synod.v1.PaxosService/FetchSnapshot',
+  '/synod.v1.PaxosService/Forward',
+  '/synod.v1.PaxosService/Greet',
+  '/synod.v1.PaxosService/JoinGroup',
+  '/synod.v1.RegistryService/DeregisterNode',
+  '/synod.v1.RegistryService/RegisterNode',
+];
+
+describe('every method of a coordinator', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'inner-services-'));
+  const clusterKeyFile = join(folder, 'key');
+  writeFileSync(clusterKeyFile, 'k'.repeat(32), { mode: 0o600 });
+  const security = { insecure: false, clusterKeyFile };
+  const plain = { insecure: false };
+  let server: RpcServer | undefined;
+  afterEach(() => server?.stop(0));
+  afterAll(() => {
+    rmSync(folder, { recursive: true });
+  });
+
+  /** The paths of those that say this to a caller. */
+  async function saying(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
+    // Its handlers refuse all that gets so far.
+    server = createRpcServer({ security: of, reflection: false, guard: innerGuard(of) });
+    refuseAll(server, () => 'there is no group', {});
+    const address = await server.listen('127.0.0.1:0');
+    const answers = (Object.values(services) as ServiceConstructor[]).map(async (service) => {
+      const client = connect(service, address, caller);
+      const methods = Object.values(service.service as ServiceDefinition);
+      const reasons = await Promise.all(methods.map((method) => reasonOf(client, method)));
+      client.close();
+      return methods.filter((_, index) => reasons[index] === reason).map(({ path }) => path);
+    });
+    return (await Promise.all(answers)).flat().sort();
+  }
+
+  it('is for everybody, but for what processes of the cluster say to each other', async () => {
+    expect(await saying('UNIDENTIFIED', security, plain)).toEqual(INNER);
+  });
+
+  it('is open to who has the key, and to all where there is none', async () => {
+    const all = await saying('GROUP_NOT_FOUNDED', security, security);
+    expect(all).toEqual(expect.arrayContaining([...INNER, '/synod.v1.JobService/SubmitJob']));
+    await server?.stop(0);
+    expect(await saying('GROUP_NOT_FOUNDED', plain, plain)).toEqual(all);
+  });
+});
+
+/** On the wire all kinds of calls look the same. */
+function reasonOf(
+  client: Client,
+  { path, requestSerialize, responseDeserialize }: ServiceDefinition[string],
+): Promise<string> {
+  const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+  return new Promise((resolve) => {
+    call.on('error', (error) => resolve(toRpcError(error).reason));
+    call.resume();
+    call.end({});
+  });
+}

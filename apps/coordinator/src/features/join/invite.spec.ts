@@ -1,0 +1,46 @@
+import { formatJoinToken } from '@synod/base';
+import { failedPrecondition, unavailable } from '@synod/rpc';
+import { joining } from '../../options.js';
+import { inviteWithCertificate } from './invite.js';
+
+const WORD = formatJoinToken({
+  role: 'coordinator',
+  uses: 1,
+  address: '[::1]:7601',
+  invitation: 'until.signed',
+  fingerprint: 'f'.repeat(64),
+  secret: 's'.repeat(43),
+});
+
+describe('a coordinator without the key of the authority, asked for a word that brings a certificate', () => {
+  async function ask(other: string) {
+    if (other === 'down') throw unavailable('UNREACHABLE', '');
+    if (other === 'keyless') throw failedPrecondition('NO_AUTHORITY_KEY', '');
+    return { token: other === 'older' ? 'until.signed' : WORD, expiresAtMs: '1' };
+  }
+  const invite = (others: readonly string[], fields = {}) =>
+    inviteWithCertificate(
+      { clock: { wallMs: () => 0 }, signer: undefined, others, ask, intoGroup: () => ask('older') },
+      { ttlMs: '0', role: 'coordinator', uses: 0, name: '', ...fields },
+    );
+
+  it('gets it from the member that has the key', async () => {
+    expect(await invite(['down', 'keyless', 'older', 'signing'])).toMatchObject({ token: WORD });
+  });
+
+  it('says when none has', async () => {
+    await expect(invite(['down', 'keyless', 'older'])).rejects.toMatchObject({ reason: 'NO_AUTHORITY_KEY' });
+  });
+
+  it.each([{ role: '' }, { role: 'admin' }, { name: 'c*' }, { uses: 10_001 }, { ttlMs: '604800001' }])(
+    'refuses %j',
+    async (fields) => {
+      await expect(invite(['signing'], fields)).rejects.toMatchObject({ status: 'INVALID_ARGUMENT' });
+    },
+  );
+});
+
+it('the word that brought a coordinator its certificate is its --join-token too', () => {
+  const options = { join: ['a:7401'], joinToken: WORD, replaces: undefined, initialMembers: [] };
+  expect(joining(options)).toMatchObject({ token: 'until.signed' });
+});

@@ -1,0 +1,79 @@
+import { isIdentityName, MAX_JOIN_TOKEN_USES, parseJoinToken, PROCESS_ROLES } from '@synod/base';
+import type { Clock } from '@synod/base';
+import { failedPrecondition, invalidArgument, isUnanswered, RpcError } from '@synod/rpc';
+import type { WireInviteMemberRequest } from '@synod/wire';
+import type { Signer } from './signer.js';
+import type { Grant } from './join-token-store.js';
+
+interface Invitation {
+  readonly token: string;
+  readonly expiresAtMs: string;
+}
+
+export interface InviteModules {
+  readonly clock: Pick<Clock, 'wallMs'>;
+  /** Undefined without `--tls-ca-key`. */
+  readonly signer: Pick<Signer, 'invite'> | undefined;
+  /** The leader's word with which a coordinator joins the group. */
+  readonly intoGroup: () => Promise<Invitation>;
+  /** Who may have the key, when this one hasn't. */
+  readonly others: readonly string[];
+  readonly ask: (other: string) => Promise<Invitation>;
+}
+
+const DEFAULT_TTL_MS = 3_600_000;
+const MAX_TTL_MS = 7 * 24 * 3_600_000;
+const NO_KEY = 'NO_AUTHORITY_KEY';
+
+/** When a word ends that is given now. */
+export function joinTokenExpiryMs(request: Pick<WireInviteMemberRequest, 'ttlMs'>, nowMs: number): number {
+  const ttlMs = Number(request.ttlMs) || DEFAULT_TTL_MS;
+  if (ttlMs > MAX_TTL_MS) throw invalidArgument([{ field: 'ttl_ms', description: 'a week at most' }]);
+  return nowMs + ttlMs;
+}
+
+export function wantsCertificate({ role, name, uses }: WireInviteMemberRequest): boolean {
+  return role !== '' || name !== '' || uses !== 0;
+}
+
+/** A word that brings a certificate along, from this coordinator or from the first other one that has the authority's key. */
+export async function inviteWithCertificate(
+  modules: InviteModules,
+  request: WireInviteMemberRequest,
+): Promise<Invitation> {
+  const grant = grantOf(request, modules.clock.wallMs());
+  if (modules.signer === undefined) return askOthers(modules);
+  const invitation = grant.role === 'coordinator' ? (await modules.intoGroup()).token : '';
+  return { token: await modules.signer.invite(grant, invitation), expiresAtMs: String(grant.expiresAtMs) };
+}
+
+function grantOf(request: WireInviteMemberRequest, nowMs: number): Grant {
+  const { name, uses } = request;
+  const role = PROCESS_ROLES.find((it) => it === request.role);
+  if (role === undefined) throw invalidArgument([{ field: 'role', description: `one of ${PROCESS_ROLES.join(', ')}` }]);
+  if (name !== '' && !isIdentityName({ role, name }))
+    throw invalidArgument([{ field: 'name', description: 'up to 128 letters, digits, dots, dashes and underscores' }]);
+  if (uses > MAX_JOIN_TOKEN_USES)
+    throw invalidArgument([{ field: 'uses', description: `${MAX_JOIN_TOKEN_USES} at most` }]);
+  return { role, name, uses: uses || 1, expiresAtMs: joinTokenExpiryMs(request, nowMs) };
+}
+
+async function askOthers({ others, ask }: InviteModules): Promise<Invitation> {
+  const silent: string[] = [];
+  for (const other of others) {
+    try {
+      const invitation = await ask(other);
+      // An earlier version takes no notice of the role.
+      if (parseJoinToken(invitation.token) !== undefined) return invitation;
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+      if (error.reason === NO_KEY || error.reason === 'NOT_LEADER' || error.status === 'UNIMPLEMENTED') continue;
+      if (!isUnanswered(error)) throw error;
+      silent.push(other);
+    }
+  }
+  const who =
+    silent.length === 0 ? 'No coordinator' : `${silent.join(', ')} can't be reached, and no other coordinator`;
+  const message = `${who} has the authority's key: start one with --tls-ca-key, or make the certificate with \`synod tls issue\`.`;
+  throw failedPrecondition(NO_KEY, message);
+}

@@ -1,0 +1,80 @@
+import type { Logger, Timers } from '@synod/base';
+import { UsageError } from '@synod/config';
+import { memberSetFromWire } from '@synod/contracts';
+import { callUnary, ClientPool, RpcError } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import type { LogIdentity } from '@synod/storage';
+import { services } from '@synod/wire';
+import type { FirstStart } from '../../kernel/members/first-start.js';
+
+export interface JoinModules {
+  readonly id: string;
+  readonly address: string;
+  /** Members of the group: one that answers is enough. */
+  readonly join: readonly string[];
+  readonly token: string;
+  readonly replaces: string | undefined;
+  readonly first: FirstStart;
+  readonly security: RpcSecurity;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const DEADLINE_MS = 15_000;
+const RETRY_MS = 500;
+/** What the group says of these, it says again: they end the start. */
+const FINAL = new Set([
+  'UNAUTHENTICATED',
+  'PERMISSION_DENIED',
+  'FAILED_PRECONDITION',
+  'INVALID_ARGUMENT',
+  'UNIMPLEMENTED',
+]);
+
+/** Asks a group to take this coordinator in, until one of its members answers. What it has decided comes by the log. */
+export async function joinGroup(modules: JoinModules): Promise<LogIdentity> {
+  const { join, timers, logger, signal } = modules;
+  const clients = new ClientPool(services.PaxosService, modules.security);
+  try {
+    for (let attempt = 0; ; attempt += 1) {
+      const address = join[attempt % join.length] ?? '';
+      try {
+        return await ask(modules, clients.get(address));
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+        if (FINAL.has(error.status))
+          throw new UsageError({ code: 'invalidCombination', option: 'join' }, `${address}: ${error.message}`);
+        if (attempt % 10 === 0)
+          logger.warn({ address, reason: error.message }, 'can not join the group yet: it is asked again');
+      }
+      await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
+      signal.throwIfAborted();
+    }
+  } finally {
+    clients.close();
+  }
+}
+
+async function ask(
+  { id, address, token, replaces = '', first }: JoinModules,
+  client: InstanceType<(typeof services)['PaxosService']>,
+): Promise<LogIdentity> {
+  const member = { nodeId: id, address, storageId: first.storageId, replaces };
+  const { group } = await callUnary(client, 'joinGroup', { member, token }, { deadlineMs: DEADLINE_MS });
+  const joined = memberSetFromWire(group?.members ?? null);
+  const { clusterId = '', formerClusterIds = [], groupId = 0, base = '0' } = group ?? {};
+  const { storageId } = first;
+  return {
+    formatVersion: 1,
+    clusterId,
+    formerClusterIds,
+    groupId,
+    nodeId: id,
+    storageId,
+    initialMembers: [],
+    base: Number(base),
+    joined,
+    ...(group?.needsTokens ? { needsTokens: true } : {}),
+  };
+}

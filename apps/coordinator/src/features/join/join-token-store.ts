@@ -1,0 +1,98 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Logger, ProcessRole } from '@synod/base';
+import { failedPrecondition, rpcError } from '@synod/rpc';
+import { renameDurably } from '@synod/storage';
+
+/** What a join word is good for. */
+export interface Grant {
+  readonly role: ProcessRole;
+  /** Whom it is for, as a certificate would say it; empty: anybody of that role. */
+  readonly name: string;
+  /** Those that are left. */
+  readonly uses: number;
+  readonly expiresAtMs: number;
+}
+
+interface Entry extends Grant {
+  readonly secretHash: string;
+  /** Of the authority: its words end with it. */
+  readonly fingerprint: string;
+}
+
+const FORMAT_VERSION = 1;
+const MAX_OPEN_WORDS = 10_000;
+
+/** The join words that this coordinator has given, as hashes in a file of its own: no backup has them, so no restore brings a used one back. */
+export class JoinTokenStore {
+  private readonly file: string;
+  private entries: readonly Entry[] = [];
+  private written: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    directory: string,
+    private readonly modules: { readonly clock: Pick<Clock, 'wallMs'>; readonly logger: Logger },
+  ) {
+    this.file = join(directory, 'join-words.json');
+  }
+
+  /** A file that can't be read costs its words, and not the coordinator's start. */
+  async load(): Promise<void> {
+    try {
+      const { version, words } = JSON.parse(await readFile(this.file, 'utf8')) as { version: number; words: Entry[] };
+      if (version !== FORMAT_VERSION) throw new Error(`its format is ${version}`);
+      this.entries = this.open(words);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+      this.modules.logger.warn({ file: this.file, error }, 'join words that were given before are good no more');
+    }
+  }
+
+  /** Gives the secret of a new word, once that is on the disk. */
+  async add(grant: Grant, fingerprint: string): Promise<string> {
+    if (this.open(this.entries).length >= MAX_OPEN_WORDS)
+      throw failedPrecondition('TOO_MANY_WORDS', `${MAX_OPEN_WORDS} join words are open: use some, or let them end.`);
+    const secret = randomBytes(32).toString('base64url');
+    await this.keep([...this.entries, { ...grant, fingerprint, secretHash: hashOf(secret) }]);
+    return secret;
+  }
+
+  /** Throws NOT_INVITED. */
+  find(secret: string, fingerprint: string): Grant {
+    const hash = hashOf(secret);
+    const found = this.open(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
+    if (found !== undefined) return found;
+    const message =
+      'The word is used up, has expired, or was not given here: `synod cluster invite --role` prints a new one.';
+    throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
+  }
+
+  /** Takes one use at once, and resolves when that is on the disk. Rejects with NOT_INVITED. */
+  async use(secret: string, fingerprint: string): Promise<void> {
+    const found = this.find(secret, fingerprint);
+    await this.keep(this.entries.map((it) => (it === found ? { ...it, uses: it.uses - 1 } : it)));
+  }
+
+  private open(entries: readonly Entry[]): Entry[] {
+    const nowMs = this.modules.clock.wallMs();
+    return entries.filter(({ uses, expiresAtMs }) => uses > 0 && expiresAtMs >= nowMs);
+  }
+
+  private keep(entries: readonly Entry[]): Promise<void> {
+    this.entries = this.open(entries);
+    const writing = this.written.then(() => this.write());
+    this.written = writing.catch(() => undefined);
+    return writing;
+  }
+
+  private async write(): Promise<void> {
+    const text = JSON.stringify({ version: FORMAT_VERSION, words: this.entries });
+    await writeFile(`${this.file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
+    await renameDurably(`${this.file}.new`, this.file);
+  }
+}
+
+function hashOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('hex');
+}

@@ -1,0 +1,56 @@
+import { createPublicKey } from 'node:crypto';
+import { isIP } from 'node:net';
+import { isHostName, isIdentityName, isServerRole, mayBe } from '@synod/base';
+import type { CertificateOrder } from '@synod/base';
+import { rpcError } from '@synod/rpc';
+import type { Grant } from './join-token-store.js';
+
+const MAX_HOSTS = 32;
+
+/** Of the body of a request that anybody may have sent. Throws BAD_ORDER. */
+export function readOrder(body: string): CertificateOrder {
+  const { secret, name, hosts, publicKey } = fieldsOf(body);
+  if (typeof secret !== 'string' || typeof name !== 'string' || typeof publicKey !== 'string')
+    throw badOrder('An order is JSON with secret, name, hosts and publicKey.');
+  if (!Array.isArray(hosts) || hosts.length > MAX_HOSTS || !hosts.every(isHost))
+    throw badOrder(`Hosts are up to ${MAX_HOSTS} names and IP addresses, without a port.`);
+  return { secret, name, hosts, publicKey };
+}
+
+/** Throws OTHER_NAME or BAD_ORDER when the word is not good for this. */
+export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: Grant): void {
+  const { role } = grant;
+  if (!isIdentityName({ role, name })) throw badOrder('No certificate can have this name.');
+  // A name with a star stands for many workers: whoever gave the word has to have meant that.
+  if (grant.name === '' ? name.endsWith('*') : !mayBe(grant, name)) {
+    const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
+    throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The word is for ${whom}, not for ${name}.`);
+  }
+  if (isServerRole(role) !== hosts.length > 0)
+    throw badOrder(`The word is for the role ${role}: coordinators and registries name their hosts, and no others do.`);
+  if (curveOf(publicKey) !== 'prime256v1') throw badOrder('The public key has to be one of P-256, as PEM.');
+}
+
+function fieldsOf(body: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(body) as object) };
+  } catch {
+    return {};
+  }
+}
+
+function isHost(host: unknown): host is string {
+  return typeof host === 'string' && (isIP(host) !== 0 || isHostName(host));
+}
+
+function curveOf(publicKey: string): string | undefined {
+  try {
+    return createPublicKey(publicKey).asymmetricKeyDetails?.namedCurve;
+  } catch {
+    return undefined;
+  }
+}
+
+function badOrder(message: string): Error {
+  return rpcError('INVALID_ARGUMENT', 'BAD_ORDER', message);
+}

@@ -1,0 +1,82 @@
+import { CERTIFICATE_LIFETIME_MS, formatAddress, formatJoinToken } from '@synod/base';
+import type { CertificateDelivery, CertificateOrder, Clock, Logger } from '@synod/base';
+import { failedPrecondition, parseAddress } from '@synod/rpc';
+import { readAuthority } from './authority-files.js';
+import { JoinServer } from './join-server.js';
+import { checkOrder } from './orders.js';
+import type { SigningPlan } from './signing-options.js';
+import { JoinTokenStore } from './join-token-store.js';
+import type { Grant } from './join-token-store.js';
+
+export interface SignerModules {
+  readonly id: string;
+  /** At which others reach this coordinator. */
+  readonly address: string;
+  readonly directory: string;
+  readonly memberAddresses: () => readonly string[];
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A coordinator with `--tls-ca-key`: gives join words, and signs certificates for those who bring one. See ADR 0019. */
+export class Signer {
+  private readonly book: JoinTokenStore;
+  private readonly server: JoinServer;
+  private fingerprint = '';
+  private port = 0;
+
+  constructor(
+    private readonly plan: SigningPlan,
+    private readonly modules: SignerModules,
+  ) {
+    this.book = new JoinTokenStore(modules.directory, modules);
+    this.server = new JoinServer({ ...modules, sign: (order, from) => this.sign(order, from) });
+  }
+
+  async start(): Promise<void> {
+    await this.book.load();
+    await this.presentAuthority();
+    this.port = await this.server.listen(this.plan.listen);
+  }
+
+  stop(): Promise<void> {
+    return this.server.stop();
+  }
+
+  /** A new word. `invitation`: with which a coordinator joins the group; else empty. */
+  async invite(grant: Grant, invitation: string): Promise<string> {
+    const { id, logger } = this.modules;
+    const fingerprint = await this.presentAuthority().catch((error: unknown) => {
+      throw failedPrecondition('AUTHORITY_UNUSABLE', `${id}: ${(error as Error).message}`);
+    });
+    const secret = await this.book.add(grant, fingerprint);
+    logger.info({ grant }, 'a join word was given');
+    const address = formatAddress({ host: parseAddress(this.modules.address).host, port: this.port });
+    return formatJoinToken({ ...grant, address, fingerprint, secret, invitation });
+  }
+
+  /** The port gets a certificate of the authority that signs: while that is replaced, the coordinator's own is still of the old one. */
+  private async presentAuthority(): Promise<string> {
+    const { id: name, address } = this.modules;
+    const authority = await readAuthority(this.plan);
+    const { issueCertificate } = await import('@synod/certificates');
+    const request = { name, hosts: [parseAddress(address).host], validForMs: CERTIFICATE_LIFETIME_MS };
+    this.server.present(await issueCertificate(authority, { ...request, role: 'coordinator' }), authority.cert);
+    this.fingerprint = authority.fingerprint;
+    return authority.fingerprint;
+  }
+
+  private async sign(order: CertificateOrder, from: string): Promise<CertificateDelivery> {
+    const { secret, name, hosts, publicKey } = order;
+    // First of all: without a word nobody makes it read or sign anything.
+    const grant = this.book.find(secret, this.fingerprint);
+    checkOrder(order, grant);
+    const authority = await readAuthority(this.plan);
+    const { signCertificate } = await import('@synod/certificates');
+    const subject = { role: grant.role, name, hosts };
+    const signed = await signCertificate(authority, { ...subject, validForMs: CERTIFICATE_LIFETIME_MS }, publicKey);
+    await this.book.use(secret, authority.fingerprint);
+    this.modules.logger.info({ subject, from }, 'a certificate was signed for a join word');
+    return { ...signed, ca: authority.trusted, coordinators: this.modules.memberAddresses() };
+  }
+}

@@ -1,0 +1,95 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import { shownReceiver } from '@synod/contracts';
+import type { Command, JobsView, OutboxMessage } from '@synod/jobs';
+import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import { messageOf } from './message.js';
+import type { MessageSource } from './message.js';
+import type { Send } from './send.js';
+
+export interface NotificationDispatcherModules extends MessageSource {
+  readonly view: Pick<JobsView, 'notifications' | 'timeMs'>;
+  readonly send: Send;
+  /** To whoever leads by then. */
+  readonly propose: (command: Command) => Promise<unknown>;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** Entries of the log that come within this time are looked at together. */
+const GATHER_MS = 100;
+const LOOK_AGAIN_MS = 1_000;
+const MAX_UNDER_WAY = 128;
+/** A receiver that hangs leaves room for the others. */
+const MAX_FOR_ONE_RECEIVER = 4;
+
+/**
+ * On the leader: sends what lies in the outbox, and tells the log how that went. A leader that dies between the two leaves the message to the
+ * next one, which sends it under the same id. The messages of one incident reach a receiver in order.
+ */
+export class NotificationDispatcher {
+  private readonly loop: LeaderLoop;
+  /** Receivers, by the order of their message. */
+  private readonly underWay = new Map<number, string>();
+
+  constructor(private readonly modules: NotificationDispatcherModules) {
+    this.loop = new LeaderLoop(() => this.look(), modules);
+  }
+
+  lead(): void {
+    this.loop.lead();
+  }
+
+  yield(): void {
+    this.loop.yield();
+  }
+
+  /** An entry was applied. */
+  wake(): void {
+    this.loop.wake(GATHER_MS);
+  }
+
+  private look(): number {
+    const { view, clock } = this.modules;
+    const nowMs = Math.max(clock.wallMs(), view.timeMs);
+    const busy = new Map<string, number>();
+    for (const to of this.underWay.values()) busy.set(to, (busy.get(to) ?? 0) + 1);
+    const lanes = new Set<string>();
+    for (const message of view.notifications.outbox()) {
+      const { order, to, incident, nextTryMs } = message;
+      const lane = `${incident.order} ${to}`;
+      if (nextTryMs === undefined || lanes.has(lane)) continue;
+      lanes.add(lane);
+      const toSame = busy.get(to) ?? 0;
+      const hasRoom = this.underWay.size < MAX_UNDER_WAY && toSame < MAX_FOR_ONE_RECEIVER;
+      if (!hasRoom || nextTryMs > nowMs || this.underWay.has(order)) continue;
+      busy.set(to, toSame + 1);
+      void this.deliver(message);
+    }
+    return lanes.size === 0 ? Infinity : LOOK_AGAIN_MS;
+  }
+
+  private async deliver(message: OutboxMessage): Promise<void> {
+    const { view, send, propose, logger } = this.modules;
+    const {
+      order,
+      to,
+      incident: { notification },
+    } = message;
+    this.underWay.set(order, to);
+    try {
+      const outcome = await send(
+        messageOf(message, this.modules),
+        to,
+        view.notifications.get(notification)?.spec.signingKey,
+      );
+      if (outcome.error !== '')
+        logger.warn({ notification, to: shownReceiver(to), why: outcome.error }, 'a notification did not arrive');
+      await propose({ type: 'reportMessage', order, ...outcome });
+    } catch (error) {
+      logger.info({ error, notification }, 'the log was not told of a notification: it may be sent again');
+    } finally {
+      this.underWay.delete(order);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import { randomBytes } from 'node:crypto';
+import {
+  CommandRefusedError,
+  notificationNameFromWire,
+  notificationSpecFromWire,
+  parseReceiver,
+  shownReceiver,
+} from '@synod/contracts';
+import type { Command, NotificationSpec } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext, Handlers } from '@synod/rpc';
+import type { services, WireNotificationInput, WireSetNotificationResponseInput } from '@synod/wire';
+import { incidentKeyOf, messageOf, testMessage, titleOf } from './message.js';
+import type { MessageSource } from './message.js';
+import { NO_MAIL_SERVER } from './send.js';
+import type { Send } from './send.js';
+import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+export interface NotificationModules extends RpcContext, MessageSource {
+  readonly send: Send;
+  readonly canMail: boolean;
+  /** It makes backups by itself, and has no passphrase for them. */
+  readonly makesPlainBackups: boolean;
+  readonly wallMs: () => number;
+}
+
+const KEY_BYTES = 32;
+const MAX_SHOWN_MESSAGES = 100;
+
+/** NotificationService as clients see it. */
+export function notificationServiceHandlers(
+  modules: NotificationModules,
+): Handlers<(typeof services)['NotificationService']> {
+  const { view, reads } = modules;
+  return {
+    setNotification: unary((request, call) =>
+      set(modules, notificationNameFromWire(request), notificationSpecFromWire(request), call),
+    ),
+    deleteNotification: unary(async (request, call) => {
+      expectReply(
+        await propose(modules, { type: 'deleteNotification', name: notificationNameFromWire(request) }, call),
+        'notificationChanged',
+      );
+      return {};
+    }),
+    redriveNotification: unary(async (request, call) => {
+      const reply = await propose(
+        modules,
+        { type: 'redriveNotification', name: notificationNameFromWire(request) },
+        call,
+      );
+      return { redriven: expectReply(reply, 'notificationRedriven').redriven };
+    }),
+    listNotifications: unary(async (_, call) => {
+      await reads.pass(patienceMs(call.remainingMs));
+      return { notifications: list(modules) };
+    }),
+    testNotification: unary(async (request, call) => {
+      const name = notificationNameFromWire(request);
+      await reads.pass(patienceMs(call.remainingMs));
+      call.signal.throwIfAborted();
+      const spec = view.notifications.get(name)?.spec;
+      if (spec === undefined) throw new CommandRefusedError({ code: 'notificationUnknown', name });
+      const message = testMessage(name, modules.wallMs(), modules);
+      const tried = spec.to.map(async (to, index) => {
+        const { error } = await modules.send({ ...message, id: `${message.id}-${index}` }, to, spec.signingKey);
+        return { to: shownReceiver(to), error };
+      });
+      return { receivers: await Promise.all(tried) };
+    }),
+  };
+}
+
+function propose(modules: NotificationModules, command: Command, call: CallContext) {
+  return modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+}
+
+async function set(
+  modules: NotificationModules,
+  name: string,
+  spec: NotificationSpec,
+  call: CallContext,
+): Promise<WireSetNotificationResponseInput> {
+  const has = (kind: string): boolean => spec.to.some((to) => parseReceiver(to)?.kind === kind);
+  const hasUrl = has('webhook') || has('slack');
+  const made = has('webhook') ? `whsec_${randomBytes(KEY_BYTES).toString('base64')}` : '';
+  const keepsKey = hasUrl && spec.signingKey === undefined;
+  const notification = keepsKey ? { ...spec, signingKey: made } : spec;
+  const { change } = expectReply(
+    await propose(modules, { type: 'setNotification', name, notification, keepsKey }, call),
+    'notificationChanged',
+  );
+  const warnings = [];
+  if (has('mail') && !modules.canMail) warnings.push(NO_MAIL_SERVER);
+  if (hasUrl && modules.makesPlainBackups)
+    warnings.push(
+      'its URLs are secret, so backups fail from now on unless they are encrypted: start every coordinator with --backup-key-file',
+    );
+  return { change, warnings, signingKey: modules.view.notifications.get(name)?.spec.signingKey === made ? made : '' };
+}
+
+function list(modules: NotificationModules): WireNotificationInput[] {
+  const { notifications } = modules.view;
+  const incidents = notifications.incidents();
+  const outbox = notifications.outbox();
+  const byName = [...notifications.all()].sort((left, right) => (left.name < right.name ? -1 : 1));
+  return byName.map(({ name, spec, dropped }) => ({
+    name,
+    dropped,
+    spec: { ...spec, to: spec.to.map(shownReceiver), signingKey: '' },
+    incidents: incidents
+      .filter(({ notification, isOver }) => notification === name && !isOver)
+      .map((incident) => ({
+        incidentKey: incidentKeyOf(modules.clusterId, incident),
+        trouble: incident.subject.trouble,
+        subject: titleOf(incident),
+        sinceMs: incident.sinceMs,
+        count: incident.count,
+      })),
+    unsent: outbox
+      .filter(({ incident }) => incident.notification === name)
+      .slice(0, MAX_SHOWN_MESSAGES)
+      .map((message) => {
+        const { id, title, timeMs } = messageOf(message, modules);
+        const { to, failedTries, error, nextTryMs } = message;
+        return { id, title, timeMs, to: shownReceiver(to), failedTries, error, nextTryMs };
+      }),
+  }));
+}

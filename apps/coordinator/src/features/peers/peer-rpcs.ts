@@ -1,0 +1,173 @@
+import { Metadata } from '@grpc/grpc-js';
+import { decodePaxosMessage, encodePaxosMessage, memberSetToWire, RequestRefusedError } from '@synod/contracts';
+import type { Logger } from '@synod/base';
+import { MESSAGE_FORMAT_VERSION } from '@synod/consensus';
+import type { MemberSet, Message, NodeId } from '@synod/consensus';
+import {
+  bidi,
+  checkSpeaksAs,
+  closed,
+  failedPrecondition,
+  notFound,
+  serverStream,
+  unary,
+  writeWithBackpressure,
+} from '@synod/rpc';
+import type { CallContext, Handlers } from '@synod/rpc';
+import type {
+  services,
+  WireExchangeRequest,
+  WireFetchHistoryRequest,
+  WireFetchHistoryResponseInput,
+  WireGroupIdentityInput,
+  WireJoinGroupRequest,
+} from '@synod/wire';
+import type { Roster } from '../../kernel/members/roster.js';
+import type { SnapshotServer } from '../../kernel/snapshots/snapshot-server.js';
+import { GROUP_SUPERSEDED } from '../../kernel/transport/peer-exchange.js';
+import { ADDRESS_HEADER } from '../../kernel/transport/transport.js';
+import { answerEach } from '../../api/grpc/answer-each.js';
+import { answerForwarded } from './forwarding.js';
+import type { ForwardingModules } from './forwarding.js';
+
+export interface PaxosServiceModules extends ForwardingModules {
+  readonly receive: (message: Message) => void;
+  readonly peerDisconnected: (peer: NodeId) => void;
+  readonly logger: Logger;
+  readonly clusterId: string;
+  readonly groupId: number;
+  readonly isMember: (nodeId: NodeId) => boolean;
+  /** A coordinator sends messages here, until what this gives is called: where it says it is, and how it is answered if it is no member. */
+  readonly exchangeOpened: (from: NodeId, address: string, answer: (message: Message) => void) => () => void;
+  /** As the peer was first heard; undefined when it never was. */
+  readonly storageIdOf: (peer: NodeId) => string | undefined;
+  readonly snapshots: Pick<SnapshotServer, 'serve'>;
+  /** The leader's answer to a coordinator that joins. */
+  readonly join: (request: WireJoinGroupRequest, call: CallContext) => Promise<MemberSet>;
+  readonly roster: Roster;
+  readonly base: number;
+  /** What the group was called before it was restored or recovered, each time. */
+  readonly formerClusterIds: readonly string[];
+  readonly needsTokens: () => boolean;
+  readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
+  /** The bytes of a backup that is here; undefined: it isn't. */
+  readonly backup: (name: string) => Promise<AsyncIterable<Uint8Array> | undefined> | undefined;
+}
+
+/** Requests of one follower that wait for an answer, at most; its gateway sends fewer. */
+const MAX_FORWARDED_IN_FLIGHT = 4_096;
+
+/** PaxosService as the other coordinators see it. */
+export function paxosServiceHandlers(modules: PaxosServiceModules): Handlers<(typeof services)['PaxosService']> {
+  return {
+    exchange: bidi(async (stream, call) => {
+      let from: NodeId | undefined;
+      let fellSilent = (): void => undefined;
+      // Says that the stream stands: without an answer the sender would never hear of it.
+      stream.sendMetadata(new Metadata());
+      // Events, and no loop: an iterator's turns would cost each message more than its handling. Nothing waits here.
+      stream.on('data', ({ messages }: WireExchangeRequest) => {
+        try {
+          for (const wire of messages) {
+            const message = decodePaxosMessage(wire);
+            if (wire.from !== from) checkSpeaksAs(wire.from, call);
+            if (from === undefined) {
+              checkVersion(message, modules.logger);
+              if (modules.formerClusterIds.includes(wire.clusterId))
+                throw superseded(wire.clusterId, modules.clusterId);
+              const [address = ''] = stream.metadata.get(ADDRESS_HEADER).map(String);
+              fellSilent = modules.exchangeOpened(
+                wire.from,
+                address,
+                (answer) => void stream.write({ messages: [encodePaxosMessage(answer)] }),
+              );
+            }
+            from = wire.from;
+            modules.receive(message);
+          }
+        } catch (error) {
+          call.fail(error);
+        }
+      });
+      await closed(stream);
+      fellSilent();
+      if (from !== undefined) modules.peerDisconnected(from);
+    }),
+    forward: bidi((stream, call) =>
+      answerEach(stream, call, {
+        maxInFlight: MAX_FORWARDED_IN_FLIGHT,
+        requestsOf: (request) => [request],
+        answer: (request) => {
+          const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
+          if (member !== undefined) checkSpeaksAs(member, call);
+          return answerForwarded(modules, request);
+        },
+        repliesOf: (answers) => answers,
+      }),
+    ),
+    fetchSnapshot: serverStream(async (request, stream, call) => {
+      checkMember(modules, request, call);
+      for await (const response of modules.snapshots.serve(request.nodeId, request)) {
+        await writeWithBackpressure(stream, response);
+      }
+    }),
+    fetchHistory: serverStream(async (request, stream, call) => {
+      checkMember(modules, request, call);
+      for await (const response of modules.history(request)) await writeWithBackpressure(stream, response);
+    }),
+    fetchBackup: serverStream(async (request, stream, call) => {
+      checkMember(modules, request, call);
+      const parts = await modules.backup(request.name);
+      if (parts === undefined) throw notFound('BACKUP_UNKNOWN', `There is no backup ${request.name} here.`);
+      for await (const data of parts) await writeWithBackpressure(stream, { data: Buffer.from(data) });
+    }),
+    greet: unary(() => ({ group: groupIdentity(modules, modules.roster.set) })),
+    joinGroup: unary(async (request, call) => ({ group: groupIdentity(modules, await modules.join(request, call)) })),
+  };
+}
+
+/** To a member of the group as it was: with others of them it could be a majority, and serve what is long outdated. */
+function superseded(formerClusterId: string, clusterId: string): Error {
+  const message = `${formerClusterId} was restored or recovered without this member, and is ${clusterId} now`;
+  return failedPrecondition(GROUP_SUPERSEDED, message);
+}
+
+/** Without the key of invitations: anybody may ask. */
+function groupIdentity(
+  { clusterId, formerClusterIds, groupId, base, needsTokens }: PaxosServiceModules,
+  { version, members }: MemberSet,
+): WireGroupIdentityInput {
+  return {
+    clusterId,
+    formerClusterIds: [...formerClusterIds],
+    groupId,
+    base,
+    needsTokens: needsTokens(),
+    members: memberSetToWire({ version, members }),
+  };
+}
+
+/** The core drops what a member of another format says, so that the two never vote together. People need to know who it is. */
+function checkVersion({ header: { from, formatVersion } }: Message, logger: Logger): void {
+  if (formatVersion === MESSAGE_FORMAT_VERSION) return;
+  logger.error(
+    { peer: from, formatVersion, expected: MESSAGE_FORMAT_VERSION },
+    `${from} runs a version of synod that can't vote together with this one: stop all coordinators, then start them all with one version`,
+  );
+}
+
+/** State and history are for members only. */
+function checkMember(
+  modules: PaxosServiceModules,
+  asker: { readonly clusterId: string; readonly groupId: number; readonly nodeId: string; readonly storageId: string },
+  call: CallContext,
+): void {
+  checkSpeaksAs(asker.nodeId, call);
+  const { clusterId, groupId, isMember, storageIdOf } = modules;
+  if (asker.clusterId !== clusterId || asker.groupId !== groupId || !isMember(asker.nodeId)) {
+    throw new RequestRefusedError({ code: 'wrongCluster', clusterId });
+  }
+  const known = storageIdOf(asker.nodeId);
+  if (known === undefined || known === asker.storageId) return;
+  throw failedPrecondition('STORAGE_ID_REFUSED', `${asker.nodeId} is known here with another data directory.`);
+}

@@ -1,0 +1,170 @@
+import {
+  backfillScheduleFromWire,
+  calendarFromWire,
+  CommandRefusedError,
+  deleteScheduleFromWire,
+  firingOutcomes,
+  listSchedulesFromWire,
+  pauseScheduleFromWire,
+  previewScheduleFromWire,
+  scheduleIdFromWire,
+  scheduleToWire,
+  specBytesBound,
+  triggerScheduleFromWire,
+} from '@synod/contracts';
+import type { BackfillQuery, PreviewQuery } from '@synod/contracts';
+import { previewTimes } from '@synod/cron';
+import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
+import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext, Handlers } from '@synod/rpc';
+import type { services, WireScheduleInput } from '@synod/wire';
+import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { ScheduleTimes } from './schedule-times.js';
+import { calendar } from './calendar.js';
+import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
+import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { setSchedule } from './set-schedule.js';
+
+interface Modules extends ScheduleServiceModules {
+  readonly times: ScheduleTimes;
+}
+
+export interface ScheduleServiceModules extends RpcContext {
+  readonly wallMs: () => number;
+}
+
+const MAX_PAGE_BYTES = 4 * 2 ** 20;
+const SHOWN_AT_ONCE = 20;
+
+/** ScheduleService as clients see it. */
+export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers<(typeof services)['ScheduleService']> {
+  const modules: Modules = { ...given, times: new ScheduleTimes() };
+  const { view, reads } = modules;
+  const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
+    modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
+  const change = async (command: Command, call: CallContext) =>
+    expectReply(await propose(command, call), 'scheduleChanged');
+  return {
+    setSchedule: unary(async (request, call) => {
+      const readPoint = () => reads.pass(patienceMs(call.remainingMs));
+      const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
+      const { revision, change: what } = expectReply(reply, 'scheduleChanged');
+      return { revision, change: what };
+    }),
+    getSchedule: unary(async (request, call) => {
+      const scheduleId = scheduleIdFromWire(request);
+      await reads.pass(patienceMs(call.remainingMs));
+      const record = known(modules, scheduleId);
+      checkSpec(call, record.spec.job);
+      return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
+    }),
+    listSchedules: unary(async (request, call) => {
+      const { limit, afterScheduleId } = listSchedulesFromWire(request);
+      await reads.pass(patienceMs(call.remainingMs));
+      const page = view.listSchedules(afterScheduleId, limit + 1);
+      const records = fitting(page.slice(0, limit));
+      const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
+      const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
+      return { schedules: await allShown(modules, visible), nextPageToken };
+    }),
+    deleteSchedule: unary(async (request, call) => {
+      await change(deleteScheduleFromWire(request), call);
+      return {};
+    }),
+    pauseSchedule: unary(async (request, call) => {
+      const reply = await change(pauseScheduleFromWire(request, true), call);
+      return { changed: reply.change !== 'unchanged' };
+    }),
+    resumeSchedule: unary(async (request, call) => {
+      const reply = await change(pauseScheduleFromWire(request, false), call);
+      return { changed: reply.change !== 'unchanged' };
+    }),
+    triggerSchedule: unary(async (request, call) => {
+      const reply = expectReply(await propose(triggerScheduleFromWire(request), call), 'scheduleTriggered');
+      const { outcome, reason, jobId = '' } = reply;
+      return { outcome: firingOutcomes.toWire[outcome], reason, jobId };
+    }),
+    backfillSchedule: unary(async (request, call) => {
+      const query = backfillScheduleFromWire(request, modules.wallMs());
+      await reads.pass(patienceMs(call.remainingMs));
+      checkSpec(call, known(modules, query.scheduleId).spec.job);
+      return backfill(modules, query, (command) => propose(command, call));
+    }),
+    getCalendar: unary(async (request, call) => {
+      const query = calendarFromWire(request, modules.wallMs());
+      await reads.pass(patienceMs(call.remainingMs));
+      return calendar(modules, query, call);
+    }),
+    previewSchedule: unary(async (request, call) => {
+      const query = previewScheduleFromWire(request);
+      await reads.pass(patienceMs(call.remainingMs));
+      if ('scheduleId' in query.of) checkSpec(call, known(modules, query.of.scheduleId).spec.job);
+      return { nominalMs: preview(modules, query) };
+    }),
+  };
+}
+
+/** The first that one message has room for: one at least. */
+function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] {
+  let bytes = 0;
+  const beyond = records.findIndex(({ spec }) => (bytes += specBytesBound(spec.job)) > MAX_PAGE_BYTES);
+  return beyond === -1 ? records : records.slice(0, Math.max(1, beyond));
+}
+
+function known(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {
+  const record = modules.view.schedule(scheduleId);
+  if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
+  return record;
+}
+
+function shown(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof scheduleToWire>[3]) {
+  const timing = timingOfRecord(record.spec.timing);
+  const after = Math.max(record.decidedThroughMs, modules.wallMs());
+  const next = record.paused ? undefined : modules.times.of(record).next(after);
+  return {
+    ...scheduleToWire(record, timing, next, jobs),
+    lateSinceMs: modules.times.lateSinceMs(record, modules.wallMs()),
+  };
+}
+
+/** In portions: the next time of each is computed, and between them the event loop is free. */
+async function allShown(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
+  const schedules: WireScheduleInput[] = [];
+  for (const [at, record] of records.entries()) {
+    if (at > 0 && at % SHOWN_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
+    schedules.push(shown(modules, record, undefined));
+  }
+  return schedules;
+}
+
+function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
+  const after = afterMs ?? modules.wallMs();
+  if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
+  return previewTimes(modules.times.of(known(modules, of.scheduleId)), after, count);
+}
+
+/** In commands of bounded size, each of which fires all of its times or none. */
+async function backfill(
+  modules: Modules,
+  { scheduleId, overlap, fromMs, toMs }: BackfillQuery,
+  propose: (command: Command) => Promise<CommandReply>,
+): Promise<{ fired: number; skipped: number }> {
+  const record = known(modules, scheduleId);
+  const times = modules.times.of(record);
+  const total = { fired: 0, skipped: 0 };
+  let next = times.next(fromMs - 1);
+  while (next !== undefined && next <= toMs) {
+    const nominalMs: number[] = [];
+    for (; next !== undefined && next <= toMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND;) {
+      nominalMs.push(next);
+      next = times.next(next);
+    }
+    const command = { type: 'backfillSchedule', scheduleId, revision: record.revision, nominalMs, overlap } as const;
+    const { fired, skipped } = expectReply(await propose(command), 'scheduleBackfilled');
+    total.fired += fired;
+    total.skipped += skipped;
+  }
+  return total;
+}

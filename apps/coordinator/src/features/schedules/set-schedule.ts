@@ -1,0 +1,33 @@
+import { hasMasks, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
+import { formatTiming } from '@synod/cron';
+import type { Command, CommandReply, JobsView, SetSchedule } from '@synod/jobs';
+import type { WireSetScheduleRequest } from '@synod/wire';
+import { timesOfRequest } from './schedule-timing.js';
+import { readableBy } from '../../api/rpc-context.js';
+
+export interface SetScheduleModules {
+  readonly view: JobsView;
+  /** Resolves when all that was acknowledged before is in the view. */
+  readonly readPoint: () => Promise<unknown>;
+  readonly propose: (command: Command) => Promise<CommandReply>;
+}
+
+/** Sets a schedule. Where its job has masks, it keeps the secrets that it has. */
+export async function setSchedule(
+  { view, readPoint, propose }: SetScheduleModules,
+  request: WireSetScheduleRequest,
+): Promise<CommandReply> {
+  const { spec } = request;
+  if (!spec?.job || !hasMasks(spec.job)) return propose(commandOf(view, request));
+  await readPoint();
+  const kept = view.schedule(request.scheduleId);
+  const job = kept === undefined ? spec.job : withKeptSecrets(spec.job, kept.spec.job);
+  // Only at the revision that the secrets are from: one that somebody replaces meanwhile must not come back.
+  return propose({ ifRevision: kept?.revision ?? 0, ...commandOf(view, { ...request, spec: { ...spec, job } }) });
+}
+
+function commandOf(view: JobsView, request: WireSetScheduleRequest): SetSchedule {
+  const query = setScheduleFromWire(request);
+  timesOfRequest(query.when);
+  return readableBy(view, query.command(formatTiming(query.when.timing)));
+}

@@ -1,0 +1,67 @@
+import type { JobRecord } from '@synod/jobs';
+import { quiet } from '../../testing/basics.spec-support.js';
+import { JobStats } from './job-stats.js';
+
+const MINUTE_MS = 60_000;
+const START_MS = 30_000_000 * MINUTE_MS;
+const BY_MINUTE = { fromMs: START_MS, stepMs: MINUTE_MS };
+
+function ended(minute: number, state: string, tookMs = 1, queue = 'a'): JobRecord {
+  const finishedAtMs = START_MS + minute * MINUTE_MS;
+  const startedAtMs = finishedAtMs - tookMs;
+  const attempts = [{ assignedAtMs: startedAtMs, startedAtMs, finishedAtMs }];
+  const job = {
+    jobId: `at ${minute}`,
+    state,
+    spec: { queue, delayMs: 500 },
+    submittedAtMs: startedAtMs - 507,
+    finishedAtMs,
+    attempts,
+  };
+  return job as unknown as JobRecord;
+}
+
+function statsOf(history: readonly JobRecord[] = [], active: readonly JobRecord[] = []): JobStats {
+  async function* endedThrough() {
+    yield history;
+  }
+  return new JobStats({
+    view: { appliedSlot: 9, timeMs: START_MS + MINUTE_MS, listJobs: () => active },
+    history: { missing: undefined, endedThrough },
+    clock: { wallMs: () => START_MS + 2 * MINUTE_MS },
+    logger: quiet,
+  });
+}
+
+describe('statistics', () => {
+  it('have each job in the minute of its end, by queue, and name the last failure', () => {
+    const stats = statsOf();
+    stats.ended([ended(0, 'succeeded'), ended(2, 'failed', 1, 'b'), ended(0.5, 'expired')]);
+    expect(stats.read(BY_MINUTE, [])).toMatchObject({
+      points: [{ succeeded: 1, expired: 1 }, { wait: null }, { failed: 1 }],
+      lastFailedJobId: 'at 2',
+    });
+    expect(stats.read(BY_MINUTE, ['a'])).toMatchObject({
+      total: { failed: 0, wait: { maxMs: 7 } },
+      lastFailedJobId: 'at 0.5',
+    });
+  });
+
+  it('have percentiles that are right to a tenth', () => {
+    const stats = statsOf();
+    stats.ended(Array.from({ length: 1_000 }, (_, at) => ended(at % 3, 'succeeded', 10 * (at + 1))));
+    const { p50Ms, p95Ms, ...exact } = stats.read(BY_MINUTE, []).total?.duration ?? {};
+    expect(exact).toEqual({ meanMs: 5_005, maxMs: 10_000 });
+    expect(Math.max(Math.abs(Number(p50Ms) / 5_000 - 1), Math.abs(Number(p95Ms) / 9_500 - 1))).toBeLessThan(0.1);
+  });
+
+  it('count once what ended before a start, in its very millisecond, and after it', async () => {
+    const later = [ended(1, 'succeeded'), ended(2, 'succeeded')];
+    const stats = statsOf([ended(0, 'succeeded'), ...later], [ended(0, 'failed')]);
+    stats.replaced();
+    stats.ended(later);
+    expect(stats.read(BY_MINUTE, []).partial).toBe(true);
+    await Promise.all([stats.readEarlier(), stats.readEarlier()]);
+    expect(stats.read(BY_MINUTE, [])).toMatchObject({ partial: false, total: { succeeded: 3, failed: 1 } });
+  });
+});

@@ -1,0 +1,135 @@
+import type { Clock, Logger } from '@synod/base';
+import type { StatsQuery } from '@synod/contracts';
+import type { JobRecord, JobsView } from '@synod/jobs';
+import type { WireGetStatsResponseInput, WireStatsPointInput } from '@synod/wire';
+import type { History } from '../../kernel/history/history.js';
+import { OUTCOMES, Tally } from './tally.js';
+
+export interface JobStatsModules {
+  readonly view: Pick<JobsView, 'listJobs' | 'appliedSlot' | 'timeMs'>;
+  readonly history: Pick<History, 'endedThrough' | 'missing'>;
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly logger: Logger;
+}
+
+const MINUTE_MS = 60_000;
+/** A day, and an hour for the step that it begins in. */
+const KEPT_MINUTES = 25 * 60;
+/** Of one queue in one minute, about a kilobyte each. Beyond, the oldest minutes keep only the sum of all queues. */
+const MAX_QUEUE_TALLIES = 50_000;
+
+interface Minute {
+  readonly all: Tally;
+  queues: Map<string, Tally> | undefined;
+}
+
+/**
+ * The jobs that ended in each minute of the last day. They are counted as the log is applied. Those that had ended before this coordinator got
+ * its state, from its image or a snapshot, are read from history when somebody first asks.
+ */
+export class JobStats {
+  private minutes = new Map<number, Minute>();
+  private queueTallies = 0;
+  /** What is still to be read; undefined: nothing. */
+  private earlier: { isBegun: boolean } | undefined;
+  private earlierThroughMs = 0;
+
+  constructor(private readonly modules: JobStatsModules) {}
+
+  ended(jobs: readonly JobRecord[]): void {
+    for (const job of jobs) if (!this.isEarlier(job)) this.add(job);
+  }
+
+  /** Another state has taken the place of the one before. */
+  replaced(): void {
+    this.minutes = new Map();
+    this.queueTallies = 0;
+    this.earlierThroughMs = this.modules.view.timeMs;
+    this.earlier = { isBegun: false };
+  }
+
+  /** Resolves when what ended earlier is read; at once when that was begun before. Never rejects. */
+  async readEarlier(): Promise<void> {
+    const { earlier } = this;
+    const { view, history, logger } = this.modules;
+    if (earlier === undefined || earlier.isBegun || history.missing !== undefined) return;
+    earlier.isBegun = true;
+    const take = (jobs: readonly JobRecord[]): void => {
+      for (const job of jobs) if (this.isEarlier(job)) this.add(job);
+    };
+    take(view.listJobs({ states: OUTCOMES, queue: '' }, undefined, Infinity));
+    try {
+      for await (const jobs of history.endedThrough(view.appliedSlot)) {
+        if (this.earlier !== earlier) return;
+        take(jobs);
+      }
+      if (this.earlier === earlier) this.earlier = undefined;
+    } catch (error) {
+      logger.warn({ error }, 'history could not be read: statistics lack what ended before the start');
+    }
+  }
+
+  /** `queues`: none means all. */
+  read({ fromMs, stepMs }: Omit<StatsQuery, 'queue'>, queues: readonly string[]): WireGetStatsResponseInput {
+    const total = new Tally();
+    const points: WireStatsPointInput[] = [];
+    let partial = this.earlier !== undefined && fromMs <= this.earlierThroughMs;
+    const nowMs = Math.max(this.modules.clock.wallMs(), fromMs);
+    for (let startMs = fromMs; startMs <= nowMs; startMs += stepMs) {
+      const step = new Tally();
+      for (let atMs = startMs; atMs < startMs + stepMs; atMs += MINUTE_MS) {
+        const minute = this.minutes.get(atMs / MINUTE_MS);
+        if (minute === undefined) continue;
+        partial ||= queues.length > 0 && minute.queues === undefined;
+        const tallies = queues.length === 0 ? [minute.all] : queues.flatMap((queue) => minute.queues?.get(queue) ?? []);
+        for (const tally of tallies) step.include(tally);
+      }
+      total.include(step);
+      points.push(step.toWire(startMs));
+    }
+    return { points, total: total.toWire(fromMs), lastFailedJobId: total.lastFailure.jobId, partial };
+  }
+
+  private isEarlier({ finishedAtMs = 0 }: JobRecord): boolean {
+    return finishedAtMs <= this.earlierThroughMs;
+  }
+
+  private add(job: JobRecord): void {
+    const number = Math.floor((job.finishedAtMs ?? 0) / MINUTE_MS);
+    const minute = this.minutes.get(number) ?? this.open(number);
+    minute?.all.add(job);
+    if (minute?.queues === undefined) return;
+    let tally = minute.queues.get(job.spec.queue);
+    if (tally === undefined) {
+      minute.queues.set(job.spec.queue, (tally = new Tally()));
+      if ((this.queueTallies += 1) > MAX_QUEUE_TALLIES) this.makeRoom();
+    }
+    tally.add(job);
+  }
+
+  /** Undefined for one that is too long ago. */
+  private open(number: number): Minute | undefined {
+    const oldest = this.modules.clock.wallMs() / MINUTE_MS - KEPT_MINUTES;
+    if (number < oldest) return undefined;
+    for (const known of this.minutes.keys()) {
+      if (known >= oldest) continue;
+      this.forgetQueues(known);
+      this.minutes.delete(known);
+    }
+    const minute = { all: new Tally(), queues: new Map<string, Tally>() };
+    this.minutes.set(number, minute);
+    return minute;
+  }
+
+  private makeRoom(): void {
+    const withQueues = [...this.minutes].filter(([, { queues }]) => queues !== undefined);
+    this.forgetQueues(Math.min(...withQueues.map(([number]) => number)));
+  }
+
+  private forgetQueues(number: number): void {
+    const minute = this.minutes.get(number);
+    if (minute?.queues === undefined) return;
+    this.queueTallies -= minute.queues.size;
+    minute.queues = undefined;
+  }
+}

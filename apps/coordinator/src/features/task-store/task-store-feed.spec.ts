@@ -1,0 +1,194 @@
+import { decodeJobJson } from '@synod/contracts';
+import { mintJobId } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
+import { MemoryHistoryStore } from '@synod/storage';
+import type { FedTaskStore, TaskRecord } from '@synod/task-store';
+import { VirtualClock } from '@synod/testkit';
+import { History } from '../../kernel/history/history.js';
+import { advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
+import { StayingJobs } from './staying-jobs.js';
+import { TaskStoreFeed } from './task-store-feed.js';
+
+/** A task store that keeps what it is fed, and may be away. */
+class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'evictions'> {
+  at = '';
+  readonly jobs = new Map<string, Uint8Array>();
+  away = false;
+  evictedKeys = 0;
+  /** Called before the records are taken. */
+  beforeFeed: () => void = () => undefined;
+
+  position = () => this.answer(() => this.at);
+  prune = () => this.answer(() => 0);
+  evictions = () => this.answer(() => ({ policy: 'allkeys-lru', evictedKeys: this.evictedKeys }));
+  putRecords = (records: readonly TaskRecord[]) =>
+    this.answer(() => records.forEach(({ jobId, bytes }) => this.jobs.set(jobId, bytes)));
+  feed = (records: readonly TaskRecord[], from: string, to: string) =>
+    this.answer(() => {
+      this.beforeFeed();
+      if (from !== this.at) return this.at;
+      for (const { jobId, bytes } of records) this.jobs.set(jobId, bytes);
+      return (this.at = to);
+    });
+
+  private async answer<Value>(value: () => Value): Promise<Value> {
+    await Promise.resolve();
+    if (this.away) throw new Error('nobody answers');
+    return value();
+  }
+}
+
+function setUp(maxRecords = 1e9) {
+  const clock = new VirtualClock();
+  const time = { clock, timers: clock, logger: quiet };
+  const store = new FakeStore();
+  const history = new History(new MemoryHistoryStore(), {
+    ...time,
+    groupId: 0,
+    limits: { maxRecords, keptForMs: 1e15 },
+  });
+  let slot = 0;
+  const deadLetters: JobRecord[] = [];
+  const staying = new StayingJobs({
+    job: (id) => deadLetters.find(({ jobId }) => jobId === id),
+    listJobs: () => deadLetters,
+  });
+  const feedOf = () =>
+    new TaskStoreFeed({ ...time, store, staying, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
+  const feed = feedOf();
+  /** Jobs that end with one entry each. */
+  const end = (count: number, changes: { principal?: string } = {}): string[] =>
+    Array.from({ length: count }, () => {
+      slot += 1;
+      history.retired(slot, [aFinishedJob(slot, { finishedAtMs: clock.wallMs(), ...changes })]);
+      feed.wake();
+      return mintJobId(0, slot, 0);
+    });
+  return { clock, store, history, feed, feedOf, end, deadLetters };
+}
+
+describe('the feed of a task store', () => {
+  it('brings dead letters too, which are in no history, and again to a store that has lost all', async () => {
+    const { clock, store, feed, end, deadLetters } = setUp();
+    deadLetters.push(aFinishedJob(99, { state: 'failed' }));
+    const ids = [...end(1), mintJobId(0, 99, 0)];
+    feed.lead();
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    store.jobs.clear();
+    store.at = '';
+    await advance(clock, 6_000);
+    expect([...store.jobs.keys()]).toEqual(ids);
+  });
+
+  it('has a short history keep what the store lacks, on a follower too, and let go of it afterwards', async () => {
+    const { clock, store, history, feed, end } = setUp(1);
+    history.reader = feed;
+    history.start();
+    store.away = true;
+    const ids: string[] = [];
+    for (let minute = 0; minute < 4; minute += 1) {
+      ids.push(...end(2));
+      await history.written();
+      await advance(clock, 60_000);
+    }
+    store.away = false;
+    feed.lead();
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    for (let minute = 0; minute < 3; minute += 1) await advance(clock, 60_000);
+    expect(ids.filter((id) => history.find(id))).toEqual(ids.slice(-2));
+  });
+
+  it('brings each finished job, whole, soon after it ended, and only while this coordinator leads', async () => {
+    const { clock, store, feed, end } = setUp();
+    const ids = end(3);
+    await advance(clock, 1_000);
+    expect([store.jobs.size, feed.status]).toEqual([0, undefined]);
+    feed.lead();
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    ids.push(...end(2));
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    const [, second = new Uint8Array()] = store.jobs.values();
+    expect(decodeJobJson(second)).toEqual(aFinishedJob(2, { finishedAtMs: clock.wallMs() - 1_400 }));
+    expect(feed.status).toEqual({ use: 'taskStore', place: 'Redis', problem: '', sinceMs: undefined });
+    feed.yield();
+    end(1);
+    await advance(clock, 10_000);
+    expect(store.jobs.size).toBe(5);
+  });
+
+  it('catches up by itself after an outage, and says so meanwhile', async () => {
+    const { clock, store, feed, end } = setUp();
+    feed.lead();
+    end(2);
+    await advance(clock, 200);
+    store.away = true;
+    const awaySinceMs = clock.wallMs();
+    end(500);
+    await advance(clock, 60_000, 100);
+    expect(feed.status).toMatchObject({ problem: 'nobody answers' });
+    expect(feed.status?.sinceMs).toBeGreaterThanOrEqual(awaySinceMs);
+    expect(feed.status?.sinceMs).toBeLessThan(awaySinceMs + 1_000);
+    store.away = false;
+    await advance(clock, 2_000);
+    expect([store.jobs.size, feed.status?.problem, feed.status?.sinceMs]).toEqual([502, '', undefined]);
+  });
+
+  it.each([
+    ['lost everything', ''],
+    ['went back to an earlier state', '3.0'],
+  ])('a store that %s is filled again from there, though no job ends', async (_what, position) => {
+    const { clock, store, feed, end } = setUp();
+    feed.lead();
+    const ids = end(10);
+    await advance(clock, 200);
+    store.at = position;
+    for (const jobId of position === '' ? ids : ids.slice(3)) store.jobs.delete(jobId);
+    await advance(clock, 6_000);
+    expect([...store.jobs.keys()].sort()).toEqual(ids);
+  });
+
+  it('a new leader goes on where the store is, also when the one before is still at work', async () => {
+    const { clock, store, feed, feedOf, end } = setUp();
+    feed.lead();
+    end(5);
+    await advance(clock, 200);
+    const next = feedOf();
+    // The old leader's batch comes late: the new one has fed the store meanwhile.
+    store.beforeFeed = () => {
+      store.beforeFeed = () => undefined;
+      store.at = '6.0';
+    };
+    const [sixth = ''] = end(1);
+    await advance(clock, 200);
+    expect(store.jobs.has(sixth)).toBe(false);
+    feed.yield();
+    next.lead();
+    const [seventh] = end(1);
+    await advance(clock, 6_000);
+    expect([[...store.jobs.keys()].at(-1), store.at]).toEqual([seventh, '7.0']);
+  });
+
+  it('waits while this coordinator lacks finished jobs itself', async () => {
+    const { clock, store, history, feed, end } = setUp();
+    end(2);
+    await history.skipTo(5, 'c2');
+    feed.lead();
+    await advance(clock, 6_000);
+    expect(store.at).toBe('');
+    await history.fetched([], { slot: 6, part: 0 });
+    await advance(clock, 6_000);
+    expect(store.jobs.size).toBe(2);
+  });
+
+  it('says when the store has dropped something to make room', async () => {
+    const { clock, store, feed } = setUp();
+    store.evictedKeys = 7;
+    feed.lead();
+    await advance(clock, 100);
+    expect(feed.status?.problem).toMatch(/dropped 7 keys .*allkeys-lru/);
+  });
+});

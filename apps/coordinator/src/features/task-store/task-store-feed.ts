@@ -1,0 +1,230 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import { decodeJobRecords, encodeJobJson } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
+import type { BlockKey, BlockRecords } from '@synod/storage';
+import { TaskStoreError } from '@synod/task-store';
+import type { FedTaskStore, TaskRecord } from '@synod/task-store';
+import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { History, HistoryReader } from '../../kernel/history/history.js';
+import type { StayingJobs } from './staying-jobs.js';
+import type { StoreStatus } from '../../kernel/store-status.js';
+
+export interface TaskStoreFeedModules {
+  readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
+  /** For people. */
+  readonly place: string;
+  readonly history: Pick<History, 'blocksFrom' | 'missing'>;
+  readonly staying: Pick<StayingJobs, 'isEmpty' | 'take' | 'forget'>;
+  readonly appliedSlot: () => number;
+  readonly keptForMs: number;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+/** Encoded as history has them; as JSON they take some times as much. */
+const BATCH_BYTES = 128 * 1024;
+/** What ends within this time goes together. */
+const GATHER_MS = 100;
+const RETRY_MS = 1_000;
+/**
+ * A batch ends with the block that reaches this many jobs: larger ones cost Redis and this process a fifth more for each job, and Redis serves
+ * nobody else meanwhile. Only a store that lags by more than `HURRY_MS` gets all that `BATCH_BYTES` hold.
+ */
+const BATCH_JOBS = 250;
+const HURRY_MS = 1_000;
+/** So often the store is asked for its position while no job ends: it may have lost everything. */
+const ASK_INTERVAL_MS = 5_000;
+const TIDY_INTERVAL_MS = 60_000;
+/** A store that lacks more than this is said to be behind. */
+const BEHIND_MS = 10_000;
+
+/**
+ * On the leader: brings finished jobs from its history into a task store outside the cluster, in the order of the log. The store keeps the
+ * place in the log that it has reached, and takes only what follows it. So a new leader goes on where the one before ended; a store that went
+ * back to an earlier state, or lost everything, is filled again from there; and nothing waits for any of that.
+ */
+export class TaskStoreFeed implements HistoryReader {
+  private readonly loop: LeaderLoop;
+  /** Undefined: the store has to be asked. */
+  private position: string | undefined;
+  /** Where this leader has left it. */
+  private fedThrough = '';
+  private askedAtMs = -Infinity;
+  private tidiedAtMs = -Infinity;
+  /** Why the last try failed; empty when it did not. */
+  private failure = '';
+  private failingSinceMs: number | undefined;
+  private lag = '';
+  private isInHurry = false;
+  private evicted = '';
+  private missedJobs = 0;
+  /** Where the store stood when history last asked. */
+  private reachedSlot = 0;
+
+  constructor(private readonly modules: TaskStoreFeedModules) {
+    this.loop = new LeaderLoop(() => this.look(), modules);
+  }
+
+  /** Undefined where another coordinator feeds it. */
+  get status(): StoreStatus | undefined {
+    if (!this.loop.leading) return undefined;
+    const missed = `may lack ${String(this.missedJobs)} finished jobs, which history could not keep for it any longer`;
+    const problem = this.failure || this.lag || this.evicted || (this.missedJobs === 0 ? '' : missed);
+    return { use: 'taskStore', place: this.modules.place, problem, sinceMs: this.failingSinceMs };
+  }
+
+  lead(): void {
+    this.position = undefined;
+    this.loop.lead();
+  }
+
+  yield(): void {
+    this.modules.staying.forget();
+    this.loop.yield();
+  }
+
+  /** Jobs have ended. */
+  wake(): void {
+    this.loop.wake(GATHER_MS);
+  }
+
+  /** Asked on followers too: any may lead next. The answer is a round old, as a store that fails over loses its last writes. */
+  async neededFromSlot(): Promise<number> {
+    const before = this.reachedSlot;
+    const position = await this.modules.store.position().catch(() => undefined);
+    if (position !== undefined) this.reachedSlot = placeBehind(position).slot;
+    return Math.min(before, this.reachedSlot);
+  }
+
+  missed(jobs: number): void {
+    this.missedJobs += jobs;
+    this.modules.logger.error(
+      { jobs, place: this.modules.place },
+      'history has dropped finished jobs that the task store may lack',
+    );
+  }
+
+  private look(): number | Promise<number> {
+    const askedAgoMs = this.modules.clock.monotonicMs() - this.askedAtMs;
+    if (askedAgoMs >= ASK_INTERVAL_MS) this.position = undefined;
+    const hasAll =
+      this.position !== undefined && this.modules.staying.isEmpty && this.blocksBehind(this.position, 0).length === 0;
+    if (!hasAll) return this.bring();
+    this.lag = '';
+    return ASK_INTERVAL_MS - askedAgoMs;
+  }
+
+  /** Never rejects. */
+  private async bring(): Promise<number> {
+    try {
+      const isFull = await this.bringNext();
+      this.succeeded();
+      return isFull ? 0 : GATHER_MS;
+    } catch (error) {
+      this.position = undefined;
+      this.modules.staying.forget();
+      this.failed(error as Error);
+      return RETRY_MS;
+    }
+  }
+
+  /** True when there may be more that waits. */
+  private async bringNext(): Promise<boolean> {
+    const { store, staying, logger, clock } = this.modules;
+    const from = this.position ?? (await store.position());
+    this.askedAtMs = clock.monotonicMs();
+    if (from !== this.fedThrough) staying.forget();
+    this.position = this.fedThrough = from;
+    await this.tidy();
+    const blocks = this.blocksBehind(from);
+    const { records, last } = await recordsIn(blocks, this.isInHurry ? Infinity : BATCH_JOBS, logger);
+    if (last === undefined) return this.bringStaying();
+    this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
+    this.position = await store.feed(records, from, this.fedThrough);
+    const latestMs = records.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0);
+    const lagMs = latestMs === 0 ? 0 : clock.wallMs() - latestMs;
+    this.isInHurry = lagMs > HURRY_MS;
+    this.lag = lagMs > BEHIND_MS ? `catches up: has what ended before ${new Date(latestMs).toISOString()}` : '';
+    const bytes = blocks.reduce((sum, block) => sum + block.records.length, 0);
+    return last !== blocks.at(-1) || bytes > BATCH_BYTES / 2 || this.bringStaying();
+  }
+
+  /** After history, which may have an earlier end of the same job. True when there are more. */
+  private async bringStaying(): Promise<boolean> {
+    const { store, staying } = this.modules;
+    const records = staying.take().map(recordOf);
+    if (records.length > 0) await store.putRecords(records);
+    return !staying.isEmpty;
+  }
+
+  /** The next ones in the log; none while this coordinator itself lacks some. */
+  private blocksBehind(position: string, maxBytes = BATCH_BYTES): readonly BlockRecords[] {
+    const { history, appliedSlot } = this.modules;
+    return history.missing === undefined ? history.blocksFrom(placeBehind(position), appliedSlot(), maxBytes) : [];
+  }
+
+  /** Now and then: drops what is too old, and looks whether the store drops things by itself. */
+  private async tidy(): Promise<void> {
+    const { store, clock, keptForMs } = this.modules;
+    if (clock.monotonicMs() - this.tidiedAtMs < TIDY_INTERVAL_MS) return;
+    this.tidiedAtMs = clock.monotonicMs();
+    await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs) });
+    // Its user may not be allowed to ask.
+    const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
+    const dropped = `was full, and dropped ${String(evictedKeys)} keys of all that it has (maxmemory-policy ${policy})`;
+    this.evicted = evictedKeys === 0 ? '' : `${dropped}: finished jobs may be among them`;
+  }
+
+  private succeeded(): void {
+    if (this.failure === '') return;
+    this.modules.logger.info({ place: this.modules.place }, 'the task store takes finished jobs again');
+    this.failure = '';
+    this.failingSinceMs = undefined;
+  }
+
+  private failed(error: Error): void {
+    const { logger, clock, place } = this.modules;
+    if (this.failure === '') {
+      logger.warn(
+        { error, place },
+        'finished jobs do not reach the task store: it is tried again, and nothing waits for it',
+      );
+      this.failingSinceMs = clock.wallMs();
+    }
+    const facts = error instanceof TaskStoreError ? error.facts : undefined;
+    this.failure = (facts?.code === 'unavailable' ? facts.reason : undefined) ?? error.message;
+  }
+}
+
+/** The first place behind a position, which is empty or `slot.part`. */
+function placeBehind(position: string): BlockKey {
+  const [slot = 0, part = -1] = position === '' ? [] : position.split('.').map(Number);
+  return { slot, part: part + 1 };
+}
+
+function recordOf(job: JobRecord): TaskRecord {
+  return { jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) };
+}
+
+/** The records of the first blocks, until there are `wanted`, and the last of those blocks. */
+async function recordsIn(
+  blocks: readonly BlockRecords[],
+  wanted: number,
+  logger: Logger,
+): Promise<{ readonly records: readonly TaskRecord[]; readonly last: BlockKey | undefined }> {
+  const records: TaskRecord[] = [];
+  let othersTurnAt = BATCH_JOBS;
+  for (const block of blocks) {
+    try {
+      for (const job of decodeJobRecords(block.records)) records.push(recordOf(job));
+    } catch (error) {
+      logger.warn({ error, slot: block.slot }, 'records of finished jobs are damaged, and do not reach the task store');
+    }
+    if (records.length >= wanted) return { records, last: block };
+    if (records.length < othersTurnAt) continue;
+    othersTurnAt = records.length + BATCH_JOBS;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  return { records, last: blocks.at(-1) };
+}

@@ -1,0 +1,74 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import type { JobRecord } from '@synod/jobs';
+import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import { attributes, spansOf } from './job-spans.js';
+
+export interface TraceExportModules {
+  readonly clusterId: string;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+const GATHER_MS = 1_000;
+const TIMEOUT_MS = 10_000;
+const SPANS_AT_ONCE = 1_000;
+const MAX_WAITING_SPANS = 20_000;
+
+/** On the leader: sends a trace of each job that ends to a collector. What doesn't get there is dropped: nothing waits for traces. */
+export class TraceExport {
+  private readonly loop: LeaderLoop;
+  private readonly url: string;
+  private waiting: object[] = [];
+  private isDropping = false;
+
+  constructor(
+    endpoint: string,
+    private readonly modules: TraceExportModules,
+  ) {
+    this.url = endpoint.replace(/(?:\/v1\/traces)?$/, '/v1/traces');
+    this.loop = new LeaderLoop(() => (this.waiting.length === 0 ? Infinity : this.send()), modules);
+  }
+
+  lead(): void {
+    this.loop.lead();
+  }
+
+  yield(): void {
+    this.loop.yield();
+    this.waiting = [];
+  }
+
+  ended(jobs: readonly JobRecord[]): void {
+    for (const job of jobs) {
+      if (this.waiting.length < MAX_WAITING_SPANS) this.waiting.push(...spansOf(job));
+      else this.dropped('the collector is too slow');
+    }
+    this.loop.wake(GATHER_MS);
+  }
+
+  private async send(): Promise<number> {
+    const resource = { attributes: attributes({ 'service.name': 'synod', 'synod.cluster': this.modules.clusterId }) };
+    const spans = this.waiting.splice(0, SPANS_AT_ONCE);
+    try {
+      const response = await fetch(this.url, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+        body: JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ scope: { name: 'synod' }, spans }] }] }),
+      });
+      await response.body?.cancel();
+      if (!response.ok) this.dropped(`status ${response.status}`);
+      else if (this.waiting.length < SPANS_AT_ONCE) this.isDropping = false;
+    } catch (error) {
+      this.dropped(error);
+    }
+    return this.waiting.length < SPANS_AT_ONCE ? GATHER_MS : 0;
+  }
+
+  private dropped(error: unknown): void {
+    if (!this.isDropping)
+      this.modules.logger.warn({ error, url: this.url }, 'traces are dropped until the collector takes them again');
+    this.isDropping = true;
+  }
+}

@@ -1,0 +1,145 @@
+import type { Command, CommandReply, JobId } from '@synod/jobs';
+import type { WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
+import { codeOf, quiet, settled, TestState, watched } from '../../testing/basics.spec-support.js';
+import { AgentSession } from './agent-session.js';
+import { AgentSessions } from './agent-sessions.js';
+
+/** What a worker sees of one session. */
+export class TestStream {
+  readonly written: WireSessionResponseInput[] = [];
+  unsent = 0;
+  ended = false;
+  failure: string | undefined;
+
+  write(response: WireSessionResponseInput): boolean {
+    this.written.push(response);
+    return true;
+  }
+
+  end(): void {
+    this.ended = true;
+  }
+
+  fail(error: unknown): void {
+    this.failure = codeOf(error);
+  }
+
+  get kinds(): string[] {
+    return this.written.flatMap((response) => Object.keys(response));
+  }
+
+  get assigned(): string[] {
+    return this.written.flatMap((response) => response.assignments?.assignments?.map(({ jobId }) => jobId ?? '') ?? []);
+  }
+
+  get cancelled(): string[] {
+    return this.written.flatMap((response) => response.cancellations?.attempts?.map(({ jobId }) => jobId ?? '') ?? []);
+  }
+
+  get evicted(): string[] {
+    return this.written.flatMap((response) => response.evictions?.attempts?.map(({ jobId }) => jobId ?? '') ?? []);
+  }
+
+  get acknowledged(): string[] {
+    return this.written.flatMap((response) => response.reportsAcknowledged?.sequences?.map(String) ?? []);
+  }
+}
+
+/** A coordinator's sessions over a real state. What sessions propose waits until the test applies it. */
+export class TestCoordinator {
+  readonly state = new TestState('c1');
+  readonly proposed: { command: Command; resolve: (reply: CommandReply) => void; reject: (error: Error) => void }[] =
+    [];
+  readonly disconnected: string[] = [];
+  readonly sessions = new AgentSessions({
+    coordinatorId: 'c1',
+    view: this.state.machine,
+    disconnected: (workerId, incarnation) => this.disconnected.push(`${workerId}.${String(incarnation)}`),
+  });
+
+  /** What this replica lacks when a session asks for all that was acknowledged. */
+  catchUp: () => void = () => undefined;
+
+  session(stream: TestStream): AgentSession {
+    return new AgentSession(stream, {
+      coordinatorId: 'c1',
+      clusterId: 'k1',
+      base: 0,
+      view: this.state.machine,
+      logger: quiet,
+      propose: (command) => new Promise((resolve, reject) => this.proposed.push({ command, resolve, reject })),
+      readPoint: async () => this.catchUp(),
+      foundOutdated: (_workerId, found) => this.sessions.noteOutdated(found),
+      opened: (session) => {
+        this.sessions.opened(session);
+      },
+    });
+  }
+
+  /** Applies the oldest proposal as an entry by itself; sessions are told of it, as of every entry. */
+  async applyNext(): Promise<void> {
+    this.applySoon();
+    await settled();
+  }
+
+  applySoon(): void {
+    const next = this.proposed.shift();
+    if (next === undefined) throw new Error('nothing was proposed');
+    const applied = this.state.apply(next.command);
+    // In this order: the reply is there before the entry's events are told, and its continuation runs after.
+    next.resolve(applied.replies[0] as CommandReply);
+    this.sessions.applied(applied);
+  }
+
+  apply(...commands: Command[]): void {
+    this.sessions.applied(this.state.apply(...commands));
+  }
+
+  assign(jobId: JobId, workerId = 'w1'): void {
+    this.apply({ type: 'assignJobs', assignments: [this.state.assignment(jobId, workerId)] });
+  }
+
+  async open(workerId = 'w1', incarnation = 1): Promise<{ stream: TestStream; session: AgentSession }> {
+    const stream = new TestStream();
+    const session = this.session(stream);
+    watched(session.receive(hello(workerId, incarnation)));
+    await this.applyNext();
+    return { stream, session };
+  }
+}
+
+export const nothing = { hello: null, reports: null, goodbye: null };
+
+export function hello(workerId = 'w1', incarnation = 1, held: object[] = []): WireSessionRequest {
+  const labels = {};
+  const facts = { capacity: 100, runsExec: true, handlers: ['noop'], version: '', host: '' };
+  return {
+    ...nothing,
+    hello: { workerId, incarnation: String(incarnation), labels, held, ...facts },
+  } as unknown as WireSessionRequest;
+}
+
+export const goodbye = { ...nothing, goodbye: {} } as unknown as WireSessionRequest;
+
+export function reports(sequence: number, of: readonly object[]): WireSessionRequest {
+  return { ...nothing, reports: { sequence: String(sequence), reports: of } as unknown as WireReports };
+}
+
+/** A report on the wire that the attempt ended well. */
+export function endOf(state: TestState, jobId: JobId, changes: object = {}): object {
+  const { attempt, fencingToken } = state.refOf(jobId);
+  const token = (BigInt(fencingToken.generation) << 48n) + BigInt(fencingToken.counter);
+  const bytes = Buffer.alloc(0);
+  const end = {
+    outcome: 'ATTEMPT_STATE_SUCCEEDED',
+    exitCode: 0,
+    signal: '',
+    message: '',
+    errorType: '',
+    result: bytes,
+    stdoutTail: bytes,
+    stderrTail: bytes,
+    ...changes,
+  };
+  return { jobId, attempt, fencingToken: String(token), startedAtMs: '1', finishedAtMs: '2', end };
+}

@@ -1,0 +1,65 @@
+import { CommandRefusedError } from '@synod/contracts';
+import type { CancelJob, ChangeJob, JobRecord, RetryJob } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import type { EndedJobModules } from '../jobs/ended-jobs.js';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+
+// The log knows a part by its own id, or by parent and index. These functions turn what people name into that; other commands stay as they are.
+
+export interface ChildChangeModules extends Pick<EndedJobModules, 'findJob'> {
+  /** Resolves when all that was acknowledged before can be found. */
+  readonly readPoint: () => Promise<unknown>;
+}
+
+/** Such as `ID.load`. */
+export function isChildName(jobId: string): boolean {
+  return jobId.includes('.');
+}
+
+export async function cancelOfChild(modules: ChildChangeModules, command: CancelJob): Promise<CancelJob> {
+  const job = isChildName(command.jobId) ? await findPart(modules, command) : undefined;
+  if (job?.part === undefined) return command;
+  if (!isChildName(job.jobId)) return { ...command, jobId: job.jobId };
+  return { type: 'cancelJob', jobId: job.part.parent, part: job.part.index, reason: command.reason };
+}
+
+export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {
+  const job = isChildName(command.jobId) ? await findPart(modules, command) : undefined;
+  return job === undefined ? command : { ...command, jobId: ownId(job) };
+}
+
+/** A part that has ended runs again through its parent. A step runs again as a whole, so one of its items can't. */
+export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
+  const job = await findPart(modules, command);
+  if (job?.part === undefined) return command;
+  if (!isFinal(job)) return { ...command, jobId: ownId(job) };
+  const { parent, index } = job.part;
+  const step = (await modules.findJob(parent))?.part;
+  if (step !== undefined) {
+    const whole = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
+    throw failedPrecondition(
+      'JOB_STATE_UNFIT',
+      `One item of a step can't run again alone. This runs all of them: ${whole}`,
+    );
+  }
+  return { type: 'retryJob', jobId: parent, part: index, ifRevision: undefined };
+}
+
+async function findPart(
+  { findJob, readPoint }: ChildChangeModules,
+  { jobId, ifRevision }: CancelJob | ChangeJob | RetryJob,
+): Promise<JobRecord | undefined> {
+  await readPoint();
+  const job = await findJob(jobId);
+  if (job?.part === undefined) return undefined;
+  if (ifRevision === undefined || ifRevision === job.revision) return job;
+  throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
+}
+
+function ownId(job: JobRecord): string {
+  if (!isChildName(job.jobId) || isFinal(job)) return job.jobId;
+  throw failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `The turn of ${job.jobId} has not come: until then it can only be cancelled.`,
+  );
+}

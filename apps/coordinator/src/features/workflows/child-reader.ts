@@ -1,0 +1,125 @@
+import {
+  FINAL_JOB_STATES,
+  graphOf,
+  hasEnded,
+  indexSpec,
+  childGroupOf,
+  partName,
+  ChildStates,
+  stepsOf,
+  stepSpec,
+} from '@synod/jobs';
+import type { JobId, JobRecord, JobState, JobsView, ChildrenRecord, PartState } from '@synod/jobs';
+import { listJobs } from '../../kernel/history/list-jobs.js';
+import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
+
+type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;
+
+export interface ChildReaderModules {
+  readonly view: Pick<JobsView, 'findJobs' | 'job' | 'livePart'>;
+  /** This coordinator's own: it has an index. */
+  readonly history: ListJobsModules['history'];
+  readonly findJob: FindJob;
+}
+
+/** What a part in each state may be as a job; the first, if it has no record. */
+export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobState[]]>> = {
+  waiting: ['waiting'],
+  ready: ['ready', 'waiting'],
+  running: ['running', 'assigned'],
+  succeeded: ['succeeded'],
+  failed: ['failed', 'expired'],
+  cancelled: ['cancelled'],
+  skipped: ['cancelled'],
+};
+
+const RECORDS_AT_ONCE = 1_000;
+/** Pages that are read for one group of indexes. */
+const MAX_PAGES = 8;
+
+/** Finds jobs as `findJob` does, and also by names such as `ID.load`, `ID.17` and `ID.load.17`. */
+export function findingChildren(modules: ChildReaderModules): FindJob {
+  const find: FindJob = async (jobId) => {
+    const dot = jobId.lastIndexOf('.');
+    if (dot < 0) return modules.findJob(jobId);
+    const parent = await find(jobId.slice(0, dot));
+    return parent?.parts && new ChildReader(modules, parent, parent.parts).named(jobId.slice(dot + 1));
+  };
+  return find;
+}
+
+/** The parts of one parent as jobs. One that never became a job, or left no record, is shown as its parent knows it, with its name for an id. */
+export class ChildReader {
+  readonly states: ChildStates;
+  private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
+  private group: { readonly number: number; readonly ended: readonly JobRecord[] } | undefined;
+
+  constructor(
+    private readonly modules: ChildReaderModules,
+    private readonly parent: JobRecord,
+    { size, states, notes }: ChildrenRecord,
+  ) {
+    this.states = new ChildStates(size, states);
+    this.notes = new Map(notes.map((note) => [note.index, note]));
+  }
+
+  async named(name: string): Promise<JobRecord | undefined> {
+    const steps = stepsOf(this.parent.spec);
+    const index = steps.length > 0 ? graphOf(steps).indexOf.get(name) : /^\d+$/.test(name) ? Number(name) : undefined;
+    return index !== undefined && index < this.states.size ? this.at(index) : undefined;
+  }
+
+  async at(index: number): Promise<JobRecord> {
+    return this.modules.view.livePart(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.standIn(index);
+  }
+
+  private async recordOf(index: number): Promise<JobRecord | undefined> {
+    const state = this.states.get(index);
+    const jobId = this.notes.get(index)?.jobId;
+    if (jobId) return this.modules.findJob(jobId);
+    if (state === 'waiting' || this.parent.spec.task.kind === 'workflow') return undefined;
+    const number = childGroupOf(index);
+    if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
+    const newest = this.group.ended.find(({ part }) => part?.index === index);
+    // One that says otherwise than its parent is from before a retry.
+    return newest !== undefined && hasEnded(state) && JOB_STATES[state].includes(newest.state) ? newest : undefined;
+  }
+
+  /** Newest first. */
+  private async endedOf(partGroup: number): Promise<readonly JobRecord[]> {
+    const { jobId: parent, submittedAtMs: sinceMs } = this.parent;
+    const filter = { states: [...FINAL_JOB_STATES], queue: '', parent, partGroup, sinceMs };
+    const ended: JobRecord[] = [];
+    let beforeJobId: JobId | undefined;
+    for (let pages = 0; pages < MAX_PAGES && beforeJobId !== ''; pages += 1) {
+      const page = await listJobs(this.modules, { filter, limit: RECORDS_AT_ONCE, summary: false, beforeJobId });
+      ended.push(...page.jobs);
+      beforeJobId = page.nextPageToken;
+    }
+    return ended;
+  }
+
+  private standIn(index: number): JobRecord {
+    const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
+    const step = stepsOf(spec)[index];
+    const part = { parent, index, ...(step && { step: step.name }) };
+    const state = this.states.get(index);
+    const ofParent = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
+    return {
+      jobId: `${parent}.${partName(part)}`,
+      part,
+      state: JOB_STATES[state][0],
+      submittedAtMs,
+      principal,
+      spec: step === undefined ? indexSpec(spec) : stepSpec(spec, step),
+      cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? ofParent : ''),
+      revision: 0,
+      finishedAtMs: undefined,
+      cancelRequested: false,
+      lostAttempts: 0,
+      drainedAttempts: 0,
+      attempts: [],
+      ...(state === 'skipped' ? { skipped: true } : {}),
+    };
+  }
+}

@@ -1,0 +1,45 @@
+import { summaryOf } from '@synod/contracts';
+import type { ListJobsQuery } from '@synod/contracts';
+import { matchesFilter } from '@synod/jobs';
+import type { JobRecord, JobState, ChildStates } from '@synod/jobs';
+import { fitting } from '../../kernel/history/list-jobs.js';
+import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import { JOB_STATES, ChildReader } from './child-reader.js';
+import type { ChildReaderModules } from './child-reader.js';
+
+/** For one page; it may be short and not the last. */
+const MAX_LOOKED_AT = 2_000;
+const LOOKED_AT_ONCE = 100;
+
+/** A page of a job's parts, by rising index. */
+export async function listChildren(
+  modules: ChildReaderModules,
+  parent: JobRecord,
+  query: ListJobsQuery,
+): Promise<JobsPage> {
+  if (parent.parts === undefined) return { jobs: [], nextPageToken: '' };
+  const reader = new ChildReader(modules, parent, parent.parts);
+  const filter = { ...query.filter, parent: parent.jobId };
+  const found: JobRecord[] = [];
+  let looked = 0;
+  let next: number | undefined;
+  for (const index of indexesIn(reader.states, filter.states, Number(query.beforeJobId ?? 0))) {
+    if (found.length === query.limit || looked === MAX_LOOKED_AT) {
+      next = index;
+      break;
+    }
+    const job = await reader.at(index);
+    if (matchesFilter(job, filter)) found.push(query.summary ? summaryOf(job) : job);
+    looked += 1;
+    if (looked % LOOKED_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
+  }
+  const count = fitting(found, query.limit);
+  return { jobs: found.slice(0, count), nextPageToken: String(found[count]?.part?.index ?? next ?? '') };
+}
+
+function* indexesIn(states: ChildStates, wanted: readonly JobState[], first: number): Generator<number> {
+  for (const { from, length, state } of states.runs()) {
+    if (wanted.length > 0 && !JOB_STATES[state].some((it) => wanted.includes(it))) continue;
+    for (let index = Math.max(from, first); index < from + length; index += 1) yield index;
+  }
+}

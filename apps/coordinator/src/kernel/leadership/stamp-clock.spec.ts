@@ -1,0 +1,133 @@
+import type { PeerStatus } from '@synod/consensus';
+import { quiet } from '../../testing/basics.spec-support.js';
+import { StampClock } from './stamp-clock.js';
+
+const HOUR = 3_600_000;
+
+/** A leader of three; `offsets` is what its peers' clocks differ from its own as they are heard from now on. */
+class Scene {
+  wallMs = 1_000_000_000;
+  monotonicMs = 5_000;
+  peers: Partial<PeerStatus>[] = [];
+  readonly warnings: string[] = [];
+  readonly stamps = new StampClock({
+    clock: { wallMs: () => this.wallMs, monotonicMs: () => this.monotonicMs },
+    logger: { ...quiet, warn: (_fields: unknown, message = '') => void this.warnings.push(message) },
+    memberCount: () => 3,
+    status: () => ({ peers: this.peers as PeerStatus[] }),
+    maxSkewMs: 500,
+  });
+
+  pass(durationMs: number): void {
+    this.wallMs += durationMs;
+    this.monotonicMs += durationMs;
+  }
+
+  hear(...wallOffsetsMs: readonly number[]): void {
+    this.peers = wallOffsetsMs.map((wallOffsetMs) => ({ learner: false, heardAtMs: this.monotonicMs, wallOffsetMs }));
+  }
+}
+
+describe('the clock of stamps', () => {
+  it('is the wall clock, also when that is put right by as much as clocks may differ', () => {
+    const scene = new Scene();
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+    scene.pass(60_000);
+    scene.wallMs += 500;
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+    scene.wallMs -= 500;
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+  });
+
+  it.each([HOUR, -HOUR, 501])(
+    'does not follow a jump of %d ms that the others did not make, however long it stands',
+    (jumpMs) => {
+      const scene = new Scene();
+      const before = scene.stamps.wallMs();
+      scene.wallMs += jumpMs;
+      expect(scene.stamps.wallMs()).toBe(before);
+      for (let second = 1; second <= 60; second += 1) {
+        scene.pass(1_000);
+        scene.hear(-jumpMs, -jumpMs);
+        expect(scene.stamps.wallMs()).toBe(before + second * 1_000);
+      }
+      scene.wallMs -= jumpMs;
+      expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+    },
+  );
+
+  it('follows once most members, heard since, have the new time', () => {
+    const scene = new Scene();
+    const before = scene.stamps.wallMs();
+    scene.wallMs += HOUR;
+    expect(scene.stamps.wallMs()).toBe(before);
+    scene.pass(1_000);
+    scene.hear(0, -HOUR);
+    expect(scene.stamps.wallMs()).toBe(before + 1_000);
+    scene.pass(1_000);
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+  });
+
+  it('does not take what was heard before the jump for an agreement', () => {
+    const scene = new Scene();
+    const before = scene.stamps.wallMs();
+    scene.hear(0, 0);
+    scene.wallMs += HOUR;
+    expect(scene.stamps.wallMs()).toBe(before);
+    scene.pass(10_000);
+    expect(scene.stamps.wallMs()).toBe(before + 10_000);
+  });
+
+  it('begins with the wall clock when this node leads and has followed nobody', () => {
+    const scene = new Scene();
+    scene.stamps.lead();
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs);
+  });
+
+  it.each([60_000, -60_000])(
+    'goes on from the stamps of the leader before, when the own clock is %d ms off them and nobody says who is right',
+    (offsetMs) => {
+      const scene = new Scene();
+      const before = scene.wallMs - offsetMs;
+      scene.stamps.followed(before);
+      // An entry that moved no time, say of an idle cluster.
+      scene.pass(30_000);
+      scene.stamps.followed(before);
+      scene.stamps.lead();
+      expect(scene.stamps.wallMs()).toBe(before + 30_000);
+      for (let second = 1; second <= 10; second += 1) {
+        scene.pass(1_000);
+        scene.hear(-offsetMs);
+        expect(scene.stamps.wallMs()).toBe(before + 30_000 + second * 1_000);
+      }
+    },
+  );
+
+  it('warns of a clock that jumped, but not of entries that came late before this node led', () => {
+    const scene = new Scene();
+    scene.stamps.followed(scene.wallMs - 3_000);
+    scene.stamps.lead();
+    scene.stamps.wallMs();
+    scene.pass(2_000);
+    scene.hear(0, 0);
+    expect([scene.stamps.wallMs(), scene.warnings]).toEqual([scene.wallMs, []]);
+    scene.wallMs += HOUR;
+    scene.stamps.wallMs();
+    expect(scene.warnings).toEqual([expect.stringContaining('the wall clock jumped')]);
+  });
+
+  it('that is ahead of most members waits for them at half the speed, and never stands still', () => {
+    const scene = new Scene();
+    scene.stamps.followed(scene.wallMs + 60_000);
+    scene.stamps.lead();
+    let last = scene.stamps.wallMs();
+    for (let second = 1; second <= 130; second += 1) {
+      scene.pass(1_000);
+      scene.hear(0, 60_000);
+      const next = scene.stamps.wallMs();
+      expect(next - last).toBeGreaterThanOrEqual(500);
+      last = next;
+    }
+    expect(last).toBe(scene.wallMs);
+  });
+});

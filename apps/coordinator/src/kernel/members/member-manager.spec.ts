@@ -1,0 +1,79 @@
+import type { Member, MemberSet } from '@synod/consensus';
+import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
+import { advance, codeOf, quiet } from '../../testing/basics.spec-support.js';
+import { MemberManager } from './member-manager.js';
+import { Roster } from './roster.js';
+
+const member = (nodeId: string, changes: Partial<Member> = {}): Member => ({
+  nodeId,
+  address: `${nodeId}:1`,
+  storageId: nodeId,
+  votes: true,
+  ...changes,
+});
+
+/** c1 leads, and hears all. `whole` have the records of all finished jobs. */
+function group(members: readonly Member[], whole: readonly string[]) {
+  const clock = new VirtualClock();
+  let set: MemberSet = { version: 1, members };
+  const has = new Set(whole);
+  const status = () => ({
+    set,
+    setIsSettled: true,
+    leader: 'c1',
+    chosenThroughSlot: 9,
+    trimmedThroughSlot: 0,
+    peers: set.members.map(({ nodeId }) => ({ nodeId, heardAtMs: clock.monotonicMs() + 1, chosenThroughSlot: 9 })),
+  });
+  const keeper = new MemberManager({
+    host: {
+      serving: true,
+      status: status as never,
+      changeMembers: (next) => {
+        set = next;
+        return Promise.resolve('changed');
+      },
+      transferLeadership: () => Promise.resolve('noTarget' as never),
+    },
+    view: { featureLevel: MEMBERS_CHANGE_LEVEL },
+    roster: new Roster('c1', set),
+    clock,
+    timers: clock,
+    logger: quiet,
+    hasWholeHistory: (id) => Promise.resolve(has.has(id)),
+  });
+  return { clock, keeper, has, ids: () => set.members.map(({ nodeId }) => nodeId).join(' ') };
+}
+
+const THREE = ['c1', 'c2', 'c3'].map((id) => member(id));
+
+describe('a member that is removed', () => {
+  it('stays while it alone has all finished jobs, and leaves once another has them', async () => {
+    const { keeper, has, ids } = group(THREE, ['c2']);
+    expect(await keeper.remove('c2').catch(codeOf)).toBe('HISTORY_INCOMPLETE');
+    expect(ids()).toBe('c1 c2 c3');
+    has.add('c3');
+    expect(await keeper.remove('c2')).toBe(true);
+    expect(ids()).toBe('c1 c3');
+  });
+
+  it('leaves when it has no more than the others', async () => {
+    const { keeper, ids } = group(THREE, []);
+    expect(await keeper.remove('c3')).toBe(true);
+    expect(ids()).toBe('c1 c2');
+  });
+});
+
+describe('a member that is replaced', () => {
+  it('stays until another has all finished jobs, though the new one has caught up with the log', async () => {
+    const { clock, keeper, has, ids } = group([...THREE, member('c4', { votes: false, replaces: 'c3' })], ['c3']);
+    keeper.lead();
+    await advance(clock, 1_000, 50);
+    expect(ids()).toBe('c1 c2 c3 c4');
+    has.add('c4');
+    await advance(clock, 1_000, 50);
+    expect(ids()).toBe('c1 c2 c4');
+    keeper.yield();
+  });
+});

@@ -1,0 +1,20 @@
+import { readiness } from '../../api/http/health.js';
+import type { OwnStatus } from '../member-status.js';
+import { whyTurnAway } from './turn-away.js';
+
+const CURRENT = { leader: 'c1', needsSnapshot: false, appliedSlot: 990, highestKnownChosenSlot: 1_000 };
+
+it.each([
+  ['with a vote, however far behind', { votes: true }, { appliedSlot: 0 }, undefined],
+  ['without a vote that has caught up', { votes: false }, {}, undefined],
+  ['that joins and is far behind', { votes: false }, { appliedSlot: 0 }, 'catchingUp'],
+  ['that joins and needs a snapshot', { votes: false }, { needsSnapshot: true }, 'catchingUp'],
+  ['that joins and has heard of no leader', { votes: false }, { leader: undefined }, 'catchingUp'],
+  ['that was removed', undefined, {}, 'shuttingDown'],
+])('why a member %s turns callers away, and is not ready then', (_which, self, progress, why) => {
+  expect(whyTurnAway(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
+  const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
+  const own = () => ({ disk: 'ok', replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
+  const { checks } = readiness({ own, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });
+  expect(checks.find(({ name }) => name === 'state')?.ok).toBe(why === undefined);
+});

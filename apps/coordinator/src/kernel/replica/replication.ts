@@ -1,0 +1,378 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import { createReplica, DEFAULT_REPLICA_OPTIONS, memberSet } from '@synod/consensus';
+import type { Message, NodeId, Slot } from '@synod/consensus';
+import { decodeCommand, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
+import { createJobsStateMachine, neededFeatureLevel } from '@synod/jobs';
+import type { Command, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
+import type { DiskLevel, CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
+import { CommandGateway } from '../commands/command-gateway.js';
+import { DEFAULT_GATEWAY_LIMITS } from '../commands/gateway-options.js';
+import type { ProposeOptions } from '../commands/gateway-options.js';
+import { LeaderProposals } from '../commands/leader-proposals.js';
+import { leaderLinkRoute, ownLogRoute } from '../commands/routes.js';
+import { LeaderLink } from '../leadership/leader-link.js';
+import type { ForwardCall } from '../leadership/leader-link.js';
+import { FeatureLevels } from '../leadership/feature-levels.js';
+import { LeadershipBoard } from '../leadership/leadership-board.js';
+import { ReadGate, type ReadGateModules } from '../leadership/read-gate.js';
+import { StampClock } from '../leadership/stamp-clock.js';
+import { membersOf } from '../members/roster.js';
+import { whyTurnAway } from '../members/turn-away.js';
+import type { Roster } from '../members/roster.js';
+import { Pacing } from '../pacing.js';
+import type { Pacer } from '../pacing.js';
+import { LogTrimmer } from './log-trimmer.js';
+import { NodeHealth } from './node-health.js';
+import { ReplicaHost } from './replica-host.js';
+import type { DeathCause, Leadership, SnapshotPort } from './replica-host.js';
+import { StateComparison } from './state-comparison.js';
+import type { StateAt } from './state-comparison.js';
+import { DEFAULT_TRIM_OPTIONS } from './trim-policy.js';
+import type { TrimOptions } from './trim-policy.js';
+import { DEFAULT_CHECKPOINT_WRITER_OPTIONS, CheckpointWriter } from '../state/checkpoint-writer.js';
+import { ReplicatedState, repliesTo } from '../state/replicated-state.js';
+import { GROUP_ID } from '../storage/data-directory.js';
+
+export interface ReplicationModules {
+  readonly log: LogStore;
+  readonly image: CheckpointStore;
+  readonly roster: Roster;
+  /** The highest feature level that this member supports. */
+  readonly featureLevel: number;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly diskLevel: () => DiskLevel;
+  readonly historyWritten: () => Promise<void>;
+  readonly send: (message: Message) => void;
+  readonly openForward: (leader: NodeId) => ForwardCall | undefined;
+  readonly snapshots: SnapshotPort;
+  /** Slots of the snapshots that members fetch from here. */
+  readonly servedSlots: () => readonly Slot[];
+  /** How much of the log is kept behind the image; default: {@link DEFAULT_TRIM_OPTIONS}. */
+  readonly trim?: TrimOptions | undefined;
+  readonly die: (reason: string, cause: DeathCause) => void;
+}
+
+export interface Replication {
+  readonly state: ReplicatedState;
+  readonly host: ReplicaHost;
+  readonly health: NodeHealth;
+  readonly board: LeadershipBoard;
+  /** What entries are stamped with. */
+  readonly stampClock: StampClock;
+  readonly proposals: LeaderProposals;
+  readonly link: LeaderLink;
+  readonly reads: ReadGate;
+  readonly gateway: CommandGateway;
+  readonly pacing: Pacing;
+  readonly checkpointWriter: CheckpointWriter;
+  readonly comparison: StateComparison;
+  readonly featureLevels: FeatureLevels;
+  readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
+  /** Starts the replica from what the log held; the state has applied all of it that is chosen. */
+  readonly start: (recovered: RecoveredLog) => void;
+}
+
+/** Changed rows that take a few milliseconds to hash. More are hashed in slices, ahead of a comparison. */
+const MAX_HASHED_AT_ONCE = 2_000;
+
+/** An empty state, as every member begins. */
+export function newMachine(featureLevel: number, base = 0): JobsStateMachine {
+  return createJobsStateMachine({ groupId: GROUP_ID, base, maxFeatureLevel: featureLevel });
+}
+
+/** The replica with all that leads into its log and out of it. Nothing runs before it is started. */
+export function buildReplication(modules: ReplicationModules): Replication {
+  const { log, clock, timers, logger } = modules;
+  const { nodeId } = log.identity;
+  const state = new ReplicatedState(newMachine(modules.featureLevel, log.identity.base), decodeCommand);
+  const board = new LeadershipBoard();
+  const health = new NodeHealth({
+    clock,
+    logger,
+    oldestFlushMs: () => log.stats().oldestOutstandingFlushMs,
+    diskLevel: modules.diskLevel,
+  });
+  const gateway = new CommandGateway(
+    { groupId: GROUP_ID, nodeId, incarnation: log.incarnation, ...DEFAULT_GATEWAY_LIMITS },
+    { clock, timers, logger, encode: encodeCommand, isCatchingUp: () => refusal() === 'catchingUp' },
+  );
+  const link = new LeaderLink({
+    open: modules.openForward,
+    promise: () => host.promise,
+    timers,
+    logger,
+    ready: () => {
+      gateway.routeChanged(leaderLinkRoute(link));
+    },
+  });
+  const refusal: Refusal = () => refusalOf(modules, host);
+  const propose = proposer(gateway, state, refusal);
+  const host = buildHost(modules, health, {
+    applied: (slot, entry, proposalIds) => {
+      state.apply(slot, entry);
+      proposals.applied(proposalIds);
+      behind.trimmer.applied(entry);
+    },
+    refused: (proposalIds, reason) => {
+      proposals.refused(proposalIds, reason);
+    },
+    leadershipChanged: (leadership) => {
+      board.changed(leadership);
+    },
+    membersHeard: (set) => {
+      modules.roster.learn(set);
+    },
+  });
+  const { stampClock, proposals } = buildProposals(modules, { state, host, board });
+  const reads = buildReads(timers, { state, host, link, board }, refusal);
+  const behind = buildBehind(modules, { state, host, link, propose });
+  state.onApplied((applied, envelopes) => {
+    for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
+      gateway.settled(sequence, reply);
+    behind.comparison.applied(applied.slot, () => state.stateHash());
+    behind.checkpointWriter.applied();
+    // Who is in the log that a start replays does not wait here.
+    if (host.leadership !== undefined) behind.pacing.applied(envelopes);
+  });
+  state.onReplaced(() => {
+    gateway.stateReplaced();
+    behind.comparison.replaced();
+  });
+  followMembers(state, modules.roster);
+  board.onChange((leadership) => {
+    route(leadership, nodeId, { gateway, link, proposals });
+    if (leadership.serving) behind.featureLevels.lead();
+    else behind.featureLevels.yield();
+  });
+  const start = (recovered: RecoveredLog): void => {
+    host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
+    const flushed = modules.image.state?.slot ?? 0;
+    // Batches that were written while the log was replayed.
+    if (flushed > recovered.imageSlot) host.imageFlushed(flushed);
+    behind.comparison.start();
+  };
+  return { state, host, health, board, stampClock, proposals, link, reads, gateway, ...behind, propose, start };
+}
+
+/** What the log says of members is what others are told. */
+function followMembers(state: ReplicatedState, roster: Roster): void {
+  const learn = (): void => {
+    if (state.view.members !== undefined) roster.learn(state.view.members);
+  };
+  state.onApplied(learn);
+  state.onReplaced(learn);
+}
+
+/** The leader's way into the log, and the clock that stamps what takes it. */
+function buildProposals(
+  { clock, logger, roster }: ReplicationModules,
+  { state, host, board }: Pick<Replication, 'state' | 'host' | 'board'>,
+): Pick<Replication, 'stampClock' | 'proposals'> {
+  const { maxClockSkewMs: maxSkewMs } = DEFAULT_REPLICA_OPTIONS;
+  const status = () => host.status();
+  const stampClock = new StampClock({ clock, logger, memberCount: () => roster.voters.length, maxSkewMs, status });
+  state.onApplied(({ timeMs }) => {
+    if (board.current?.role === 'follower') stampClock.followed(timeMs);
+  });
+  board.onChange(({ serving }) => {
+    if (serving) stampClock.lead();
+    else stampClock.yield();
+  });
+  const propose = (batch: Parameters<ReplicaHost['propose']>[0]): void => {
+    host.propose(batch);
+  };
+  return { stampClock, proposals: new LeaderProposals({ clock: stampClock, stamp: stampCommand, propose }) };
+}
+
+type Refusal = ReadGateModules['refusal'];
+
+function refusalOf({ diskLevel, roster }: ReplicationModules, host: ReplicaHost): ReturnType<Refusal> {
+  return diskLevel() === 'full' ? 'diskFull' : whyTurnAway(roster.get(roster.selfId), () => host.status());
+}
+
+function buildReads(
+  timers: Timers,
+  { state, host, link, board }: Pick<Replication, 'state' | 'host' | 'link' | 'board'>,
+  refusal: Refusal,
+): ReadGate {
+  return new ReadGate({
+    timers,
+    refusal,
+    serving: () => host.serving,
+    readHere: () => host.read(),
+    readAtLeader: () => link.readIndex(),
+    appliedThrough: (slot) => state.appliedThrough(slot),
+    leadershipChange: () => board.nextChange(timers),
+  });
+}
+
+/**
+ * A member of an older version stops at a command that it can't read: one above the group's level stays out of the log. On a full disk nothing is
+ * applied, and no reply would ever be found.
+ */
+function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refusal): Replication['propose'] {
+  return (command, options = { sheddable: false }) => {
+    const code = refusal();
+    // Only submissions are turned away. The rest waits: this member's own commands are among it.
+    if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
+    const needed = neededFeatureLevel(command);
+    const level = state.view.featureLevel;
+    if (needed <= level) return gateway.propose(command, options);
+    return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
+  };
+}
+
+function buildHost(
+  modules: ReplicationModules,
+  health: NodeHealth,
+  listener: ConstructorParameters<typeof ReplicaHost>[0]['listener'],
+): ReplicaHost {
+  const { log, clock, timers, logger, send, snapshots, die } = modules;
+  return new ReplicaHost({ log, clock, timers, logger, health: () => health.check(), send, snapshots, die, listener });
+}
+
+/** What follows what is applied: the image, the trim of the log, the comparison with others, feature levels. */
+function buildBehind(
+  modules: ReplicationModules,
+  parts: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
+): Pick<Replication, 'pacing' | 'checkpointWriter' | 'comparison' | 'featureLevels'> & {
+  readonly trimmer: LogTrimmer;
+} {
+  const { clock, timers, logger, image, roster } = modules;
+  const { state, host, link } = parts;
+  const { nodeId } = modules.log.identity;
+  const trimmer = new LogTrimmer({
+    status: () => host.status(),
+    nowMs: () => clock.monotonicMs(),
+    diskLevel: modules.diskLevel,
+    servedSlots: modules.servedSlots,
+    options: modules.trim ?? DEFAULT_TRIM_OPTIONS,
+    trim: (slot) => {
+      host.trim(slot);
+    },
+  });
+  const pacing = new Pacing({ clock, timers });
+  const checkpointWriter = new CheckpointWriter(DEFAULT_CHECKPOINT_WRITER_OPTIONS, {
+    clock,
+    timers,
+    logger,
+    store: image,
+    encode: encodeStateChange,
+    prepared: async (slot) => {
+      await Promise.all([modules.historyWritten(), noteChosen(modules.log, host, slot)]);
+    },
+    source: () => state.machine,
+    mayWrite: () => modules.diskLevel() !== 'full',
+    newPacer: () => checkpointPacer(pacing, state),
+    flushed: (slot) => {
+      host.imageFlushed(slot);
+      trimmer.look(slot);
+    },
+    failed: (error) => {
+      logger.error({ error }, 'the image of the state could not be written: this coordinator stops');
+      modules.die('a write of the image failed', 'persistFailed');
+    },
+  });
+  const comparison = new StateComparison({
+    nodeId,
+    timers,
+    logger,
+    memberIds: () => roster.voters.map(({ id }) => id),
+    leading: () => host.serving,
+    prepareHash: () => {
+      if (state.machine.changedCount > MAX_HASHED_AT_ONCE)
+        state.machine.prepareChanges(DEFAULT_CHECKPOINT_WRITER_OPTIONS.hashSlice);
+    },
+    askLeader: (hashes) => link.compareStates(nodeId, hashes),
+    differs: (own, agreed) => void stopDiffering(modules, { host, checkpointWriter }, own, agreed),
+  });
+  const featureLevels = new FeatureLevels({
+    clock,
+    timers,
+    logger,
+    view: state.view,
+    ownLevel: modules.featureLevel,
+    peers: () => host.status()?.peers ?? [],
+    propose: (command) => parts.propose(command, { sheddable: false, once: true }),
+  });
+  return { pacing, checkpointWriter, comparison, featureLevels, trimmer };
+}
+
+/** An image is in no hurry, and all members write theirs at the same moment, maybe on one host. But one that has fallen behind must catch up. */
+function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
+  let isBehind = false;
+  return pacing.begin(() => {
+    isBehind ||= state.machine.changedCount > 3 * DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxChanges;
+    return isBehind ? 1 : 1 / 8;
+  });
+}
+
+/** What the log knows to be chosen rides along with other writes and may lag: this one makes it durable. */
+async function noteChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise<void> {
+  const status = host.status();
+  // Before the start, what is replayed is known chosen on the disk.
+  if (status === undefined || status.stopped) return;
+  await log.append([{ kind: 'chosenThrough', slot, isAwaited: true }]);
+}
+
+/** A majority has another state: this one is wrong, and its image with it (I11). Started again it makes a new one. */
+async function stopDiffering(
+  { image, logger, die }: ReplicationModules,
+  { host, checkpointWriter }: Pick<Replication, 'host' | 'checkpointWriter'>,
+  own: StateAt,
+  agreed: StateAt,
+): Promise<void> {
+  host.stop();
+  logger.error({ own, agreed }, 'this member has another state than the majority at the same slot: it stops');
+  try {
+    await checkpointWriter.pause();
+    await image.discard();
+  } finally {
+    die(`state ${own.hash} instead of ${agreed.hash} at slot ${String(own.slot)}`, 'stateDiffers');
+  }
+}
+
+/** `inForce`: as the state has it that the log was replayed into. */
+function newReplica(
+  { log, roster, featureLevel }: ReplicationModules,
+  inForce: JobsView['members'],
+  recovered: RecoveredLog,
+) {
+  const { clusterId, groupId, nodeId, storageId, joined } = log.identity;
+  const first = joined === undefined ? membersOf(log.identity) : memberSet([], [], -1);
+  return createReplica(
+    {
+      clusterId,
+      groupId,
+      nodeId,
+      storageId,
+      featureLevel,
+      members: inForce ?? first,
+      contacts: roster.set,
+      // A node id that is used again after its member was removed makes other ballots.
+      priority: joined?.version ?? 0,
+      options: DEFAULT_REPLICA_OPTIONS,
+    },
+    recovered,
+  );
+}
+
+/** Points the client session at the leader: into the own log, over the link, or nowhere while there is none. */
+function route(
+  leadership: Leadership,
+  nodeId: NodeId,
+  to: { readonly gateway: CommandGateway; readonly link: LeaderLink; readonly proposals: LeaderProposals },
+): void {
+  const { leader, serving } = leadership;
+  if (serving) {
+    to.link.setLeader(undefined);
+    to.gateway.routeChanged(ownLogRoute(to.proposals));
+  } else if (leader !== undefined && leader !== nodeId) {
+    to.link.setLeader(leader);
+  } else {
+    to.link.setLeader(undefined);
+    to.gateway.routeChanged(undefined);
+  }
+}

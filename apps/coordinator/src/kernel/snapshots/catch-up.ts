@@ -1,0 +1,146 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import type { NodeId } from '@synod/consensus';
+import { decodeStateRecord } from '@synod/contracts';
+import { beginJobsRestore } from '@synod/jobs';
+import type { JobId, JobRecord, JobsStateMachine } from '@synod/jobs';
+import type { CheckpointRecord, CheckpointState } from '@synod/storage';
+import type { WireFetchHistoryResponseInput } from '@synod/wire';
+import { SnapshotFetcher } from './snapshot-fetcher.js';
+import { SnapshotServer } from './snapshot-server.js';
+import type { DeathCause } from '../replica/replica-host.js';
+import type { SnapshotInbox, SnapshotSource } from './snapshot-source.js';
+import { HistoryGap } from '../history/history-gap.js';
+import { serveHistory } from '../history/history-server.js';
+import type { HistoryQuery } from '../history/history-server.js';
+import { restoreState } from '../state/restore-state.js';
+import type { RestoreModules } from '../state/restore-state.js';
+import { GROUP_ID } from '../storage/data-directory.js';
+import type { Durable } from '../storage/data-directory.js';
+import type { Replication } from '../replica/replication.js';
+import type { Transport } from '../transport/transport.js';
+
+export interface CatchUpModules {
+  readonly durable: Pick<Durable, 'log' | 'image' | 'history' | 'roster'> & {
+    readonly snapshots: SnapshotSource & SnapshotInbox;
+  };
+  readonly replication: Pick<Replication, 'host' | 'state' | 'checkpointWriter'>;
+  readonly transport: Pick<Transport, 'fetchSnapshot' | 'fetchHistory'>;
+  readonly featureLevel: number;
+  readonly diskHasRoom: () => boolean;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  readonly die: (reason: string, cause: DeathCause) => void;
+}
+
+/** How members that fell behind come back: snapshots of the state, and the records of jobs that left it meanwhile. */
+export interface CatchUp {
+  readonly server: SnapshotServer;
+  readonly fetcher: SnapshotFetcher;
+  readonly gap: HistoryGap;
+  /** A job of the active state, of this member's history, or where some of that is missing of another's. */
+  readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
+  /** This member's history, for one that misses some of it. */
+  readonly serveHistory: (request: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
+}
+
+/** What restoring a state takes, from an image or a snapshot. */
+export function restoreModules(clock: Clock, featureLevel: number): RestoreModules {
+  return {
+    clock,
+    begin: (slot) => beginJobsRestore({ groupId: GROUP_ID, maxFeatureLevel: featureLevel }, slot),
+    decode: decodeStateRecord,
+  };
+}
+
+export function buildCatchUp(modules: CatchUpModules): CatchUp {
+  const { durable, replication, clock, timers, logger, die } = modules;
+  const { host } = replication;
+  const { log, roster, history } = durable;
+  const { nodeId, clusterId, storageId } = log.identity;
+  const asker = { clusterId, groupId: GROUP_ID, nodeId, storageId };
+  const restoring = restoreModules(clock, modules.featureLevel);
+  const server = new SnapshotServer({
+    source: freshSnapshots(modules),
+    status: () => host.status(),
+    clock,
+    timers,
+    logger,
+  });
+  const gap = new HistoryGap({
+    history,
+    timers,
+    logger,
+    peerIds: () => roster.others.map(({ id }) => id),
+    fetch: (peer, query) => modules.transport.fetchHistory(peer, { ...asker, ...query }),
+  });
+  const fetcher = new SnapshotFetcher({
+    timers,
+    logger,
+    clusterId,
+    groupId: GROUP_ID,
+    inbox: durable.snapshots,
+    hasRoom: modules.diskHasRoom,
+    fetch: (peer, { aboveSlot, resumeSnapshotId, fromChunk }, signal) => {
+      const request = { ...asker, aboveSlot: String(aboveSlot), resumeSnapshotId, fromChunk };
+      return modules.transport.fetchSnapshot(peer, request, signal);
+    },
+    restore: (of, records) => restoreState(of, records, restoring),
+    install: (machine, image, records, from) => install(modules, gap, { machine, image, records, from }),
+    received: (slot) => {
+      host.snapshotReceived(slot);
+    },
+    failed: (peer) => {
+      host.snapshotFailed(peer);
+    },
+    installed: (slot) => {
+      host.snapshotInstalled(slot, replication.state.view.members);
+    },
+    installFailed: (error) => {
+      logger.error(
+        { error },
+        'a snapshot could not be installed: this coordinator stops, and fetches another when started',
+      );
+      die('a snapshot could not be installed', 'persistFailed');
+    },
+  });
+  const { view } = replication.state;
+  const appliedSlot = () => view.appliedSlot;
+  return {
+    server,
+    fetcher,
+    gap,
+    findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? gap.find(jobId),
+    serveHistory: (request) => serveHistory({ history, appliedSlot, timers }, request),
+  };
+}
+
+/** The image may be seconds behind, and who gets its snapshot would have to apply each entry of them. */
+function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules): SnapshotSource {
+  return {
+    latest: async (wanted) => {
+      await replication.checkpointWriter.flush();
+      return snapshots.latest(wanted);
+    },
+    forgetOutgoing: (snapshotId) => snapshots.forgetOutgoing(snapshotId),
+  };
+}
+
+interface Installation {
+  readonly machine: JobsStateMachine;
+  readonly image: CheckpointState;
+  readonly records: () => AsyncIterable<readonly CheckpointRecord[]>;
+  readonly from: NodeId;
+}
+
+/** Until the new state is in its place the old one answers reads; nothing is applied meanwhile. */
+async function install(modules: CatchUpModules, gap: HistoryGap, given: Installation): Promise<void> {
+  const { state, checkpointWriter } = modules.replication;
+  const { image } = modules.durable;
+  await checkpointWriter.pause();
+  await gap.open(given.image.slot, given.from);
+  await image.replace(given.image, given.records());
+  state.replace(given.machine);
+  checkpointWriter.resume();
+  gap.begin();
+}

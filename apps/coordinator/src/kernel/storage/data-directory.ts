@@ -1,0 +1,186 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Logger, Timers } from '@synod/base';
+import { UsageError } from '@synod/config';
+import type { JobsStateMachine } from '@synod/jobs';
+import {
+  isFormatted,
+  openHistoryStore,
+  openCheckpointStore,
+  openLogStore,
+  releaseBallastIfFull,
+  SnapshotDirectory,
+} from '@synod/storage';
+import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
+import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
+import { LogArchive } from '../../features/logs/log-archive.js';
+import type { LogArchiveLimits } from '../../features/logs/log-archive.js';
+import { membersOf, Roster } from '../members/roster.js';
+import type { Member } from '../../options.js';
+import { takeOverHistory } from './released/take-over-history.js';
+import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
+import { DEFAULT_HISTORY_LIMITS, History } from '../history/history.js';
+import type { HistoryLimits } from '../history/history.js';
+
+export interface DurableOptions {
+  readonly directory: string;
+  readonly id: string;
+  /** Address of this member when it starts alone. */
+  readonly address: string;
+  readonly clusterName: string;
+  readonly initialMembers: readonly Member[] | undefined;
+  /** What a new directory is formatted with. Default: a group of `initialMembers`, or of this one alone, that counts from 0. */
+  readonly identityIfNew?: LogIdentity | undefined;
+  /** What is kept of finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
+  readonly history?: HistoryLimits | undefined;
+  /** What is kept of the logs of attempts; undefined: nothing. */
+  readonly keptLogs?: LogArchiveLimits | undefined;
+  /** The Redis that has them; undefined: the directory. */
+  readonly logStoreUrl?: string | undefined;
+}
+
+export interface Durable {
+  readonly log: LogStore;
+  /** The write-behind image of the state. */
+  readonly image: CheckpointStore;
+  /** Snapshots of the image for other members, and one of another member while it comes. */
+  readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
+  readonly history: History;
+  /** Logs that outlive their workers; undefined when none are kept. */
+  readonly logArchive?: LogArchive | undefined;
+  readonly roster: Roster;
+  /** The state that the image holds, where a restore or a recovery has just written it: it need not be read again. */
+  readonly imaged?: JobsStateMachine;
+}
+
+/** Groups of one process; there is one today. */
+export const GROUP_ID = 0;
+const LOG_FORMAT_VERSION = 1;
+/** The log must still go back to a snapshot that is handed out again: in so short a time it isn't trimmed that far. */
+const SNAPSHOT_REUSE_MS = 5_000;
+
+export function logOf(directory: string): string {
+  return join(directory, 'log');
+}
+
+/** Whose image of the state it is: one of another member fits no log but its own. */
+export function ownerOf({ clusterId, groupId, storageId }: LogIdentity): string {
+  return `${clusterId}/${String(groupId)}/${storageId}`;
+}
+
+/** Whether the data directory belongs to a member of a group. */
+export function isMember(directory: string): boolean {
+  return isFormatted(logOf(directory));
+}
+
+/** Opens, or formats, the data directory. Refuses one of another node, and members other than it was formatted with; they may have moved. */
+export async function openDurable(
+  options: DurableOptions,
+  modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
+): Promise<Durable> {
+  await mkdir(options.directory, { recursive: true });
+  const alone = [{ id: options.id, address: options.address }];
+  const { logger } = modules;
+  if ((await releaseBallastIfFull(options.directory)) === 'released') {
+    logger.error(
+      { directory: options.directory },
+      'no room on the disk: the ballast file was given up so that this coordinator can start; free or add space',
+    );
+  }
+  const opened: { close(): Promise<void> }[] = [];
+  try {
+    const log = await openLogStore({
+      directory: logOf(options.directory),
+      identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
+      leastIncarnation: modules.clock.wallMs(),
+    });
+    opened.push(log);
+    checkIdentity(log.identity, options);
+    const { clusterId, groupId } = log.identity;
+    const image = await openCheckpointStore({ directory: options.directory, owner: ownerOf(log.identity) });
+    opened.push(image);
+    const snapshots = await SnapshotDirectory.open({
+      directory: options.directory,
+      clusterId,
+      groupId,
+      image,
+      reuseForMs: SNAPSHOT_REUSE_MS,
+    });
+    opened.push(snapshots);
+    const finished = join(options.directory, 'history');
+    await takeOverHistory(finished, image.state?.slot ?? 0, logger);
+    const blocks = openHistoryStore(join(finished, 'blocks'));
+    const limits = options.history ?? DEFAULT_HISTORY_LIMITS;
+    const history = new History(blocks, { ...modules, groupId: GROUP_ID, limits });
+    opened.push({ close: () => history.stop() });
+    const logArchive = await openLogArchive(options, clusterId, modules);
+    const roster = new Roster(options.id, membersOf(log.identity));
+    for (const { id, address } of movedTo(log.identity, options)) roster.maybeAt(id, address);
+    return { log, image, snapshots, history, logArchive, roster };
+  } catch (error) {
+    for (const store of opened.reverse()) await store.close();
+    throw error;
+  }
+}
+
+async function openLogArchive(
+  { directory, keptLogs: limits, logStoreUrl: url }: DurableOptions,
+  clusterId: string,
+  time: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
+): Promise<LogArchive | undefined> {
+  if (limits === undefined) return undefined;
+  const store =
+    url === undefined
+      ? await openEmbeddedTaskStore({ directory: join(directory, 'logs') })
+      : openRedisTaskStore({ url, name: `${clusterId}:logs`, keptForMs: limits.keptForMs });
+  return new LogArchive(store, { ...time, limits });
+}
+
+/** The cluster id follows from what every member is told alike: members of another group, or another name, never mix. */
+function newIdentity(options: DurableOptions, members: readonly Member[]): LogIdentity {
+  const text = members.map(({ id, address }) => `${id}=${address}`).join(',');
+  const digest = createHash('sha256').update(`${options.clusterName}\n${text}`).digest('hex').slice(0, 12);
+  return {
+    formatVersion: LOG_FORMAT_VERSION,
+    clusterId: `${options.clusterName}-${digest}`,
+    groupId: GROUP_ID,
+    nodeId: options.id,
+    storageId: randomUUID(),
+    initialMembers: members,
+  };
+}
+
+function checkIdentity(identity: LogIdentity, options: DurableOptions): void {
+  if (identity.nodeId !== options.id) {
+    throw new UsageError(
+      { code: 'invalidCombination', option: 'id' },
+      `--data ${options.directory} belongs to coordinator ${identity.nodeId}, not ${options.id}: ` +
+        `start it with --id ${identity.nodeId}, or give ${options.id} a directory of its own`,
+    );
+  }
+  const { initialMembers } = options;
+  if (initialMembers === undefined || identity.joined !== undefined) return;
+  if (idsOf(initialMembers) === idsOf(identity.initialMembers)) return;
+  throw new UsageError(
+    { code: 'invalidCombination', option: 'initial-members' },
+    `--initial-members differs from those that --data ${options.directory} was first started with ` +
+      `(${textOf(identity.initialMembers)}): leave the option out, or start a new group in an empty directory`,
+  );
+}
+
+/** Those with another address than at the first start: they have moved, maybe all at once, and nobody else could say where. */
+function movedTo(identity: LogIdentity, { id: own, initialMembers = [] }: DurableOptions): readonly Member[] {
+  const first = membersOf(identity).members;
+  return initialMembers.filter(
+    ({ id, address }) => id !== own && !first.some((member) => member.nodeId === id && member.address === address),
+  );
+}
+
+function idsOf(members: readonly Member[]): string {
+  return members.map(({ id }) => id).join();
+}
+
+function textOf(members: readonly Member[]): string {
+  return members.map(({ id, address }) => `${id}=${address}`).join(',');
+}

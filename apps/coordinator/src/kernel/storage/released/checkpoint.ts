@@ -1,0 +1,41 @@
+import { decodeStateRecord, encodeStateRecord, isReleasedCheckpointRecord } from '@synod/contracts';
+import { ReleasedCheckpoint } from '@synod/jobs';
+import type { JobsStateMachine } from '@synod/jobs';
+import type { CheckpointRecord, CheckpointStore } from '@synod/storage';
+import { restoreState } from '../../state/restore-state.js';
+import type { RestoreModules } from '../../state/restore-state.js';
+
+/** Whether the first release wrote this image. All of its records are of one format. */
+export async function isReleasedCheckpoint(image: Pick<CheckpointStore, 'records'>): Promise<boolean> {
+  for await (const chunk of image.records()) return chunk.some(isReleasedCheckpointRecord);
+  return false;
+}
+
+/**
+ * The state of an image that the first release wrote. The image is written anew before anything else happens, beside the old one, which stays until
+ * that is durable. Its state hash is of another kind and can't be compared; what the store's checksums say has held.
+ */
+export async function takeOverCheckpoint(
+  image: Pick<CheckpointStore, 'records' | 'replace'>,
+  slot: number,
+  modules: RestoreModules,
+): Promise<JobsStateMachine> {
+  const machine = await restoreState({ slot, stateHash: undefined }, converted(image.records()), {
+    ...modules,
+    decode: (record) => record,
+  });
+  let records = 0;
+  for (const _ of machine.records()) records += 1;
+  await image.replace({ slot, stateHash: machine.stateHash(), records }, encoded(machine));
+  return machine;
+}
+
+async function* converted(chunks: AsyncIterable<readonly CheckpointRecord[]>) {
+  const released = new ReleasedCheckpoint();
+  for await (const chunk of chunks) yield chunk.flatMap((record) => released.add(decodeStateRecord(record)));
+  yield released.finish();
+}
+
+async function* encoded(machine: JobsStateMachine) {
+  for (const record of machine.records()) yield [encodeStateRecord(record)];
+}

@@ -1,0 +1,97 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { mintJobId } from '@synod/jobs';
+import { openHistoryStore } from '@synod/storage';
+import { VirtualClock } from '@synod/testkit';
+import { quiet } from '../../../testing/basics.spec-support.js';
+import { History } from '../../history/history.js';
+import { takeOverHistory } from './take-over-history.js';
+
+// Version 0.1 wrote it: four log entries submitted ten jobs each, which ended one after the other, the last of each entry first; of each
+// ten the third to end failed with status 7 and the fifth was cancelled.
+const RELEASED = gunzipSync(readFileSync(join(__dirname, 'history-0.1.mdb.gz')));
+const JOBS = 40;
+const ALL = { states: [], queue: '' };
+
+describe('finished jobs of version 0.1', () => {
+  let directory: string;
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'synod-history-'));
+    writeFileSync(join(directory, 'data.mdb'), RELEASED);
+  });
+
+  afterEach(() => rmSync(directory, { recursive: true }));
+
+  const openHistory = (): { history: History; jobCount: number } => {
+    const store = openHistoryStore(join(directory, 'blocks'));
+    const clock = new VirtualClock();
+    const limits = { maxRecords: 1e9, keptForMs: 1e15 };
+    const history = new History(store, { clock, timers: clock, logger: quiet, groupId: 0, limits });
+    return { history, jobCount: store.jobCount };
+  };
+
+  it('are all there, as they were, and the old file is gone', async () => {
+    await takeOverHistory(directory, 77, quiet);
+    expect(existsSync(join(directory, 'data.mdb'))).toBe(false);
+    const { history, jobCount } = openHistory();
+    expect(jobCount).toBe(JOBS);
+    const { records } = await history.list(ALL, undefined, 100);
+    const told = records.map(({ spec: { task }, state }) => [task.kind === 'exec' ? task.args[1] : '', state]);
+    const expected = Array.from({ length: JOBS }, (_none, place) => JOBS - 1 - place).map((number) => {
+      const ended = 9 - (number % 10);
+      return [`echo ${String(number)}`, ended === 2 ? 'failed' : ended === 4 ? 'cancelled' : 'succeeded'];
+    });
+    expect(told).toEqual(expected);
+    const [newest] = records;
+    expect(history.find(newest?.jobId ?? '')).toStrictEqual(newest);
+    expect(newest).toStrictEqual({
+      ...newest,
+      revision: 4,
+      submittedAtMs: 1_790_000_000_210,
+      finishedAtMs: 1_790_000_000_217,
+      lostAttempts: 0,
+    });
+    await history.stop();
+  });
+
+  it('are found by what they were, without a look at all of them', async () => {
+    await takeOverHistory(directory, 77, quiet);
+    const { history } = openHistory();
+    const { records } = await history.list({ ...ALL, states: ['failed'] }, undefined, 100);
+    expect(records.map(({ state }) => state)).toEqual(['failed', 'failed', 'failed', 'failed']);
+    await history.stop();
+  });
+
+  it('a start that was killed amid it begins again, and none is there twice', async () => {
+    await takeOverHistory(directory, 77, quiet);
+    writeFileSync(join(directory, 'data.mdb'), RELEASED);
+    await takeOverHistory(directory, 77, quiet);
+    const { history, jobCount } = openHistory();
+    expect([jobCount, (await history.list(ALL, undefined, 100)).records.length]).toEqual([JOBS, JOBS]);
+    await history.stop();
+  });
+
+  it('a replay passes over what the image has, and adds the rest; a start without an old file changes nothing', async () => {
+    await takeOverHistory(directory, 77, quiet);
+    await takeOverHistory(directory, 90, quiet);
+    const { history } = openHistory();
+    const [record] = (await history.list(ALL, undefined, 1)).records;
+    if (record === undefined) throw new Error('there is none');
+    const later = { ...record, jobId: mintJobId(0, 76, 0) };
+    history.retired(77, [later]);
+    expect(history.find(later.jobId)).toBeUndefined();
+    history.retired(78, [later]);
+    expect(history.find(later.jobId)).toStrictEqual(later);
+    await history.stop();
+  });
+
+  it('a new directory has none', async () => {
+    const fresh = join(directory, 'fresh');
+    mkdirSync(fresh);
+    await takeOverHistory(fresh, 0, quiet);
+    expect(existsSync(join(fresh, 'blocks'))).toBe(false);
+  });
+});

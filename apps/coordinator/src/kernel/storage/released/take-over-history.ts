@@ -1,0 +1,37 @@
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Logger } from '@synod/base';
+import { decodeJobRecord } from '@synod/contracts';
+import { deleteFinishedRecords, openHistoryStore, readFinishedRecords } from '@synod/storage';
+import { toBlocks } from '../../history/history-blocks.js';
+
+const JOBS_AT_ONCE = 5_000;
+const JOBS_PER_LINE = 100_000;
+
+/**
+ * Brings the finished jobs that version 0.1 kept in `directory` into blocks, at the first start after it; all others have nothing to do.
+ * Their blocks are those of slot 0, before all of the log. What it has left lies there until all is taken over, so who is killed
+ * meanwhile begins again. `throughSlot`: that of the image of the state, behind which the log brings the rest.
+ */
+export async function takeOverHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
+  if (!existsSync(join(directory, 'data.mdb'))) return;
+  const path = join(directory, 'blocks');
+  rmSync(path, { recursive: true, force: true });
+  const store = openHistoryStore(path);
+  try {
+    let parts = 0;
+    for await (const encoded of readFinishedRecords(directory, JOBS_AT_ONCE)) {
+      const blocks = toBlocks(0, encoded.map(decodeJobRecord), parts);
+      await store.write(blocks, (extent) => extent);
+      parts += blocks.length;
+      const { jobCount } = store;
+      if (jobCount % JOBS_PER_LINE === 0)
+        logger.info({ jobCount }, 'finished jobs of an earlier version are taken over');
+    }
+    await store.write([], () => ({ throughSlot, missing: undefined }));
+    logger.info({ jobCount: store.jobCount }, 'all finished jobs of an earlier version are taken over');
+  } finally {
+    await store.close();
+  }
+  await deleteFinishedRecords(directory);
+}

@@ -1,0 +1,163 @@
+import { Metadata } from '@grpc/grpc-js';
+import type { ClientReadableStream } from '@grpc/grpc-js';
+import type { Logger, Timers } from '@synod/base';
+import type { Message, NodeId } from '@synod/consensus';
+import { callOnOwnConnection, ClientPool, messagesOf, unavailable } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import { services } from '@synod/wire';
+import type {
+  WireFetchHistoryRequestInput,
+  WireFetchHistoryResponse,
+  WireFetchSnapshotRequestInput,
+  WireFetchSnapshotResponse,
+  WireGetJobLogsRequestInput,
+  WireGetJobLogsResponse,
+} from '@synod/wire';
+import type { ForwardCall } from '../leadership/leader-link.js';
+import type { Roster } from '../members/roster.js';
+import { PeerSender } from './peer-exchange.js';
+
+/** How a node is answered that has no stream of this one: by what it reads on its own. */
+export type AnswerStranger = (message: Message) => void;
+
+export interface Transport {
+  send(message: Message): void;
+  /** A node sends messages here, until what this gives is called. */
+  heard(from: NodeId, answer: AnswerStranger): () => void;
+  /** Undefined: no member. One that was being removed may have led to the last. */
+  openForward(leader: NodeId): ForwardCall | undefined;
+  jobClient(coordinatorId: NodeId): InstanceType<(typeof services)['JobService']> | undefined;
+  /** A member's answer to GetJobLogs, on a connection of its own: its reader may be slow. Undefined: no member. */
+  jobLogs(
+    from: NodeId,
+    request: WireGetJobLogsRequestInput,
+    metadata: Metadata,
+  ): ClientReadableStream<WireGetJobLogsResponse> | undefined;
+  clusterClient(coordinatorId: NodeId): InstanceType<(typeof services)['ClusterService']>;
+  accessClient(coordinatorId: NodeId): InstanceType<(typeof services)['AccessService']>;
+  paxosClient(coordinatorId: NodeId): InstanceType<(typeof services)['PaxosService']>;
+  /** The chunks that a member sends, on a connection of their own; ends when `signal` aborts. */
+  fetchSnapshot(
+    from: NodeId,
+    request: WireFetchSnapshotRequestInput,
+    signal: AbortSignal,
+  ): AsyncIterable<WireFetchSnapshotResponse>;
+  fetchHistory(from: NodeId, request: WireFetchHistoryRequestInput): AsyncIterable<WireFetchHistoryResponse>;
+  start(listener: TransportListener): void;
+  stop(): void;
+}
+
+export interface TransportListener {
+  disconnected(peer: NodeId): void;
+  received(message: Message): void;
+  superseded(reason: string): void;
+}
+
+/** The header in which a coordinator says where it is: the others may know it elsewhere. */
+export const ADDRESS_HEADER = 'synod-address';
+
+/** Channels to the other members, as they come and go. Paxos has a connection of its own, so that nothing large delays it. */
+export function buildTransport(
+  roster: Roster,
+  address: string,
+  modules: { readonly security: RpcSecurity; readonly timers: Timers; readonly logger: Logger },
+): Transport {
+  const pools = clientPools(modules.security);
+  const { paxos, forward, transfers, jobs, cluster, access } = pools;
+  const addressOf = (id: NodeId): string => roster.get(id)?.address ?? noMember(id);
+  const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
+  const strangers = new Map<NodeId, AnswerStranger>();
+  let stopped = false;
+  const connect = (listener: TransportListener): void => {
+    const { others } = roster;
+    for (const [id, { address: formerly, sender }] of senders) {
+      if (others.some((peer) => peer.id === id && peer.address === formerly)) continue;
+      sender.stop();
+      senders.delete(id);
+    }
+    for (const peer of others) {
+      if (senders.has(peer.id)) continue;
+      const open = () => paxos.get(peer.address).exchange(whereabouts(address));
+      const sender = new PeerSender({ ...modules, ...listener, peer: peer.id, open });
+      senders.set(peer.id, { address: peer.address, sender });
+      sender.start();
+    }
+    for (const pool of Object.values(pools)) pool.retain(others.map((peer) => peer.address));
+  };
+  return {
+    send: (message) => {
+      const { to } = message.header;
+      const known = senders.get(to);
+      if (known === undefined) strangers.get(to)?.(message);
+      else known.sender.send(message);
+    },
+    heard: (from, answer) => {
+      strangers.set(from, answer);
+      return () => {
+        if (strangers.get(from) === answer) strangers.delete(from);
+      };
+    },
+    openForward: (leader) => roster.get(leader) && forward.get(addressOf(leader)).forward(),
+    jobClient: (id) => (roster.get(id) !== undefined ? jobs.get(addressOf(id)) : undefined),
+    jobLogs: (from, request, metadata) =>
+      roster.get(from) !== undefined
+        ? callOnOwnConnection(services.JobService, addressOf(from), modules.security, (client) =>
+            client.getJobLogs(request, metadata),
+          )
+        : undefined,
+    clusterClient: (id) => cluster.get(addressOf(id)),
+    accessClient: (id) => access.get(addressOf(id)),
+    paxosClient: (id) => forward.get(addressOf(id)),
+    fetchSnapshot: (from, request, signal) =>
+      untilAborted(transfers.get(addressOf(from)).fetchSnapshot(request), signal),
+    fetchHistory: (from, request) => messagesOf(transfers.get(addressOf(from)).fetchHistory(request)),
+    start: (listener) => {
+      connect(listener);
+      roster.onChange(() => {
+        if (!stopped) connect(listener);
+      });
+    },
+    stop: () => {
+      stopped = true;
+      for (const { sender } of senders.values()) sender.stop();
+      for (const pool of Object.values(pools)) pool.close();
+    },
+  };
+}
+
+function clientPools(security: RpcSecurity) {
+  return {
+    paxos: new ClientPool(services.PaxosService, security, { ownConnection: true }),
+    forward: new ClientPool(services.PaxosService, security),
+    transfers: new ClientPool(services.PaxosService, security, { ownConnection: true }),
+    jobs: new ClientPool(services.JobService, security),
+    cluster: new ClientPool(services.ClusterService, security),
+    access: new ClientPool(services.AccessService, security),
+  };
+}
+
+/** To whoever asks it, a member that has left is one that doesn't answer. */
+function noMember(id: NodeId): never {
+  throw unavailable('UNREACHABLE', `${id} is no member of this cluster any more.`);
+}
+
+function whereabouts(address: string): Metadata {
+  const metadata = new Metadata();
+  metadata.set(ADDRESS_HEADER, address);
+  return metadata;
+}
+
+async function* untilAborted<Message>(
+  call: ClientReadableStream<Message>,
+  signal: AbortSignal,
+): AsyncGenerator<Message> {
+  const cancel = (): void => {
+    call.cancel();
+  };
+  signal.addEventListener('abort', cancel);
+  try {
+    yield* messagesOf(call);
+  } finally {
+    signal.removeEventListener('abort', cancel);
+  }
+}

@@ -1,0 +1,76 @@
+import type { Clock } from '@synod/base';
+import { UsageError } from '@synod/config';
+import type { LogIdentity } from '@synod/storage';
+import { foundedWithTokens } from './api/access/access-options.js';
+import type { FoundingAccess } from './api/access/access-options.js';
+import { closeDurable, loneIdentity, recoverGroup } from './features/backup/recover-group.js';
+import { BackupReader } from './features/backup/restore-backup.js';
+import { checkEmpty, restoreWhole, undoUnfinished } from './features/backup/unfinished.js';
+import type { joining, recovering } from './options.js';
+import { restoreModules } from './kernel/snapshots/catch-up.js';
+import { isMember, openDurable } from './kernel/storage/data-directory.js';
+import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
+import { firstStart } from './kernel/members/first-start.js';
+import { foundGroup } from './features/join/found-group.js';
+import type { FoundingModules } from './features/join/found-group.js';
+import { joinGroup } from './features/join/join-group.js';
+
+/** How this coordinator comes into a group. All but `recovery` is for a directory that is in none. */
+export interface OpenMemberOptions
+  extends
+    Omit<FoundingModules, 'members' | 'first' | 'needsTokens'>,
+    FoundingAccess,
+    Omit<DurableOptions, 'initialMembers' | 'identityIfNew'> {
+  readonly clock: Clock;
+  readonly members: DurableOptions['initialMembers'];
+  readonly joining: ReturnType<typeof joining>;
+  readonly restore: string | undefined;
+  readonly backupKey: string | undefined;
+  readonly recovery: ReturnType<typeof recovering>;
+  readonly featureLevel: number;
+}
+
+/** Opens the data directory; an empty one gets its place in a group first. */
+export async function openMember(options: OpenMemberOptions): Promise<Durable> {
+  const { directory, members, restore, recovery } = options;
+  const durableOptions = { ...options, initialMembers: undefined };
+  const undone = await undoUnfinished(directory, restore !== undefined);
+  if (undone !== undefined)
+    options.logger.warn({ what: undone }, 'the last start was interrupted: what it did is taken back');
+  if (recovery !== undefined) return recoverGroup({ ...durableOptions, ...recovery }, options);
+  if (isMember(directory)) {
+    const durable = await openDurable({ ...options, initialMembers: members }, options);
+    const { formerClusterIds, joined } = durable.log.identity;
+    const wasRestored = formerClusterIds !== undefined && joined === undefined;
+    if (restore === undefined || wasRestored) return durable;
+    await closeDurable(durable);
+    const message = `--data ${directory} belongs to a member of a group already: a backup is restored into an empty directory`;
+    throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
+  }
+  if (restore !== undefined) return restoreGroup(options, restore);
+  return openDurable({ ...durableOptions, identityIfNew: await newPlace(options) }, options);
+}
+
+async function newPlace(options: OpenMemberOptions): Promise<LogIdentity> {
+  const { id, address, members = [{ id, address }] } = options;
+  const first = await firstStart(options.directory, options.clock.wallMs());
+  if (options.joining !== undefined) return joinGroup({ ...options, ...options.joining, first });
+  return foundGroup({ ...options, members, first, needsTokens: foundedWithTokens(options, members.length) });
+}
+
+async function restoreGroup(options: OpenMemberOptions, file: string): Promise<Durable> {
+  const { directory, clock, featureLevel } = options;
+  checkEmpty(directory);
+  const backup = await BackupReader.open(file, options.backupKey ?? '');
+  const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
+  const durableOptions = { ...options, initialMembers: undefined };
+  const imaged = await restoreWhole(directory, async () => {
+    const wallMs = clock.wallMs();
+    const { storageId } = await firstStart(directory, wallMs);
+    const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);
+    const durable = await openDurable({ ...durableOptions, identityIfNew }, options);
+    const modules = { ...options, ...restoreModules(clock, featureLevel) };
+    return backup.restoreInto(durable, modules).finally(() => closeDurable(durable));
+  });
+  return { ...(await openDurable(durableOptions, options)), imaged };
+}
