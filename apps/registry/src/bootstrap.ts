@@ -20,7 +20,7 @@ import { defaultId, parseOptions } from './options.js';
 import type { RegistryOptions } from './options.js';
 import { Registry } from './registry.js';
 
-/** Starts a registry; resolves when it serves, whether or not the stores answer. */
+/** Starts a registry. Resolves when it is serving, even if its node stores are unreachable. */
 export async function bootstrap(
   argv: readonly string[],
   env: Environment,
@@ -76,7 +76,7 @@ function selfOf(options: RegistryOptions, boundAddress: string): NodeRecord {
     nodeId: options.id ?? defaultId(address),
     kind: 'registry',
     address,
-    // It keeps nothing, so its restarts are numbered by the clock.
+    // A registry has no stored state, so the start time serves as its restart number.
     incarnation: systemClock.wallMs(),
     labels: {},
     capacity: 0,

@@ -17,7 +17,7 @@ import { formatAddress } from '@synod/base';
 import { parseAddress } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 
-/** Where Consul's own tools look for it. */
+/** The default address that Consul's own tools use. */
 const DEFAULT_CONSUL_URL = 'http://127.0.0.1:8500';
 const DEFAULT_ZOOKEEPER = '127.0.0.1:2181';
 
@@ -56,21 +56,21 @@ export const REGISTRY_OPTIONS = defineOptions({
   },
 });
 
-/** The options as the registry uses them. */
+/** The registry's options after parsing and validation. */
 export interface RegistryOptions {
-  /** Undefined: made of the bound address. */
+  /** If undefined, the id is derived from the advertised or bound address. */
   readonly id: string | undefined;
   readonly listen: string;
-  /** Undefined: the bound address. */
+  /** The address that others connect to. If undefined, the bound address is used. */
   readonly advertise: string | undefined;
-  /** Undefined: they are not asked. */
+  /** Undefined if the coordinators aren't used as a node store. */
   readonly coordinators: readonly string[] | undefined;
   readonly consul: ConsulNodeStoreOptions | undefined;
   readonly zookeeper: ZooKeeperSettings | undefined;
   readonly ttlMs: number;
   readonly security: RpcSecurity;
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'silent';
-  /** For the log: without secrets. */
+  /** The options in a form that is safe to log, without secrets. */
   readonly described: Readonly<Record<string, unknown>>;
 }
 
@@ -98,7 +98,7 @@ export function parseOptions(argv: readonly string[], env: Environment): Registr
   };
 }
 
-/** The name of a registry that was given none. */
+/** The id of a registry that was started without `--id`. */
 export function defaultId(address: string): string {
   return `registry-${formatAddress(parseAddress(address)).replace(/[^A-Za-z0-9.:-]/g, '-')}`;
 }

@@ -4,20 +4,20 @@ import type { NodeStore } from '@synod/discovery';
 import type { NodeRecord } from '@synod/jobs';
 import type { RpcServer } from '@synod/rpc';
 
-/** How long calls under way may take to end, and how long saying goodbye to the store may take. */
+/** How long shutdown waits for deregistration, and then for calls in progress. */
 const STOP_GRACE_MS = 1_000;
 
 export interface RegistryModules {
   readonly store: NodeStore;
   readonly server: RpcServer;
-  /** Ends the watch streams of the server. */
+  /** Aborting this controller ends the server's watch streams. */
   readonly closing: AbortController;
   readonly logger: Logger;
-  /** A newer incarnation of this registry is there: this one has to end. */
+  /** Called when a newer incarnation of this registry has registered, so this process must stop. */
   readonly onOutdated: (error: DiscoveryError) => void;
 }
 
-/** A registry that serves. It is stateless: what it knows is in the store, and several stand side by side. */
+/** A running registry. It is stateless: all data is in the node store, so several registries can run side by side. */
 export class Registry {
   private stopping: Promise<void> | undefined;
 
@@ -26,7 +26,7 @@ export class Registry {
     private readonly modules: RegistryModules,
   ) {}
 
-  /** Makes itself known. Not waited for: a store that is down must not keep a registry from serving. */
+  /** Registers this registry in the background, so that it keeps serving while the store is down. */
   announce(): void {
     const { store, logger, onOutdated } = this.modules;
     store.register(this.self, onOutdated).then(
@@ -39,7 +39,7 @@ export class Registry {
     );
   }
 
-  /** Says goodbye, ends streams and calls. Twice is fine. */
+  /** Deregisters, then ends streams and calls. Safe to call twice. */
   stop(): Promise<void> {
     this.stopping ??= this.shutDown();
     return this.stopping;

@@ -39,13 +39,13 @@ import type { ReportTarget } from './guard/guard-protocol.js';
 import { hostClock, messageOf } from './platform/platform.js';
 
 export interface AgentEnvironment {
-  /** Aborts when the process is told to stop before the agent is usable. */
+  /** Aborts when the process is asked to stop during startup. */
   readonly signal: AbortSignal;
-  /** Script of the guard. */
+  /** Path of the guard's script. */
   readonly guardEntry: string;
 }
 
-/** Starts a worker agent; resolves when its first session stands. */
+/** Starts a worker agent. Resolves when its first session is open. */
 export async function bootstrap(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -108,7 +108,7 @@ interface Given {
 const clock = hostClock;
 const timers = systemTimers;
 
-/** Makes the parts and ties them together; starts nothing. */
+/** Creates the components and connects them, without starting any. */
 function assemble(given: Given): AgentProcess {
   const { options, security, log, directory, incarnation, guardEntry, spool, close } = given;
   const worker = { workerId: options.id, incarnation };
@@ -225,14 +225,14 @@ function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
     welcomed: (attempts) => void agent.guardWelcomed(attempts),
     started: (process) => agent.guardStarted(process),
     ended: (key, ending) => {
-      // The agent doesn't know of it, and has the guard forget it.
+      // The agent doesn't hold the trial attempt, so `guardEnded` only tells the guard to forget it.
       if (key === TRIAL_KEY) health.tried(ending);
       agent.guardEnded(key, ending);
     },
   };
 }
 
-/** The agent is made before its link to the guard. */
+/** Resolves the link lazily, because the agent is created before its link to the guard. */
 function guardPort(link: () => GuardLink): WorkerAgentModules['guard'] {
   return {
     isConnected: () => link().connected,
@@ -252,7 +252,7 @@ function offerOf({ labels, secrets, capacity }: AgentOptions) {
 
 function knownCoordinators(options: AgentOptions, security: RpcSecurity): CoordinatorAddresses {
   const given = givenCoordinators(options);
-  // An address that must not or can't be called is said at once, not with each try.
+  // Fail at startup on an invalid or forbidden address, instead of on every connection attempt.
   for (const address of given) connect(services.AgentService, address, security).close();
   const coordinators = new CoordinatorAddresses();
   coordinators.set('options', given);

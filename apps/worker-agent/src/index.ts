@@ -1,4 +1,4 @@
-// What the simulator drives: the agent's and the guard's logic, without the processes, files and connections below it.
+// Exports for the simulator: the logic of agent and guard, without real processes, files or connections.
 export { AgentProcess } from './lifecycle/agent-process.js';
 export type { AttemptFiles } from './storage/attempt-files.js';
 export type { Orphan } from './guard/orphans.js';

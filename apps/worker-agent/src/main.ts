@@ -5,7 +5,7 @@ import { bootstrap } from './bootstrap.js';
 /** The build puts the guard beside the agent. */
 const guardEntry = join(dirname(process.argv[1] ?? ''), 'guard.cjs');
 
-/** Above the longest `--stop-timeout`; a drain may wait longer for what may run at most once. */
+/** Exceeds the longest `--stop-timeout`, because a drain may wait longer for at-most-once attempts. */
 const STOP_DEADLINE_MS = 24 * 3_600_000;
 
 void runApp({

@@ -11,7 +11,7 @@ import {
 import { CAPACITY_MAX } from '@synod/wire';
 import { DEFAULT_ORPHAN_GRACE_MS } from './guard/options.js';
 
-/** Shells mostly wait, so more of them than processors; a host that only computes is told less. */
+/** Default capacity per processor. Shell jobs mostly wait; hosts with CPU-bound jobs should set a lower capacity. */
 const ATTEMPTS_PER_PROCESSOR = 4;
 
 const DEFINITIONS = {
@@ -153,7 +153,7 @@ export const agentOptions = defineOptions({
   options: DEFINITIONS,
 });
 
-/** Where coordinators listen on one's own host, so that an agent without options joins a coordinator without options. */
+/** The coordinators' default local addresses, so that an agent and a coordinator find each other without options. */
 export const LOCAL_COORDINATORS: readonly string[] = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'];
 
 export function givenCoordinators(options: AgentOptions): readonly string[] {

@@ -1,11 +1,11 @@
-/** What every typed error carries: a stable code that tests and callers match on, and fields of its own. */
+/** The data of a typed error: a stable code that tests and callers match on. Each error adds its own fields. */
 export interface ErrorFacts {
   readonly code: string;
 }
 
 /**
- * Base of the one error class that each subsystem has. `facts` is a union of `{code, ...typed fields}`; the message is for
- * people and says what to do next; `cause` is kept.
+ * Base class of each subsystem's error class. `facts` is a union of `{code, ...typed fields}`. The message is for
+ * people and says what to do next. The `cause` is preserved.
  */
 export class TypedError<Facts extends ErrorFacts> extends Error {
   constructor(

@@ -1,4 +1,4 @@
-/** A binary heap: what comes before all others is at hand, in whatever order items came. `isBefore` is a total order. */
+/** A binary min-heap, ordered by `isBefore`, which must be a total order. */
 export class Heap<Item> {
   private readonly items: Item[] = [];
 
@@ -25,7 +25,7 @@ export class Heap<Item> {
     items[at] = item;
   }
 
-  /** Takes the first item out. */
+  /** Removes and returns the first item. */
   pop(): Item | undefined {
     const [first] = this.items;
     const last = this.items.pop();
@@ -33,7 +33,7 @@ export class Heap<Item> {
     return first;
   }
 
-  /** Puts an item in the place of the first: another one, or the same when it has changed and may come later now. */
+  /** Replaces the first item and restores the order. Pass the first item itself after changing its sort key. */
   replaceFirst(item: Item): void {
     const { items } = this;
     let at = 0;

@@ -1,12 +1,12 @@
 export interface HostAndPort {
-  /** Without brackets. */
+  /** A host name or IP address. IPv6 addresses have no brackets. */
   readonly host: string;
   readonly port: number;
 }
 
 const FORM = /^(?:\[([0-9a-f:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/i;
 
-/** Reads `host`, `host:port` or `[ipv6]:port`; undefined when it is none of them. */
+/** Parses `host`, `host:port` or `[ipv6]:port`. Returns undefined for any other text. */
 export function readHostAndPort(text: string, defaultPort: number): HostAndPort | undefined {
   const [, ipv6, name, port = defaultPort] = FORM.exec(text) ?? [];
   const host = ipv6 ?? name;

@@ -1,15 +1,18 @@
-/** What a process is for, as its certificate says. Programs and people are clients. */
+/** The roles that a certificate can grant. Users and their programs have the role `client`. */
 export const PROCESS_ROLES = ['coordinator', 'agent', 'registry', 'client'] as const;
 export type ProcessRole = (typeof PROCESS_ROLES)[number];
 
-/** Who a process is. */
+/** The role and name of a process, as stated in its certificate. */
 export interface Identity {
   readonly role: ProcessRole;
-  /** The id of a coordinator or worker; for other roles any name. An agent's may end in `*`: it stands for all that begin so. */
+  /**
+   * The id of a coordinator or worker, or any name for other roles. An agent's name may end in `*` to match all ids
+   * with that prefix.
+   */
   readonly name: string;
 }
 
-/** What the id of a coordinator looks like. */
+/** The format of a coordinator's id. */
 export const MEMBER_ID = /^[a-z0-9](?:[a-z0-9-]{0,62}[a-z0-9])?$/;
 
 export const CERTIFICATE_LIFETIME_MS = 365 * 86_400_000;
@@ -18,22 +21,22 @@ export const AUTHORITY_LIFETIME_MS = 10 * CERTIFICATE_LIFETIME_MS;
 const SCHEME = 'synod:';
 const NAMES = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
-/** Names that certificates can be made for. */
+/** Whether a certificate can be issued for this name. */
 export function isIdentityName({ role, name }: Identity): boolean {
   return NAMES.test(role === 'agent' && /.\*$/.test(name) ? name.slice(0, -1) : name);
 }
 
-/** How a certificate says it: as a URI among its subject alternative names, such as `synod://agent/w1`. */
+/** Formats an identity as the URI in a certificate's subject alternative names, such as `synod://agent/w1`. */
 export function identityUri({ role, name }: Identity): string {
   return `${SCHEME}//${role}/${name}`;
 }
 
-/** A certificate that says something else than one identity in this form: nobody is let in as this. */
+/** The identity given to a certificate with a malformed Synod URI, or several. Its empty name matches no caller. */
 export const NOBODY: Identity = { role: 'client', name: '' };
 
 /**
- * Who a certificate is for, by its subject alternative names as Node writes them; undefined when it says nothing of Synod.
- * Node puts quotes around a name with commas, so that one name can't look like two.
+ * Extracts the identity from a certificate's subject alternative names, in Node's format. Returns undefined if there is
+ * no Synod URI. Node quotes names that contain commas, so one name can't pose as two.
  */
 export function identityIn(subjectAltNames: string | undefined): Identity | undefined {
   const uris: string[] = [];
@@ -48,18 +51,18 @@ export function identityIn(subjectAltNames: string | undefined): Identity | unde
   return uris.length === 1 && PROCESS_ROLES.includes(identity.role) && isIdentityName(identity) ? identity : NOBODY;
 }
 
-/** Whether a process with this identity may speak as `name`. */
+/** Whether a process with this identity may act as `name`. */
 export function mayBe(identity: Identity, name: string): boolean {
   if (identity.role === 'agent' && identity.name.endsWith('*')) return name.startsWith(identity.name.slice(0, -1));
   return identity.name !== '' && identity.name === name;
 }
 
-/** Others call these: their certificates name hosts. */
+/** Whether processes of this role accept connections, so that their certificates need host names. */
 export function isServerRole(role: ProcessRole): boolean {
   return role === 'coordinator' || role === 'registry';
 }
 
-/** A name of DNS, as a certificate may have it. */
+/** Whether the text is a DNS name that a certificate can contain, with an optional leading wildcard. */
 export function isHostName(text: string): boolean {
   return /^(?:\*\.)?[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*$/.test(text);
 }

@@ -1,31 +1,34 @@
 import { PROCESS_ROLES } from './identity.js';
 import type { ProcessRole } from './identity.js';
 
-/** What a word says that brings a certificate along. The coordinator goes by the secret alone: the rest is for whoever holds the word. */
+/**
+ * The contents of a join token that can be exchanged for a certificate. The coordinator checks only the secret; the
+ * other fields are for the joining host.
+ */
 export interface JoinToken {
   readonly role: ProcessRole;
-  /** How many certificates it was made for. */
+  /** How many certificates the token can be exchanged for. */
   readonly uses: number;
-  /** `host:port` at which the coordinator that gave it signs certificates. */
+  /** The `host:port` where the issuing coordinator signs certificates. */
   readonly address: string;
   /** SHA-256 of the authority's certificate, in hex. */
   readonly fingerprint: string;
   readonly secret: string;
-  /** With which a coordinator joins the group; empty for other roles. */
+  /** The invitation that lets a coordinator join the group. Empty for other roles. */
   readonly invitation: string;
 }
 
 export const MAX_JOIN_TOKEN_USES = 10_000;
 
-/** What is served at the address of a word: GET of the authority's PEM, POST of a {@link CertificateOrder}. */
+/** The HTTP paths at a join token's address: GET the authority's PEM, and POST a {@link CertificateOrder}. */
 export const JOIN_PATHS = { authority: '/v1/authority', certificate: '/v1/certificate' } as const;
 
 export interface CertificateOrder {
   readonly secret: string;
   readonly name: string;
-  /** At which others reach a coordinator or registry. */
+  /** For a coordinator or registry: the host names and IP addresses that others connect to. */
   readonly hosts: readonly string[];
-  /** PEM, of a P-256 key that stays on its host. */
+  /** A P-256 public key as PEM. The private key never leaves the joining host. */
   readonly publicKey: string;
 }
 
@@ -34,7 +37,7 @@ export interface CertificateDelivery {
   /** All authorities that the coordinator trusts, as PEM. */
   readonly ca: string;
   readonly expiresAtMs: number;
-  /** Addresses of the members. */
+  /** The addresses of the cluster's coordinators. */
   readonly coordinators: readonly string[];
 }
 
@@ -44,7 +47,7 @@ export function formatJoinToken({ role, uses, address, fingerprint, secret, invi
   return ['synod1', role, uses, address, fingerprint, secret, ...(invitation === '' ? [] : [invitation])].join('/');
 }
 
-/** Undefined for any other text, such as a word that brings no certificate. */
+/** Parses a join token. Returns undefined for any other text, including a plain invitation without a certificate. */
 export function parseJoinToken(text: string): JoinToken | undefined {
   const [, said, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];
   const role = PROCESS_ROLES.find((it) => it === said);

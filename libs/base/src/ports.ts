@@ -1,6 +1,6 @@
-/** Two clocks: one that never goes back (for durations) and one of the wall (for people and for stamps). */
+/** Two clocks: a monotonic clock for durations, and the wall clock for timestamps. */
 export interface Clock {
-  /** Milliseconds since an arbitrary point; never falls. Comparable between processes of one host only. */
+  /** Milliseconds since an arbitrary point. Never decreases. Comparable only between processes of one host. */
   monotonicMs(): number;
   /** Unix time in milliseconds; may jump. */
   wallMs(): number;
@@ -15,18 +15,18 @@ export interface Timers {
   every(intervalMs: number, callback: () => void): CancelTimer;
 }
 
-/** A source of randomness. Replicated code never takes one. */
+/** A source of randomness. Replicated code must never use it. */
 export interface Random {
   /** An integer in [0, 2^32). */
   nextUint32(): number;
 }
 
-/** Facts of one log line. Values are JSON. The names that every line has already are taken. */
+/** The fields of a log line, as JSON values. `level`, `time` and `message` are reserved. */
 export type LogFields = Readonly<Record<string, unknown>> & {
   readonly [taken in 'level' | 'time' | 'message']?: never;
 };
 
-/** Structured log: a constant message, facts as fields. */
+/** A structured logger. Messages are constant strings; variable data goes into the fields. */
 export interface Logger {
   debug(fields: LogFields, message: string): void;
   info(fields: LogFields, message: string): void;
@@ -57,10 +57,10 @@ export interface Metrics {
 }
 
 /**
- * Port: the times at which a schedule is nominally due. An adapter computes them from an expression or an interval; no computation
- * with calendars or zones is part of the replicated state, only its results are.
+ * Computes the times at which a schedule is due. An adapter derives them from a cron expression or an interval.
+ * Calendar and time zone arithmetic stays out of the replicated state machine, which sees only the results.
  */
 export interface NominalTimes {
-  /** The first time after this one, exclusive; undefined when there is none any more. Both in milliseconds of wall time. */
+  /** The first due time strictly after `afterMs`, or undefined if there are no more. Both are Unix milliseconds. */
   next(afterMs: number): number | undefined;
 }

@@ -2,23 +2,24 @@ import { assert } from './assert.js';
 
 const PAGE_PLACES = 256;
 
-/** Values of consecutive numbers. */
+/** Holds the values of `PAGE_PLACES` consecutive keys. */
 class Page<Value> {
   readonly values = new Array<Value | undefined>(PAGE_PLACES).fill(undefined);
   count = 0;
 }
 
 /**
- * Values by whole numbers that rise, of which few are present at a time: requests under way by their sequence, entries of a log by
- * their slot. Memory follows the values, however far apart they are.
+ * A map for increasing integer keys of which few are present at a time, such as pending requests by sequence number or
+ * log entries by slot. Memory use depends on the number of values, not on how far apart their keys are.
  *
- * It takes the place of a `Map` where thousands of values a second pass through. V8 links the old table of a `Map` to its next one;
- * once one of these has reached the old generation, it keeps all later ones alive and whatever passes through them, until the next
- * full collection of garbage, which then has much more to do and comes much sooner. Here a page is empty before the map lets it go.
+ * Use it instead of a `Map` where thousands of values pass through each second. V8 links a `Map`'s old hash table to
+ * its successor. Once such a table reaches the old generation, it keeps all later tables and their values alive until
+ * the next full garbage collection, which then comes sooner and takes longer. Here a page is already empty when it
+ * leaves the map.
  */
 export class SlidingWindow<Value extends object> {
   private readonly pages = new Map<number, Page<Value>>();
-  /** Stays while it is empty, so that single values that come and go need no page each. */
+  /** The newest page. It is kept even when empty, so that short-lived single values don't each allocate a page. */
   private lastPage = 0;
   private count = 0;
 
@@ -55,7 +56,7 @@ export class SlidingWindow<Value extends object> {
     if (page.count === 0 && at !== this.lastPage) this.pages.delete(at);
   }
 
-  /** In order of numbers; those that come or go meanwhile may be among them or not. */
+  /** Iterates in key order. Values added or removed during the iteration may or may not be included. */
   *values(): IterableIterator<Value> {
     for (const at of [...this.pages.keys()].sort((left, right) => left - right)) {
       for (const value of this.pages.get(at)?.values ?? []) if (value !== undefined) yield value;

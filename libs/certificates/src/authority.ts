@@ -9,27 +9,27 @@ import type { Identity } from '@synod/base';
 export interface Certificate {
   readonly cert: string;
   readonly key: string;
-  /** Unix milliseconds. */
+  /** When the certificate expires, in Unix milliseconds. */
   readonly expiresAtMs: number;
 }
 
 export interface CertificateRequest extends Identity {
-  /** Names and IP addresses at which others reach it. */
+  /** The host names and IP addresses at which others reach the process. */
   readonly hosts: readonly string[];
   readonly validForMs: number;
 }
 
-/** P-256 is what all TLS libraries know. */
+/** P-256, because every TLS library supports it. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-/** The clock of another host may be behind. */
+/** Certificates are backdated by this much, since another host's clock may be behind. */
 const CLOCK_SKEW_MS = 3_600_000;
 
-/** An authority for the processes of one cluster. Its key signs; whoever has it can be anybody. */
+/** Creates a cluster's certificate authority. Anyone who has its key can impersonate any process. */
 export async function createAuthority(validForMs: number): Promise<Certificate> {
   const keys = await newKeys();
   const now = Date.now();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
-    // Each has a name of its own, so that an old and a new one can stand in one file.
+    // A unique name lets an old and a new authority coexist in one PEM file.
     name: [{ CN: [`Synod authority ${randomBytes(4).toString('hex')}`] }],
     keys,
     serialNumber: serialNumber(),
@@ -45,7 +45,10 @@ export async function createAuthority(validForMs: number): Promise<Certificate> 
   return certificate(cert, keys);
 }
 
-/** Signs a certificate for one process. It ends with its authority at the latest. Throws when the authority's files can't be used. */
+/**
+ * Creates a key and a certificate for one process. The certificate expires no later than its authority. Throws if the
+ * authority's certificate or key is unusable.
+ */
 export async function issueCertificate(
   authority: Pick<Certificate, 'cert' | 'key'>,
   request: CertificateRequest,
@@ -54,7 +57,7 @@ export async function issueCertificate(
   return certificate(await sign(authority, request, keys.publicKey), keys);
 }
 
-/** The same for a P-256 key that stays with its owner. `publicKey`: as PEM. */
+/** Like {@link issueCertificate}, for an existing P-256 `publicKey` (PEM) whose private key stays with its owner. */
 export async function signCertificate(
   authority: Pick<Certificate, 'cert' | 'key'>,
   request: CertificateRequest,
@@ -112,7 +115,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 }
 
-/** Positive, and never twice. */
+/** A random serial number: positive, and long enough to be unique. */
 function serialNumber(): string {
   const bytes = randomBytes(16);
   bytes.writeUInt8((bytes.readUInt8() & 0x7f) | 0x40);

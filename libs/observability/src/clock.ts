@@ -1,7 +1,7 @@
 import { randomFillSync } from 'node:crypto';
 import type { CancelTimer, Clock, Random, Timers } from '@synod/base';
 
-/** The clocks of this host. `monotonicMs` is CLOCK_MONOTONIC: all processes of one host (and boot) see the same one. */
+/** The host's real clocks. `monotonicMs` is CLOCK_MONOTONIC, which all processes on a host share until it reboots. */
 export const systemClock: Clock = {
   monotonicMs() {
     const [seconds, nanoseconds] = process.hrtime();
@@ -10,10 +10,10 @@ export const systemClock: Clock = {
   wallMs: () => Date.now(),
 };
 
-/** setTimeout fires at once when it is given more. */
+/** `setTimeout` fires immediately if it is given a longer delay. */
 const LONGEST_TIMEOUT_MS = 2_147_483_647;
 
-/** Timers of this process. They keep it alive until they are cancelled. Delays may be longer than what Node allows. */
+/** Real timers. They keep the process alive until cancelled. Delays may exceed Node's own limit. */
 export const systemTimers: Timers = { after, every };
 
 function after(delayMs: number, callback: () => void): CancelTimer {
@@ -34,7 +34,7 @@ function every(intervalMs: number, callback: () => void): CancelTimer {
 const pool = new Uint32Array(256);
 let used = pool.length;
 
-/** Randomness of the operating system. */
+/** Random numbers from the operating system. */
 export const systemRandom: Random = {
   nextUint32() {
     if (used === pool.length) {

@@ -6,20 +6,23 @@ import { loggable } from './redact.js';
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
 export interface LoggerSettings {
-  /** Name of the process's kind: `coordinator`. */
+  /** The program's name, such as `coordinator`. */
   readonly name: string;
   /** Default `info`. */
   readonly level?: LogLevel;
-  /** Facts on every line, such as the node's id. */
+  /** Fields added to every line, such as the node's id. */
   readonly fields?: LogFields;
-  /** Where lines go; default: file descriptor 2, written at once, so that a line before a SIGKILL is not lost. */
+  /** Where lines are written. Default: stderr, synchronously, so that the last line before a SIGKILL isn't lost. */
   readonly destination?: DestinationStream;
 }
 
-/** Lines that can't be written, as the disk is full, wait for the next ones; beyond this they are dropped. */
+/** Lines that can't be written, as on a full disk, are buffered up to this size and dropped beyond it. */
 const MAX_UNWRITTEN_BYTES = 1024 * 1024;
 
-/** A logger of JSON lines: `level` as a word, `time` as ISO text, `message`. Fields are redacted (see `redact.ts`). */
+/**
+ * Creates a logger that writes JSON lines with `level` (a name), `time` (ISO 8601) and `message`. Secrets in fields are
+ * redacted (see `redact.ts`).
+ */
 export function createLogger(settings: LoggerSettings): Logger {
   const root = pino(
     {
@@ -34,7 +37,7 @@ export function createLogger(settings: LoggerSettings): Logger {
   return wrap(root);
 }
 
-/** A terminal that closed, or a full disk, takes no more lines: that must not end the process. */
+/** Opens stderr and ignores write errors: a closed terminal or a full disk must not end the process. */
 function standardError(): DestinationStream {
   const stderr = destination({ fd: 2, sync: true, maxLength: MAX_UNWRITTEN_BYTES });
   stderr.on('error', () => undefined);
@@ -51,7 +54,7 @@ function wrap(logger: PinoLogger): Logger {
   };
 }
 
-/** A logger that says nothing, for tests and for parts that were given none. */
+/** A logger that discards everything, for tests and for components that were given no logger. */
 export const silentLogger: Logger = {
   debug: () => undefined,
   info: () => undefined,

@@ -3,16 +3,16 @@ import { assert } from '@synod/base';
 import type { MetricLabels, Metrics } from '@synod/base';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 
-/** Metrics behind the port, and their text for `/metrics`. */
+/** The {@link Metrics} port, plus what is needed to serve `/metrics`. */
 export interface ExposedMetrics extends Metrics {
   /**
-   * A gauge that is read when it is asked for: `read` gives its values of that moment, each with its labels. What is no longer among them
-   * is no longer shown. Once for a name.
+   * Registers a gauge that is computed on each scrape. `read` returns the current values with their labels; series that
+   * it no longer returns disappear. Call it once per name.
    */
   observed(name: string, help: string, labelNames: readonly string[], read: () => Iterable<ObservedValue>): void;
-  /** In Prometheus' text format. */
+  /** Renders all metrics in Prometheus' text format. */
   exposition(): Promise<string>;
-  /** The `Content-Type` of that text. */
+  /** The `Content-Type` of the text from `exposition`. */
   readonly contentType: string;
 }
 
@@ -23,11 +23,11 @@ export interface ObservedValue {
 
 export interface MetricsSettings {
   /**
-   * CPU, memory, event loop and garbage collection of this process; default true. Measured from the first time that somebody asks for
-   * metrics: to watch the event loop wakes a process a hundred times a second.
+   * Whether to measure the process's CPU, memory, event loop and garbage collection. Default true. Measuring starts
+   * with the first scrape, because monitoring the event loop wakes the process a hundred times a second.
    */
   readonly processMetrics?: boolean;
-  /** Most label combinations of one metric, 1 to 100,000, default 1,000: above, label values become `other`. */
+  /** The most label combinations per metric: 1 to 100,000, default 1,000. Further label values become `other`. */
   readonly maxSeries?: number;
 }
 
@@ -89,7 +89,7 @@ export function createMetrics(settings: MetricsSettings = {}): ExposedMetrics {
 
 async function measureProcess(register: Registry): Promise<void> {
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLES_MS });
-  // A sample is the time between two turns of the event loop. Before the first one the figures are no numbers.
+  // Wait for the first event loop samples. Until then the delay metrics would be NaN.
   for (let turn = 0; turn < 3; turn += 1) await setTimeout(2 * EVENT_LOOP_SAMPLES_MS);
 }
 
@@ -109,11 +109,11 @@ function observedGauge(
     labelNames: [...labelNames],
     collect() {
       this.reset();
-      // Without labels a reset leaves a 0.
+      // Resetting a gauge without labels leaves a value of 0, so remove that too.
       if (labelNames.length === 0) this.remove();
       let shown = 0;
       for (const { value, labels } of read()) {
-        // Those that come first are shown, whichever were before.
+        // The limit applies per scrape: the first values win, whichever series were shown last time.
         if (shown >= maxSeries) break;
         shown += 1;
         if (labels === undefined) this.set(value);
@@ -123,7 +123,7 @@ function observedGauge(
   });
 }
 
-/** Keeps the label combinations of one metric below a limit, whatever callers put into them. */
+/** Limits a metric's label combinations. Beyond `maxSeries`, new combinations are all mapped to `other`. */
 function boundLabels(labelNames: readonly string[], maxSeries: number): (labels: MetricLabels) => MetricLabels {
   const seen = new Set<string>();
   const other = Object.fromEntries(labelNames.map((name) => [name, 'other']));

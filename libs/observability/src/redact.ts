@@ -1,4 +1,4 @@
-/** Names of fields that are never logged, compared without case and dashes. A fencing token is no secret. */
+/** Fields whose values are never logged. Case, dashes and underscores are ignored. A fencing token is not a secret. */
 const SECRET_NAMES: ReadonlySet<string> = new Set(
   [
     'token',
@@ -24,13 +24,15 @@ const SECRET_NAMES: ReadonlySet<string> = new Set(
 
 export const REDACTED = '[redacted]';
 
-/** Deeper values are shown as a mark: a log line is bounded. */
+/** Values nested deeper than this are replaced by a placeholder, to keep log lines bounded. */
 const MAX_DEPTH = 6;
 
 /** User and password in a URL. */
 const URL_CREDENTIALS = /(\b[a-z][a-z0-9+.-]*:\/\/)[^\s/@]+@/gi;
 
-/** A copy of `fields` for the log: secrets replaced, errors as plain objects with their code, facts, stack and cause. */
+/**
+ * Copies `fields` for logging. Secrets are redacted, and errors become plain objects with code, facts, stack and cause.
+ */
 export function loggable(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return plainObject(fields, 0);
 }

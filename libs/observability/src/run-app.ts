@@ -4,33 +4,35 @@ import type { Logger } from '@synod/base';
 import { createLogger } from './logger.js';
 import { onSignals } from './signals.js';
 
-/** A process that is usable. */
+/** An app that has started and is ready. */
 export interface RunningApp {
   readonly id: string;
-  /** Address that it listens on; undefined for one that listens on nothing. */
+  /** The address that the app listens on, if any. */
   readonly address?: string;
-  /** Address of its HTTP server; undefined without one. */
+  /** The address of the app's HTTP server, if any. */
   readonly httpAddress?: string;
-  /** Resolves when all is closed. Asked once. */
+  /** Stops the app and resolves when everything is closed. Called only once. */
   stop(): Promise<void>;
-  /** The process is about to be killed, as the one that started it was: ends what would outlive it. */
+  /** Called just before the process kills itself because its parent died. Ends anything that would outlive it. */
   abandon?(): Promise<void>;
 }
 
-/** What an app that starts is given. */
+/** What {@link runApp} passes to a starting app. */
 export interface AppContext {
-  /** Aborts when SIGTERM or SIGINT comes before the app is usable. */
+  /** Aborts if SIGTERM or SIGINT arrives before the app is ready. */
   readonly signal: AbortSignal;
-  /** Ends a running app that can't go on: says why, as for a failed start, stops it gracefully and exits with that status. */
+  /**
+   * Reports a fatal error the same way as a failed start, stops the app gracefully and exits with the error's status.
+   */
   fail(error: unknown): void;
 }
 
 export interface AppSettings {
-  /** Name of the program, in front of what it says on stderr. */
+  /** The program's name, which prefixes its messages on stderr. */
   readonly name: string;
-  /** Resolves when the app is usable. */
+  /** Starts the app and resolves when it is ready. */
   start(context: AppContext): Promise<RunningApp>;
-  /** Longest graceful stop, then the process exits with 1. Default 10,000 ms. */
+  /** How long a graceful stop may take before the process exits with 1. Default 10,000 ms. */
   readonly stopDeadlineMs?: number;
 }
 
@@ -38,15 +40,16 @@ const DEFAULT_STOP_DEADLINE_MS = 10_000;
 const ABANDON_DEADLINE_MS = 5_000;
 
 /**
- * Runs an app as a process: prints the ready line on stdout, stops at SIGTERM or SIGINT, dies by SIGKILL when an error escapes.
- * Started with an IPC channel of Node, it also dies with the process at the other end.
- * Exit status: 0 stopped by a signal (or help was asked for), 1 failed, 2 usage error. Never returns before the process ends.
+ * Runs an app as the process's main program. Prints the ready line on stdout, stops on SIGTERM or SIGINT, and kills
+ * itself on an uncaught error. If it was started with a Node IPC channel, it also dies when its parent does.
+ *
+ * Exit status: 0 after a signal or `--help`, 1 on failure, 2 on a usage error.
  */
 export async function runApp(settings: AppSettings): Promise<void> {
   const { name } = settings;
   const logger = createLogger({ name });
   dieOnEscapedErrors(logger);
-  // Whoever read the ready line may be gone later: that ends nothing.
+  // The reader of the ready line may close stdout later, which must not end the process.
   process.stdout.on('error', () => undefined);
   const starting = new AbortController();
   const fail = (error: unknown): void => stopper.stop(() => reportFailure(name, error, logger));
@@ -79,8 +82,8 @@ export async function runApp(settings: AppSettings): Promise<void> {
 }
 
 /**
- * Says why a program ends, and gives its exit status. Help goes to stdout; usage errors and errors with a code are one line on
- * stderr; anything else is logged with its stack.
+ * Reports the error that ends a program and returns the exit status. Help goes to stdout. Usage errors and typed errors
+ * are one line on stderr. Anything else is logged with its stack.
  */
 export function reportFailure(name: string, error: unknown, logger: Logger): number {
   if (error instanceof Error && 'exitStatus' in error && typeof error.exitStatus === 'number') {
@@ -93,19 +96,19 @@ export function reportFailure(name: string, error: unknown, logger: Logger): num
   return 1;
 }
 
-/** Writes at once, because the process exits next; a reader that is gone or stuck is not waited for. */
+/** Writes synchronously, because the process is about to exit. Gives up if the reader is gone or stuck. */
 function writeAll(fd: number, text: string): void {
   let rest = Buffer.from(text);
   try {
     while (rest.length > 0) rest = rest.subarray(writeSync(fd, rest));
   } catch {
-    // Nobody listens.
+    // There is nowhere to report the error.
   }
 }
 
 /**
- * An error that nobody caught means that the state of this process is unknown, and a failed durable commit shows as one: the
- * process kills itself, so that no exit hook passes lost data off as safe.
+ * Makes the process kill itself on an uncaught error. Its state is then unknown, and the error may be a failed durable
+ * commit. SIGKILL skips exit hooks, which could otherwise present lost data as safely stored.
  */
 export function dieOnEscapedErrors(logger: Logger): void {
   const die = (kind: string) => (error: unknown) => {

@@ -2,19 +2,19 @@ import type { Logger } from '@synod/base';
 import { outliveTerminal } from './terminal.js';
 
 export interface SignalSettings {
-  /** Called once, at the first SIGTERM or SIGINT; then the process exits with 0, or with 1 when it failed or took too long. */
+  /** Called once, on the first SIGTERM or SIGINT. The process then exits with 0, or with 1 on a failure or timeout. */
   stop(): Promise<void>;
   readonly deadlineMs: number;
   readonly logger: Logger;
 }
 
-/** Begins the same stop without a signal. */
+/** Starts the graceful stop without a signal. */
 export interface Stopper {
-  /** `status` is called at once, for the exit status of a stop that succeeds. Does nothing when a stop has begun. */
+  /** Calls `status` immediately to get the exit status for a successful stop. Does nothing if already stopping. */
   stop(status: () => number): void;
 }
 
-/** Exit status of a process that a second signal ends at once. */
+/** The exit status when a second signal ends the process immediately. */
 const IMPATIENT_STATUS = 130;
 
 /**

@@ -1,6 +1,6 @@
 import { closeSync } from 'node:fs';
 
-/** From now on this process goes on when its terminal closes, which sends SIGHUP; `onClosed` is called when that comes first. */
+/** Keeps the process running when its terminal closes. `onClosed` is called on the first SIGHUP. */
 export function outliveTerminal(onClosed: () => void = () => undefined): void {
   process.on('SIGHUP', () => undefined);
   process.once('SIGHUP', () => {
@@ -9,7 +9,7 @@ export function outliveTerminal(onClosed: () => void = () => undefined): void {
   });
 }
 
-/** As it ends, Node resets the terminal that it was started in, and aborts when that is gone. What is closed it leaves alone. */
+/** On exit, Node resets its terminal and aborts if the terminal is gone. It skips descriptors that are closed. */
 function closeStreams(): void {
   for (const fd of [0, 1, 2]) {
     try {

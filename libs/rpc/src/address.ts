@@ -19,7 +19,7 @@ export function parseAddress(address: string): HostAndPort {
   return { host: match[1] as string, port };
 }
 
-/** Whether this host is reached by processes of the same machine only. A name other than `localhost` is not: it may change. */
+/** Whether the host is a loopback address. `localhost` is the only name that counts, since others can change in DNS. */
 export function isLoopback(host: string): boolean {
   const lower = host.toLowerCase();
   if (lower === 'localhost' || lower === '::1' || lower === '0:0:0:0:0:0:0:1') return true;

@@ -7,16 +7,17 @@ import { usesTls } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { tlsFilesOf } from './tls-files.js';
 
-/** What a call has to pass before its handler sees it: throws the status that refuses it, at once or later. */
+/** A check that runs before a call's handler. It refuses the call by throwing or rejecting with a status. */
 export type Guard = (call: CallContext) => void | Promise<void>;
 
 /**
- * Lets processes of these roles in. A server that can say who it is, by its certificate or by a cluster key, wants the same of its callers; any other
- * takes callers without either, as there is nothing to know them by. A certificate of another role is refused by both.
+ * Creates a guard that admits only these roles. A server with a role in its certificate, or with a cluster key,
+ * requires callers to identify themselves too. Any other server also admits unidentified callers. A certificate with
+ * another role is always refused.
  */
 export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (call: CallContext) => void {
   const key = clusterKeyIn(security);
-  // As it is now: a renewed certificate that names a role, where the old one didn't, may come before those of the others.
+  // Decided once, at startup: this server's renewed certificate may gain a role before its peers' certificates do.
   const isNamed = usesTls(security) && tlsFilesOf(security).material.own?.identity !== undefined;
   const wanted = roles.join(' or ');
   return ({ identity, metadata }) => {
@@ -36,8 +37,8 @@ export function onlyFor(roles: readonly ProcessRole[], security: RpcSecurity): (
 }
 
 /**
- * A process that starts with the certificate of another would be refused everywhere, and not know why. Throws `tlsForAnother`. `name`: undefined when
- * any will do.
+ * Throws `tlsForAnother` if this process was given another process's certificate, which every peer would refuse without
+ * a clear reason. Omit `name` to accept any name.
  */
 export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?: string): void {
   const own = usesTls(security) ? tlsFilesOf(security).material.own : undefined;
@@ -50,7 +51,7 @@ export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?
   );
 }
 
-/** Refuses a caller that speaks as somebody else than its certificate says. One without a name there may speak as anybody. */
+/** Refuses a caller whose claimed name doesn't match its certificate. A caller without an identity may use any name. */
 export function checkSpeaksAs(name: string, { identity }: Pick<CallContext, 'identity'>): void {
   if (identity === undefined || mayBe(identity, name)) return;
   const message = `The caller says it is ${JSON.stringify(name)}, and its certificate is that of the ${identity.role} ${JSON.stringify(identity.name)}.`;

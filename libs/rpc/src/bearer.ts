@@ -15,7 +15,7 @@ export function withHeader(name: string, value: string): Interceptor {
     });
 }
 
-/** Shows a token with each call. Blanks around it, such as the end of a line of its file, are no part of it. Throws `tokenMalformed`. */
+/** Sends a bearer token with each call, trimming whitespace such as a file's final newline. Throws `tokenMalformed`. */
 export function withToken(token: string): Interceptor {
   if (/^[!-~]+$/.test(token.trim())) return withHeader('authorization', `Bearer ${token.trim()}`);
   throw new RpcSetupError(
@@ -24,13 +24,16 @@ export function withToken(token: string): Interceptor {
   );
 }
 
-/** The token that a caller shows; undefined without one. */
+/** Returns the caller's bearer token, if it sent one. */
 export function tokenIn(metadata: Metadata): string | undefined {
   const [header] = metadata.get('authorization');
   return typeof header === 'string' ? /^bearer +(.+)$/i.exec(header)?.[1] : undefined;
 }
 
-/** The file by which somebody proves that they can write a coordinator's directory. Who only sees its name doesn't learn the proof. */
+/**
+ * The file that a caller creates to prove that it can write to a coordinator's directory. The name is a hash, so
+ * listing the directory doesn't reveal the proof.
+ */
 export function bootstrapFile(directory: string, proof: string): string {
   return join(directory, `bootstrap-${createHash('sha256').update(proof).digest('hex')}`);
 }

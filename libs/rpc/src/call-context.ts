@@ -2,18 +2,18 @@ import type { Deadline, Metadata } from '@grpc/grpc-js';
 import type { Identity } from '@synod/base';
 import { callerIdentity } from './caller.js';
 
-/** What every grpc-js server call has. */
+/** The members common to all grpc-js server calls. */
 interface AnyServerCall {
   readonly cancelled: boolean;
   readonly metadata: Metadata;
   getPeer(): string;
   getDeadline(): Deadline;
   once(event: 'cancelled', listener: () => void): unknown;
-  /** Who calls, for calls that don't come from grpc-js. */
+  /** The caller's identity. Set only on calls that don't come from grpc-js. */
   readonly identity?: Identity | undefined;
 }
 
-/** What a handler may know of its call besides the request. */
+/** Gives a handler the details of its call: caller, deadline, metadata and cancellation. */
 export class CallContext {
   #controller: AbortController | undefined;
   readonly #call: AnyServerCall;
@@ -24,7 +24,7 @@ export class CallContext {
     this.#fail = fail;
   }
 
-  /** Aborted when the client gave up, its connection broke or its deadline passed: nobody waits for the answer any more. */
+  /** Aborts when the client cancels, the connection breaks or the deadline passes. */
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       const controller = new AbortController();
@@ -35,7 +35,7 @@ export class CallContext {
     return this.#controller.signal;
   }
 
-  /** Calls back when the call is over, answered or not. Cheaper than {@link signal}. */
+  /** Calls `listener` when the call ends, whether or not it was answered. Cheaper than {@link signal}. */
   onEnd(listener: () => void): void {
     if (this.#call.cancelled) listener();
     else this.#call.once('cancelled', listener);
@@ -45,7 +45,7 @@ export class CallContext {
     return this.#call.cancelled;
   }
 
-  /** When the client stops waiting, in Unix milliseconds by this host's clock; Infinity when it waits for ever. */
+  /** The call's deadline in Unix milliseconds by this host's clock, or Infinity if the client set no deadline. */
   get deadlineMs(): number {
     const deadline = this.#call.getDeadline();
     return deadline instanceof Date ? deadline.getTime() : deadline;
@@ -61,7 +61,7 @@ export class CallContext {
     return this.#call.getPeer();
   }
 
-  /** Who the client is, as its certificate says; undefined when it has none, or one that doesn't say it. */
+  /** The identity in the client's certificate. Undefined without a certificate, or if it states no identity. */
   get identity(): Identity | undefined {
     return 'identity' in this.#call ? this.#call.identity : callerIdentity(this.#call);
   }
@@ -70,7 +70,7 @@ export class CallContext {
     return this.#call.metadata;
   }
 
-  /** Ends a stream with this error, mapped as a thrown one would be: for handlers that live on after they returned. */
+  /** Ends the call with this error, as if the handler had thrown it. For stream handlers that have already returned. */
   fail(error: unknown): void {
     this.#fail(error);
   }

@@ -8,12 +8,12 @@ interface TlsPeer {
   getPeerCertificate?(): Partial<PeerCertificate>;
 }
 
-/** By connection: to take a certificate apart costs more than most calls. */
+/** Identities cached per connection, because parsing a certificate costs more than most calls. */
 const known = new WeakMap<object, { readonly identity: Identity | undefined }>();
 
 /**
- * Who is at the other end, as its certificate says, which an authority of ours has signed; undefined when it says nothing, or there is none.
- * `connection` lives as long as the socket does, and may be the socket itself.
+ * The identity in the peer's certificate. Undefined unless a trusted authority signed the certificate and it states an
+ * identity. `connection` is the cache key: an object that lives as long as the socket, or the socket itself.
  */
 export function peerIdentity(connection: object, socket: TlsPeer): Identity | undefined {
   let found = known.get(connection);
@@ -24,12 +24,12 @@ export function peerIdentity(connection: object, socket: TlsPeer): Identity | un
   return found.identity;
 }
 
-/** What grpc-js has behind a server's call, and has no public name for. */
+/** The private grpc-js fields that lead from a server call to its socket. */
 interface Http2Call {
   readonly call?: { readonly stream?: { readonly session?: { readonly socket: TlsPeer } | undefined } };
 }
 
-/** The same of a call of grpc-js. */
+/** {@link peerIdentity} for a grpc-js server call. */
 export function callerIdentity(call: object): Identity | undefined {
   const session = (call as Http2Call).call?.stream?.session;
   return session === undefined ? undefined : peerIdentity(session, session.socket);

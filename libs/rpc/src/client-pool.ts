@@ -4,7 +4,7 @@ import type { ConnectOptions } from './client.js';
 import type { ServiceConstructor } from './handlers.js';
 import type { RpcSecurity } from './security.js';
 
-/** One client for each address of a service, made when it is first asked for; the counterpart of `AddressRotation`. */
+/** Keeps one client per address of a service, created on first use. Typically used with `AddressRotation`. */
 export class ClientPool<C extends Client> {
   readonly #clients = new Map<string, C>();
   readonly #service: ServiceConstructor<C>;
@@ -25,7 +25,7 @@ export class ClientPool<C extends Client> {
     return client;
   }
 
-  /** Closes the clients of addresses that are not among these: for memberships that change. */
+  /** Closes the clients of all other addresses. Call it when the membership changes. */
   retain(addresses: readonly string[]): void {
     for (const [address, client] of this.#clients) {
       if (addresses.includes(address)) continue;

@@ -36,8 +36,8 @@ export interface ConnectOptions {
    */
   readonly ownConnection?: boolean;
   /**
-   * `false`: the server is asked for no signs of life beside the calls. For heartbeats, whose missing answers say it sooner: pings
-   * would double what they cost. It needs `ownConnection`. Default true.
+   * `false` turns off keepalive pings, and requires `ownConnection`. Heartbeats use it: missing acknowledgements reveal
+   * a dead server sooner, and pings would double their cost. Default true.
    */
   readonly keepalive?: boolean;
 }
@@ -51,19 +51,19 @@ const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MAX_MS,
   'grpc.dns_min_time_between_resolutions_ms': RECONNECT_BACKOFF_MAX_MS,
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
-  // Repeating is the caller's decision, which knows what may be repeated; and the copies for retries cost time.
+  // Only the caller knows which calls are safe to retry. Buffering messages for retries also costs time.
   'grpc.enable_retries': 0,
   // Names resolve to addresses only: no TXT look-ups for service configs.
   'grpc.service_config_disable_resolution': 1,
-  // Members are reached directly: an `http_proxy` meant for something else must not cut a cluster off.
+  // Connect directly: an `http_proxy` meant for other programs must not cut the cluster off.
   'grpc.enable_http_proxy': 0,
   'grpc.enable_channelz': 0,
 };
 
 /**
- * A client of the service at an address. It connects with its first call and again by itself; `close()` it at the end. Throws
- * RpcSetupError: `insecureAddress`, `addressInvalid`, `tls…`. A stream that has no connection after `CONNECT_LIMIT_MS` fails with
- * UNAVAILABLE.
+ * Creates a client for the service at an address. It connects on the first call and reconnects by itself; `close()` it
+ * when done. Throws RpcSetupError: `insecureAddress`, `addressInvalid`, `tls…`. A stream that has no connection after
+ * `CONNECT_LIMIT_MS` fails with UNAVAILABLE.
  */
 export function connect<C extends Client>(
   service: ServiceConstructor<C>,
@@ -95,7 +95,7 @@ const NO_KEEPALIVE: ChannelOptions = { 'grpc.keepalive_time_ms': -1 };
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a method's other overloads don't matter here
 type Any = any;
 
-/** camelCase names of a client's unary methods. (A stream has all that a unary call has, and more: `pipe` or `write`.) */
+/** The camelCase names of a client's unary methods. Streaming calls are recognized by their `pipe` or `write`. */
 export type UnaryMethod<C> = {
   [Name in Exclude<keyof C & string, keyof Client>]: Name extends Uncapitalize<Name>
     ? C[Name] extends (argument: Any, callback: requestCallback<Any>) => infer Call
@@ -114,7 +114,7 @@ export type ResponseOf<Method> = Method extends (request: Any, callback: request
   : never;
 
 export interface CallUnaryOptions {
-  /** How long from now the caller waits, in milliseconds: 1 to 2^31 - 1; default 10,000. It travels with the call. */
+  /** The call's timeout in milliseconds, which is also sent to the server: 1 to 2^31 - 1, default 10,000. */
   readonly deadlineMs?: number;
   /** Cancels the call: it rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
@@ -124,9 +124,9 @@ export interface CallUnaryOptions {
 }
 
 /**
- * Calls a unary method and resolves with the response. Rejects with {@link RpcError}: UNAVAILABLE with reason UNREACHABLE or
- * CONNECT_TIMEOUT when there was no connection, DEADLINE_EXCEEDED (with reason CONNECT_TIMEOUT when the call was never sent), CANCELLED, or
- * what the server said.
+ * Calls a unary method and resolves with the response. Rejects with {@link RpcError}: UNAVAILABLE with reason
+ * UNREACHABLE or CONNECT_TIMEOUT if there was no connection, DEADLINE_EXCEEDED (with reason CONNECT_TIMEOUT if the call
+ * was never sent), CANCELLED, or the server's error.
  */
 export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
   client: C,

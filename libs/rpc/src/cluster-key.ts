@@ -5,24 +5,24 @@ import { withHeader } from './bearer.js';
 import { RpcSetupError } from './rpc-error.js';
 import type { RpcSecurity } from './security.js';
 
-/** The header that carries it. */
+/** The header that carries the cluster key. */
 const HEADER = 'synod-cluster-key';
-/** Nobody guesses 128 bits; 22 characters of base64 have them. */
+/** 22 characters of base64 hold 128 bits, which is too many to guess. */
 const MIN_LENGTH = 22;
 
-/** A secret that the processes of a cluster share, where there is no TLS. */
+/** A shared secret that authenticates the processes of a cluster that doesn't use TLS. */
 export interface ClusterKey {
-  /** Whether a caller has shown it. */
+  /** Whether the call's metadata contains a valid key. */
   matches(metadata: Metadata): boolean;
-  /** Shows it with each call of a client. */
+  /** Adds the key to each call of a client. */
   readonly interceptor: Interceptor;
 }
 
 const known = new Map<string, ClusterKey>();
 
 /**
- * The key in a file that nobody but its owner may read. Of several lines the first is shown to others, and each is accepted: so a key is replaced
- * while the cluster runs. Throws `clusterKeyUnusable`.
+ * Loads the cluster key from a file that only its owner may read. If the file has several keys, the first is sent and
+ * all are accepted, which allows rotating the key in a running cluster. Throws `clusterKeyUnusable`.
  */
 function clusterKeyOf(path: string): ClusterKey {
   let key = known.get(path);
@@ -30,7 +30,7 @@ function clusterKeyOf(path: string): ClusterKey {
   return key;
 }
 
-/** That of a process; undefined: it has none. */
+/** The cluster key named in these settings, if any. */
 export function clusterKeyIn({ clusterKeyFile: path }: RpcSecurity): ClusterKey | undefined {
   return path === undefined || path === '' ? undefined : clusterKeyOf(path);
 }
@@ -69,7 +69,7 @@ function keyOf(lines: readonly string[]): ClusterKey {
   };
 }
 
-/** Digests have one length, and tell nothing by how long their comparison takes. */
+/** Keys are compared as digests, whose fixed length allows a constant-time comparison. */
 function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }

@@ -1,6 +1,6 @@
 import type { Timers } from '@synod/base';
 
-/** How long somebody waits for a place. */
+/** Limits how long a caller waits for a permit. */
 export interface Patience {
   readonly timers: Timers;
   readonly atMostMs: number;
@@ -9,13 +9,13 @@ export interface Patience {
 
 type Leave = () => void;
 
-/** Lets so many through at a time; the others wait in the order in which they came. */
+/** A semaphore: admits a fixed number of callers at a time. The others wait in order of arrival. */
 export class ConcurrencyLimiter {
   private readonly waiting = new Set<() => void>();
 
   constructor(private free: number) {}
 
-  /** Resolves with what gives the place back; without, when none was free in time or `signal` was aborted. */
+  /** Resolves with a function that releases the permit, or with undefined on a timeout or if `signal` aborts. */
   enter(): Promise<Leave>;
   enter(patience: Patience): Promise<Leave | undefined>;
   enter(patience?: Patience): Promise<Leave | undefined> {

@@ -2,12 +2,12 @@ import type { Random } from '@synod/base';
 import { FAILOVER_BACKOFF_INITIAL_MS, FAILOVER_BACKOFF_MAX_MS } from './limits.js';
 import { rpcError, RpcError } from './rpc-error.js';
 
-/** Addresses of interchangeable servers, one of them current. Calls stay with it until it fails. */
+/** The addresses of interchangeable servers. Calls go to the current address until it fails. */
 export class AddressRotation {
   readonly addresses: readonly string[];
   #index = 0;
 
-  /** At least one address; repetitions are dropped. */
+  /** Requires at least one address. Duplicates are dropped. */
   constructor(addresses: readonly string[], startIndex = 0) {
     this.addresses = [...new Set(addresses)];
     if (this.addresses.length === 0) throw new RangeError('an AddressRotation needs an address');
@@ -22,18 +22,18 @@ export class AddressRotation {
     return this.addresses[this.#index] as string;
   }
 
-  /** Goes on to the next address and returns it. */
+  /** Advances to the next address and returns it. */
   next(): string {
     this.#index = (this.#index + 1) % this.addresses.length;
     return this.current();
   }
 
-  /** Goes on from `failed`, unless another caller has done so already: callers that fail together move once. */
+  /** Advances only if `failed` is still current, so that concurrent failures move the rotation once. */
   leave(failed: string): string {
     return this.current() === failed ? this.next() : this.current();
   }
 
-  /** Makes this address the current one, such as that of the leader; an unknown one is ignored. */
+  /** Makes this address current, for example because it is the leader's. An unknown address is ignored. */
   prefer(address: string): void {
     const index = this.addresses.indexOf(address);
     if (index >= 0) this.#index = index;
@@ -44,32 +44,31 @@ export interface FailoverOptions {
   /** How long from now all attempts together may take, in milliseconds. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Errors after which another address is tried. Default: status UNAVAILABLE. */
+  /** Whether to try another address after this error. Default: only for status UNAVAILABLE. */
   readonly retryable?: (error: RpcError) => boolean;
-  /** Times of this host; replaced in tests. */
+  /** The clock, timer and randomness to use. Tests replace them. */
   readonly time?: FailoverTime;
 }
 
 export interface FailoverTime {
   monotonicMs(): number;
-  /** Resolves after the delay, at once when the signal is aborted. */
+  /** Resolves after the delay, or as soon as the signal aborts. */
   wait(delayMs: number, signal: AbortSignal | undefined): Promise<void>;
   readonly random: Random;
 }
 
 export interface FailoverAttempt {
   readonly address: string;
-  /** From 1. */
+  /** The number of this try, starting at 1. */
   readonly attempt: number;
-  /** What is left, for the call's own deadline. */
+  /** The time left in milliseconds, to use as the call's own deadline. */
   readonly deadlineMs: number;
 }
 
 /**
- * Calls `fn` with the current address, and while it rejects as unavailable, with the others in turn, until the deadline has
- * passed; then it rejects with the last error. Each address is tried once without delay; between rounds it waits 50 ms,
- * doubled each round up to 1 s, of which half is random. `fn` may have taken effect when it rejects: it has to be safe to
- * repeat.
+ * Calls `fn` with the current address, and after each retryable error with the next address. At the deadline it rejects
+ * with the last error. Within a round over all addresses there is no delay; between rounds it backs off (see {@link
+ * backoffMs}). `fn` must be safe to repeat, because a failed call may have taken effect.
  */
 export async function withFailover<T>(
   rotation: AddressRotation,
@@ -99,7 +98,7 @@ function isUnavailable(error: RpcError): boolean {
   return error.status === 'UNAVAILABLE';
 }
 
-/** Wait after round `round` (from 1): between a half and the whole of 50 ms * 2^(round - 1), at most 1 s. */
+/** The backoff after a round (counted from 1): 50 ms * 2^(round - 1), capped at 1 s, less up to half as jitter. */
 export function backoffMs(round: number, random: Random): number {
   const full = Math.min(FAILOVER_BACKOFF_MAX_MS, FAILOVER_BACKOFF_INITIAL_MS * 2 ** Math.min(round - 1, 20));
   return Math.round(full / 2 + (full / 2) * (random.nextUint32() / 2 ** 32));

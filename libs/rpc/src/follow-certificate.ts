@@ -6,12 +6,15 @@ import type { OwnCertificate } from './tls-files.js';
 
 const DAY_MS = 86_400_000;
 
-/** The certificate of this process as it is now; undefined without TLS, or without one. */
+/** This process's current certificate, or undefined if it has no certificate. */
 export function ownCertificate(security: RpcSecurity): OwnCertificate | undefined {
   return usesTls(security) ? tlsFilesOf(security).material.own : undefined;
 }
 
-/** Says in the log when the certificate of this process was renewed, couldn't be, or ends soon, which it repeats each day. SIGHUP looks for a new one at once. */
+/**
+ * Logs when this process's certificate is renewed or a renewal fails, and warns daily when it is about to expire. Also
+ * makes SIGHUP reload the TLS files.
+ */
 export function followCertificate(security: RpcSecurity, logger: Logger): void {
   if (!usesTls(security)) return;
   const files = tlsFilesOf(security);

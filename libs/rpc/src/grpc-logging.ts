@@ -3,8 +3,8 @@ import { logVerbosity, setLogVerbosity } from '@grpc/grpc-js';
 let quiet = false;
 
 /**
- * grpc-js writes lines of its own to stderr, for failures that its callers get as errors too; an app's stderr is JSON. They
- * come back with the variable GRPC_VERBOSITY.
+ * Turns off grpc-js's own logging, which would mix plain text into an app's JSON log on stderr. Callers get the same
+ * failures as errors. Setting GRPC_VERBOSITY turns the logging back on.
  */
 export function quietGrpc(): void {
   if (quiet) return;

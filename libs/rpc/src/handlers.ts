@@ -12,7 +12,7 @@ import type { CallContext } from './call-context.js';
 export interface UnaryHandler<Request, Response> {
   readonly kind: 'unary';
   readonly handle: (request: Request, call: CallContext) => Promise<Response> | Response;
-  /** The handler is given the request as it was sent, not decoded: see {@link encodedUnary}. */
+  /** The handler receives the request as raw bytes. See {@link encodedUnary}. */
   readonly takesBytes?: true;
 }
 
@@ -54,7 +54,7 @@ export function unary<Request, Response>(
   return { kind: 'unary', handle };
 }
 
-/** The same for requests that may be so large that the handler decodes them itself, bit by bit. */
+/** Like {@link unary}, but passes raw bytes, so that the handler can decode a very large request incrementally. */
 export function encodedUnary<Request, Response>(
   handle: UnaryHandler<Uint8Array, Response>['handle'],
 ): UnaryHandler<Request, Response> {
@@ -62,9 +62,9 @@ export function encodedUnary<Request, Response>(
 }
 
 /**
- * Answers with a stream. A handler that returns a promise ends the stream when the promise settles, with the error if it
- * rejects; one that returns nothing ends it itself, by `stream.end()` or `call.fail(error)`. So an `async` handler must not
- * return while its listeners still have something to send: let it await {@link closed}.
+ * Answers with a stream. If the handler returns a promise, the stream ends when the promise settles, with the error if
+ * it rejects. If it returns nothing, it must call `stream.end()` or `call.fail(error)` itself. So an `async` handler
+ * whose listeners still have messages to send must not return yet: it should await {@link closed}.
  */
 export function serverStream<Request, Response>(
   handle: ServerStreamHandler<Request, Response>['handle'],
@@ -72,21 +72,21 @@ export function serverStream<Request, Response>(
   return { kind: 'serverStream', handle };
 }
 
-/** Takes a stream and answers once. */
+/** Receives a stream of requests and answers once. */
 export function clientStream<Request, Response>(
   handle: ClientStreamHandler<Request, Response>['handle'],
 ): ClientStreamHandler<Request, Response> {
   return { kind: 'clientStream', handle };
 }
 
-/** Both ways. It ends as {@link serverStream} says. */
+/** Streams in both directions. The stream ends by the same rules as for {@link serverStream}. */
 export function bidi<Request, Response>(
   handle: BidiHandler<Request, Response>['handle'],
 ): BidiHandler<Request, Response> {
   return { kind: 'bidi', handle };
 }
 
-/** For a method that a server leaves out. */
+/** The handler for a method that a server doesn't implement. */
 export const unimplemented: UnimplementedHandler = { kind: 'unimplemented' };
 
 /** A generated client constructor with its service definition, such as `services.JobService`. */

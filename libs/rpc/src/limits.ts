@@ -13,27 +13,27 @@ export const MAX_MESSAGE_BYTES = 8 * MIB;
 export const FLOW_CONTROL_WINDOW_BYTES = 1 * MIB;
 
 /**
- * A client asks its server for a sign of life this often while a call is open, in milliseconds, and gives up after the timeout:
- * a dead host is found within 6 s. Shorter costs 2,000 agents' worth of pings; and a timeout below the longest pause of a
- * server's event loop (1 to 2 s) would break connections that are only slow.
+ * While a call is open, a client pings its server at this interval and gives up after the timeout, so a dead host is
+ * detected within 6 s. A shorter interval is costly with 2,000 agents. A timeout below the longest pause of a server's
+ * event loop (1 to 2 s) would break connections that are only slow.
  */
 export const CLIENT_KEEPALIVE_TIME_MS = 3_000;
 export const CLIENT_KEEPALIVE_TIMEOUT_MS = 3_000;
 
 /**
- * The same from the server's side, slower: an agent that is frozen for some seconds keeps its connection, and it is the
- * heartbeat that decides about its leases. Found within 10 s; the state of a vanished peer is not kept longer.
+ * The server's keepalive is slower, so that an agent that freezes for a few seconds keeps its connection; heartbeats
+ * decide about its leases. A vanished peer is detected, and its state freed, within 10 s.
  */
 export const SERVER_KEEPALIVE_TIME_MS = 5_000;
 export const SERVER_KEEPALIVE_TIMEOUT_MS = 5_000;
 
-/** First and longest wait between two attempts to connect, in milliseconds: a coordinator is back within 1 s of its restart. */
+/** The first and the longest reconnect delay. Clients find a restarted coordinator within 1 s. */
 export const RECONNECT_BACKOFF_INITIAL_MS = 100;
 export const RECONNECT_BACKOFF_MAX_MS = 1_000;
 
 /**
- * How long a unary call waits for the connection before it fails with UNAVAILABLE, in milliseconds. A host that answers
- * nothing at all (power off, packets dropped) would hold the call until its deadline otherwise, and no other would be tried.
+ * How long a unary call waits for a connection before it fails with UNAVAILABLE. Without this limit, an unresponsive
+ * host (powered off, packets dropped) would use up the call's deadline, leaving no time to try another host.
  */
 export const CONNECT_TIMEOUT_MS = 2_000;
 
@@ -44,21 +44,21 @@ export const CONNECT_TIMEOUT_MS = 2_000;
  */
 export const CONNECT_LIMIT_MS = 10_000;
 
-/** Deadline of a unary call whose caller names none, in milliseconds. */
+/** The deadline of a unary call whose caller sets no deadline, in milliseconds. */
 export const DEFAULT_DEADLINE_MS = 10_000;
 
-/** Longest deadline, in milliseconds: the longest that a timer can count. */
+/** The longest allowed deadline, in milliseconds. It is the longest delay that Node's timers support. */
 export const MAX_DEADLINE_MS = 2_147_483_647;
 
-/** Waits between two rounds over all addresses, in milliseconds; see `withFailover`. */
+/** The first and the longest backoff between two rounds over all addresses. See `withFailover`. */
 export const FAILOVER_BACKOFF_INITIAL_MS = 50;
 export const FAILOVER_BACKOFF_MAX_MS = 1_000;
 
-/** Messages that may wait in a stream before `tryWrite` says no. Bounds memory together with MAX_MESSAGE_BYTES. */
+/** How many messages may queue in a stream before `tryWrite` refuses. With MAX_MESSAGE_BYTES, this bounds memory. */
 export const MAX_QUEUED_MESSAGES = 256;
 
 /**
- * Largest trailers that tell of an error, in bytes. gRPC's C core (Python, C++, Ruby, PHP) takes 8 KiB of metadata, and fails a call that
- * has more without saying why; status, content type and the like need some of it.
+ * The size limit of an error's trailers, in bytes. gRPC's C core (Python, C++, Ruby, PHP) accepts 8 KiB of metadata and
+ * fails larger calls without explanation. The rest is left for the status, content type and similar headers.
  */
 export const MAX_ERROR_TRAILERS_BYTES = 7_500;

@@ -3,17 +3,17 @@ import { connect } from './client.js';
 import type { ServiceConstructor } from './handlers.js';
 import type { RpcSecurity } from './security.js';
 
-/** What every call of a grpc-js client has. */
+/** The members common to all grpc-js client calls. */
 interface AnyCall {
   once(event: 'status', listener: () => void): unknown;
 }
 
 /**
- * Makes one call on a connection of its own, which is closed when the call has ended, however it ended. It is for streams whose
- * reader may be slow: one that stands still fills the window of its connection, and would stop every other call on it.
+ * Makes one call on a dedicated connection, which is closed when the call ends. Use it for streams whose reader may be
+ * slow: a stalled stream fills its connection's flow-control window and would block every other call on it.
  *
- * Nobody may close it before. A message counts as written as soon as grpc-js has it in a buffer; a client that is closed then,
- * while the call still waits for its connection, drops the call with all that was written. Throws as {@link connect} does.
+ * The client must not be closed earlier. A message counts as written once grpc-js has buffered it, and closing a client
+ * that is still connecting drops the call and all buffered messages. Throws as {@link connect} does.
  */
 export function callOnOwnConnection<C extends Client, Call extends AnyCall>(
   service: ServiceConstructor<C>,

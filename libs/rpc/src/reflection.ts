@@ -14,7 +14,7 @@ const PATHS = [
 
 let loaded: ReadonlyMap<string, Loaded> | undefined;
 
-/** The reflection service analyses the whole schema when it is made: 100 ms that no start needs to pay. */
+/** Creates the reflection service lazily, because analyzing the schema would add 100 ms to every start. */
 function load(path: string): Loaded {
   if (loaded === undefined) {
     const byPath = new Map<string, Loaded>();
@@ -32,7 +32,7 @@ function load(path: string): Loaded {
   return loaded.get(path) as Loaded;
 }
 
-/** Serves reflection, v1 and v1alpha, loaded with the first call. */
+/** Serves gRPC reflection, v1 and v1alpha. The schema is loaded on the first call. */
 export function addReflection(server: Server): void {
   for (const path of PATHS) {
     const definition: ServiceDefinition = {

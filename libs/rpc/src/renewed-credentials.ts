@@ -5,8 +5,8 @@ type Connector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;
 
 /**
- * Credentials of grpc-js are made of bytes, and a channel keeps them for as long as it lives. These take what the files hold whenever a connection is
- * made. All channels of a process with the same files have the same object, so that they can share connections.
+ * Channel credentials that use the current TLS files for each new connection. grpc-js's own credentials are fixed for
+ * the life of a channel. Channels with the same files share one instance, so that they can share connections.
  */
 export class RenewedChannelCredentials extends ChannelCredentials {
   readonly #files: TlsFiles;
@@ -50,7 +50,7 @@ export class RenewedChannelCredentials extends ChannelCredentials {
   }
 }
 
-/** A server takes new files for the connections that come after. `make`: its credentials of what the files hold. */
+/** Server credentials that apply renewed TLS files to new connections. `create` builds credentials from the files. */
 export class RenewedServerCredentials extends ServerCredentials {
   readonly #files: TlsFiles;
   readonly #make: (material: TlsMaterial) => ServerCredentials;

@@ -6,7 +6,7 @@ export interface RpcErrorFacts extends StatusDescription {
   readonly code: StatusName;
 }
 
-/** A call that ended with a status other than OK: thrown by handlers to answer so, and by calls that were answered so. */
+/** A gRPC status other than OK. Handlers throw it to answer with that status, and failed calls reject with it. */
 export class RpcError extends TypedError<RpcErrorFacts> {
   constructor(description: StatusDescription, options?: { readonly cause?: unknown }) {
     super({ ...description, code: description.status }, description.message, options);
@@ -21,15 +21,15 @@ export class RpcError extends TypedError<RpcErrorFacts> {
   }
 }
 
-/** Reasons of errors that a connection gave, not the server behind it. */
+/** The error reasons that come from the connection, not from a server's answer. */
 const NO_ANSWER: ReadonlySet<string> = new Set(['UNREACHABLE', 'CONNECT_TIMEOUT', 'DEADLINE_EXCEEDED']);
 
-/** Whether no server answered this call: nothing is known of its outcome. */
+/** Whether the call failed without an answer from a server, so that its outcome is unknown. */
 export function isUnanswered(error: unknown): error is RpcError {
   return error instanceof RpcError && NO_ANSWER.has(error.reason);
 }
 
-/** What may be said besides status, reason and message. */
+/** Optional details of an error, besides status, reason and message. */
 export interface RpcErrorExtras {
   readonly metadata?: Readonly<Record<string, string>>;
   readonly violations?: readonly FieldViolation[];
@@ -57,7 +57,7 @@ export function failedPrecondition(reason: string, message: string, extras?: Rpc
   return rpcError('FAILED_PRECONDITION', reason, message, extras);
 }
 
-/** Nothing is known of the outcome: the caller repeats the call unchanged, here or elsewhere. */
+/** An error for an unknown outcome. The caller should retry the same call, on this server or another. */
 export function unavailable(reason: string, message: string, extras?: RpcErrorExtras): RpcError {
   return rpcError('UNAVAILABLE', reason, message, extras);
 }
@@ -76,26 +76,29 @@ export function resourceExhausted(
   );
 }
 
-/** Why a server or channel could not be made. */
+/** Why a server or channel could not be created. */
 export type RpcSetupFacts =
-  /** Beyond loopback without TLS and without `insecure`. */
+  /** A non-loopback address was given with neither TLS nor `insecure`. */
   | { readonly code: 'insecureAddress'; readonly address: string }
   | { readonly code: 'addressInUse'; readonly address: string }
-  /** Not this host's, or not permitted (a port below 1024). */
+  /** The address doesn't belong to this host, or binding it isn't permitted (a port below 1024). */
   | { readonly code: 'addressUnavailable'; readonly address: string }
   | { readonly code: 'addressInvalid'; readonly address: string }
-  /** A certificate without its key, a key without its certificate, a server's CA without either, or its named certificate without a CA. */
+  /**
+   * A TLS file is missing. Certificate and key go together, a TLS server needs both, and a server whose certificate
+   * states an identity also needs a CA.
+   */
   | { readonly code: 'tlsIncomplete'; readonly missing: 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' }
   | { readonly code: 'tlsFileUnreadable'; readonly option: string; readonly path: string }
   /** The files can be read, but TLS can't use them. */
   | { readonly code: 'tlsInvalid' }
   | { readonly code: 'tlsExpired'; readonly path: string }
-  /** It is for another role or id than this process has. */
+  /** The certificate is for a different role or id than this process has. */
   | { readonly code: 'tlsForAnother'; readonly path: string }
-  /** Missing, too short, or open to others of the host. */
+  /** The key file is missing or readable by other users, or the key is too short. */
   | { readonly code: 'clusterKeyUnusable'; readonly path: string }
   | { readonly code: 'tokenMalformed' }
   | { readonly code: 'serverStopped' };
 
-/** A server or channel that could not be made: a matter of configuration. The message says what to change. */
+/** A configuration error that prevents creating a server or channel. The message says what to change. */
 export class RpcSetupError extends TypedError<RpcSetupFacts> {}

@@ -9,22 +9,22 @@ import { incomplete, tlsFilesOf } from './tls-files.js';
 import type { TlsFiles, TlsMaterial } from './tls-files.js';
 
 /**
- * The one credentials option of every server and channel. With a file named, TLS is used; a server with a CA demands
- * certificates of its clients (mutual TLS). Without files, only loopback addresses are served and called, unless `insecure`.
+ * The security settings of every server and channel. Naming any TLS file enables TLS, and a server with a CA requires
+ * client certificates (mutual TLS). Without TLS, only loopback addresses are allowed unless `insecure` is set.
  */
 export interface RpcSecurity {
-  /** PEM files. */
+  /** Paths of this process's certificate and key, as PEM files. */
   readonly tlsCertFile?: string | undefined;
   readonly tlsKeyFile?: string | undefined;
-  /** Certificates that the other side's must descend from; a channel without it trusts the system's. */
+  /** The authorities that the peer's certificate must chain to. Without it, a channel trusts the system's. */
   readonly tlsCaFile?: string | undefined;
-  /** Allows addresses beyond loopback without TLS: anyone who reaches them may do anything. */
+  /** Allows non-loopback addresses without TLS. Anyone who can reach them may do anything. */
   readonly insecure: boolean;
-  /** A secret by which the processes of a cluster know each other without TLS. */
+  /** The file with the shared secret that authenticates the cluster's processes without TLS. */
   readonly clusterKeyFile?: string | undefined;
-  /** Takes callers, and calls servers, that don't say who they are, though this process does. */
+  /** Accepts callers and servers that have no identity, even though this process has an identity. */
   readonly allowUnidentified?: boolean | undefined;
-  /** What a person or program shows with each call. */
+  /** The bearer token that a user or program sends with each call. */
   readonly token?: string | undefined;
 }
 
@@ -40,12 +40,12 @@ export function serverCredentials(address: string, security: RpcSecurity): Serve
   });
 }
 
-/** The files, when a server can be made of them. */
+/** Loads the TLS files and checks that they are complete enough for a server. */
 function serverFiles(security: RpcSecurity): TlsFiles {
   const files = tlsFilesOf(security);
   const { ca, own } = files.material;
   if (own === undefined) throw incomplete('tlsCertFile');
-  // It would ask for certificates that it can't check.
+  // Without a CA, the server couldn't verify the client certificates that it requires.
   if (own.identity !== undefined && ca === undefined) throw incomplete('tlsCaFile');
   return files;
 }
@@ -55,17 +55,17 @@ function servedBy({ cert, key, ca }: TlsMaterial) {
   return { cert, key, ca };
 }
 
-/** What `node:https` needs to serve as a gRPC server at this address would. */
+/** The `node:https` options that give an HTTP server the same TLS settings as a gRPC server. */
 export interface HttpsCredentials {
   readonly cert: Buffer;
   readonly key: Buffer;
   readonly ca?: Buffer;
-  /** Clients have to show a certificate that descends from `ca`. */
+  /** Whether clients must present a certificate that chains to `ca`. */
   readonly requestCert: boolean;
   readonly rejectUnauthorized: boolean;
 }
 
-/** The same rule for an HTTP server; undefined: without TLS. Throws as {@link serverCredentials}. */
+/** Like {@link serverCredentials}, for an HTTP server. Returns undefined if TLS isn't used. */
 export function httpsCredentials(address: string, security: RpcSecurity): HttpsCredentials | undefined {
   if (!usesTls(security)) {
     refuseInsecure(address, security, 'serve');
@@ -80,7 +80,7 @@ function httpsOf(material: TlsMaterial): HttpsCredentials {
   return { ...pair, ...(ca === undefined ? {} : { ca }), requestCert: asksClients, rejectUnauthorized: asksClients };
 }
 
-/** Calls `renewed` with the credentials of an HTTP server whenever its files have changed, until what this gives is called. */
+/** Calls `renewed` with new HTTPS credentials whenever the TLS files change. Returns a function that unsubscribes. */
 export function onHttpsRenewed(security: RpcSecurity, renewed: (credentials: HttpsCredentials) => void): () => void {
   if (!usesTls(security)) return () => undefined;
   const files = tlsFilesOf(security);
@@ -103,7 +103,7 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
     const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
-    // People and programs may get their certificates before the cluster has its own.
+    // Clients are lenient, because they may get certificates with a role before the servers do.
     const strict = credentials(own !== undefined && own.role !== 'client');
     channels.set(files, (made = { strict, lenient: credentials(false) }));
   }
@@ -111,8 +111,8 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
 }
 
 /**
- * Besides its host name, what a server is: with the certificate of an agent or client nobody can pretend to be a coordinator. A process of the
- * cluster that says by its certificate what it is wants the same of the servers that it calls.
+ * Checks a server's host name and its role, so that an agent's or client's certificate can't pose as a coordinator.
+ * With `strict`, used by cluster processes that have a role themselves, a certificate without a role is refused too.
  */
 function checkServer(host: string, cert: PeerCertificate, strict: boolean): Error | undefined {
   const wrongHost = checkServerIdentity(host, cert);

@@ -18,7 +18,7 @@ import { toGrpcStatus } from './status-details.js';
 export interface MethodSettings {
   readonly describe: ((error: unknown) => StatusDescription | undefined) | undefined;
   readonly logger: Logger | undefined;
-  /** Asked before the handler. */
+  /** The check that runs before the handler. */
   readonly guard: Guard | undefined;
   readonly failed: ((call: CallContext, status: StatusDescription) => void) | undefined;
 }
@@ -29,7 +29,7 @@ function statusOf(error: unknown, method: string, call: CallContext, settings: M
   return toGrpcStatus(described);
 }
 
-/** The status of a failed call. What nobody can describe is INTERNAL: logged with its cause, told with an id only. */
+/** Maps an error to a status. An unknown error is logged with its cause, and the client gets INTERNAL and an id. */
 function describeFailure(error: unknown, method: string, settings: MethodSettings): StatusDescription {
   if (isUnanswered(error)) return peerUnreachable(error);
   if (error instanceof RpcError) return error.facts;
@@ -48,7 +48,7 @@ function describeFailure(error: unknown, method: string, settings: MethodSetting
   };
 }
 
-/** A server that this one asked is away. The caller has to see that this one is there. */
+/** This server's own call to a peer got no answer. A distinct reason tells the caller that this server is still up. */
 function peerUnreachable({ facts }: RpcError): StatusDescription {
   const message = `Another server that was asked for this gave no answer, try again: ${facts.message}`;
   return { ...facts, status: 'UNAVAILABLE', reason: 'PEER_UNREACHABLE', message };
@@ -58,7 +58,7 @@ function thenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function';
 }
 
-/** Runs a handler, which may answer at once or later, if its call may pass. */
+/** Runs the guard and, if it admits the call, the handler. Either may be synchronous or asynchronous. */
 function run<Result>(
   context: CallContext,
   { guard }: MethodSettings,
@@ -80,7 +80,7 @@ function run<Result>(
   }
 }
 
-/** The grpc-js implementation of a handler; undefined leaves the method unimplemented. */
+/** Adapts a handler to grpc-js. Returns undefined for an unimplemented method. */
 export function toGrpcHandler(
   method: string,
   handler: AnyHandler,
@@ -102,7 +102,7 @@ export function toGrpcHandler(
 
 type AnyCall = ServerUnaryCall<unknown, unknown> | ServerReadableStream<unknown, unknown>;
 
-/** Answers one response or one status; what comes after the first, or after the call was cancelled, is dropped. */
+/** Sends exactly one response or error. Later answers, and answers to a cancelled call, are dropped. */
 function answerOnce(method: string, call: AnyCall, respond: sendUnaryData<unknown>, settings: MethodSettings) {
   let answered = false;
   const fail = (error: unknown) => {
@@ -149,7 +149,7 @@ function endOnce(method: string, stream: WritableCall, settings: MethodSettings)
   const fail = (error: unknown) => {
     if (ended || stream.cancelled) return;
     ended = true;
-    // grpc-js takes the status from the error event, and ends the call behind what was written before.
+    // grpc-js takes the status from the error event, and sends it after the messages already written.
     stream.emit('error', Object.assign(new Error('call failed'), statusOf(error, method, context, settings)));
   };
   const finish = (_: void, later: boolean) => {

@@ -28,19 +28,22 @@ export interface RpcServerOptions {
   readonly security: RpcSecurity;
   /** Unexpected failures of handlers are logged here. */
   readonly logger?: Logger;
-  /** The app's table from its errors to statuses; undefined for an error that it doesn't know. */
+  /** Maps the app's own errors to statuses. Returns undefined for an unknown error. */
   readonly describe?: (error: unknown) => StatusDescription | undefined;
-  /** What each call of a method has to pass, by the method's path such as `/synod.v1.JobService/GetJob`; undefined: nothing. Asked once for each. */
+  /**
+   * Returns the guard for a method path such as `/synod.v1.JobService/GetJob`, or undefined for no check. Called once
+   * per method.
+   */
   readonly guard?: (path: string) => Guard | undefined;
-  /** Told of each call that ends with an error. */
+  /** Called for each call that ends with an error. */
   readonly failed?: MethodSettings['failed'];
   readonly handshakeRefused?: HandshakeRefused;
-  /** Tells clients such as grpcurl the schema. Default true. */
+  /** Whether to serve gRPC reflection, which gives the schema to tools such as grpcurl. Default true. */
   readonly reflection?: boolean;
 }
 
 export interface RpcServer {
-  /** Before {@link listen}. Each method of the service needs a handler; `unimplemented` is one. */
+  /** Adds a service; call it before {@link listen}. Every method needs a handler, which may be `unimplemented`. */
   addService<S extends ServiceConstructor>(service: S, handlers: NoInfer<Handlers<S>>): RpcServer;
   /**
    * Serves at `host:port` and resolves with the bound address, whose port is chosen where 0 was given. `localhost` is bound as
@@ -48,9 +51,9 @@ export interface RpcServer {
    * `tls…`.
    */
   listen(address: string): Promise<string>;
-  /** Answer of the health check for a service (`synod.v1.JobService`), or for the whole server (empty). Unknown until set. */
+  /** Sets the health status of a service (`synod.v1.JobService`), or of the whole server (empty). Unknown until set. */
   setServing(service: string, serving: boolean): void;
-  /** Takes no more calls, lets those under way end for `graceMs`, then ends them. Twice is fine. */
+  /** Refuses new calls, gives running calls `graceMs` to finish, then ends them. Safe to call twice. */
   stop(graceMs: number): Promise<void>;
 }
 
@@ -60,7 +63,7 @@ const SERVER_OPTIONS = {
   'grpc.keepalive_time_ms': SERVER_KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': SERVER_KEEPALIVE_TIMEOUT_MS,
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
-  // Its books are kept for each message and read by nobody here.
+  // Channelz does bookkeeping for every message, and nothing here reads it.
   'grpc.enable_channelz': 0,
 } as const;
 
@@ -107,7 +110,7 @@ class GrpcServer implements RpcServer {
     }
     const { host, port } = parseAddress(address);
     const credentials = serverCredentials(address, this.#options.security);
-    // grpc-js would bind every address of the name and be content with one: a taken port would go unnoticed.
+    // grpc-js would try all addresses of `localhost` and succeed if any binds, which hides a port conflict.
     const bindHost = host.toLowerCase() === 'localhost' ? '127.0.0.1' : host;
     const bound = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync(formatAddress({ host: bindHost, port }), credentials, (error, boundPort) => {
@@ -116,7 +119,7 @@ class GrpcServer implements RpcServer {
       });
     });
     const { handshakeRefused } = this.#options;
-    // grpc-js has no public name for its listeners.
+    // grpc-js doesn't expose its listening servers, so read a private field.
     const { http2Servers } = this.#server as unknown as { readonly http2Servers: ReadonlyMap<TlsServer, unknown> };
     if (handshakeRefused) for (const server of http2Servers.keys()) onHandshakeRefused(server, handshakeRefused);
     const boundAddress = formatAddress({ host: bindHost, port: bound });
@@ -136,12 +139,12 @@ class GrpcServer implements RpcServer {
 
   #shutDown(graceMs: number): Promise<void> {
     for (const name of this.#healthNames) this.#health.setStatus(name, 'NOT_SERVING');
-    // Not forceShutdown: without channelz, grpc-js 1.14 keeps no list of sessions for it to end, and open streams would hold the
-    // server for ever. And drain comes before tryShutdown, as it spares sessions that are closing already.
+    // forceShutdown doesn't work: without channelz, grpc-js 1.14 has no list of sessions to end, so open streams would
+    // keep the server up forever. Drain before tryShutdown, because drain skips sessions that are already closing.
     const drain = (afterMs: number) => this.#boundAddresses.forEach((address) => this.#server.drain(address, afterMs));
     drain(graceMs);
     return new Promise((resolve) => {
-      // Connections that were in their handshake turn up late.
+      // Keep draining: connections that were still in their handshake appear later.
       const sweep = () => {
         drain(0);
         timer = setTimeout(sweep, SWEEP_INTERVAL_MS);
@@ -155,10 +158,10 @@ class GrpcServer implements RpcServer {
   }
 }
 
-/** How often a stopping server looks for connections that are left, in milliseconds. */
+/** How often a stopping server checks for remaining connections, in milliseconds. */
 const SWEEP_INTERVAL_MS = 100;
 
-/** grpc-js gives the reason in the text only. */
+/** Classifies a bind error by its message, since grpc-js gives no error code. */
 function bindFailure(address: string, cause: Error): RpcSetupError {
   const text = cause.message;
   if (text.includes('EADDRINUSE')) {

@@ -8,10 +8,13 @@ import { RpcError } from './rpc-error.js';
 const DETAILS_KEY = 'grpc-status-details-bin';
 const DOMAIN = 'synod';
 const TYPE_PREFIX = 'type.googleapis.com/google.rpc.';
-/** Of a message, which travels twice: in the details, and in the `grpc-message` header, where a byte may take three. */
+/**
+ * The size limit of an error's message. It is sent twice: in the details, and in the `grpc-message` header, where
+ * percent-encoding can triple its size.
+ */
 const MAX_MESSAGE_TEXT_BYTES = 1_000;
 
-/** A google.rpc.Status as it stands inside a message, or encoded in a trailer. */
+/** A google.rpc.Status, as embedded in a message or encoded in a trailer. */
 export interface EncodedStatus {
   readonly code: number;
   readonly message: string;
@@ -19,8 +22,8 @@ export interface EncodedStatus {
 }
 
 /**
- * A description as google.rpc.Status with ErrorInfo, BadRequest and RetryInfo. Facts and violations that don't fit into
- * trailers are left out.
+ * Encodes a description as google.rpc.Status with ErrorInfo, BadRequest and RetryInfo. Metadata and violations that
+ * don't fit into the trailers are left out.
  */
 export function encodeStatus(description: StatusDescription): EncodedStatus {
   const messages = statusMessages();
@@ -49,12 +52,12 @@ export function encodeStatus(description: StatusDescription): EncodedStatus {
   return { code: statusNumber(status), message, details };
 }
 
-/** What a detail takes beside its value: its type, and lengths. */
+/** The encoding overhead of one detail: its type URL and length prefixes. */
 const DETAIL_BYTES = 64;
-/** What a pair of texts takes beside them. */
+/** The encoding overhead of one pair of strings. */
 const PAIR_BYTES = 16;
 
-/** Bytes that are left for details, which travel as base64. */
+/** How many bytes of the trailers remain for details, given this message. Details are sent as base64. */
 function roomBeside(message: string): number {
   const header = encodeURI(message).length;
   return ((MAX_ERROR_TRAILERS_BYTES - header) * 3) / 4 - Buffer.byteLength(message);
@@ -70,13 +73,13 @@ function fitting(pairs: readonly (readonly [string, string])[], roomBytes: numbe
 }
 
 function shortened(message: string): string {
-  // By way of bytes: half a character, which grpc-js can't send, becomes a replacement character.
+  // Going through bytes turns a lone surrogate, which grpc-js can't send, into a replacement character.
   const bytes = Buffer.from(message);
   if (bytes.length <= MAX_MESSAGE_TEXT_BYTES) return bytes.toString();
   return `${bytes.toString('utf8', 0, MAX_MESSAGE_TEXT_BYTES - 3).replace(/\uFFFD+$/, '')}…`;
 }
 
-/** A google.rpc.Status that stands inside a message (SubmissionAnswer, ForwardResponse) as the error that it tells of. */
+/** Decodes a google.rpc.Status, such as the status in a SubmissionAnswer or ForwardResponse, into an error. */
 export function decodeStatus(status: {
   readonly code: number;
   readonly message: string;
@@ -123,7 +126,7 @@ function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && typeof (error as Partial<ServiceError>).code === 'number' && 'details' in error;
 }
 
-/** Any error of a grpc-js client as an {@link RpcError}; one that isn't of gRPC becomes UNKNOWN. An RpcError stays as it is. */
+/** Converts any error of a grpc-js client to an {@link RpcError}. A non-gRPC error becomes UNKNOWN. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   if (!isServiceError(error)) {
@@ -135,7 +138,7 @@ export function toRpcError(error: unknown): RpcError {
     try {
       return decodeStatus(statusMessages().Status.deserialize(encoded));
     } catch {
-      // Details of a server that isn't ours: the status itself still counts.
+      // The details are unreadable, perhaps from a server that isn't Synod. Use the plain status.
     }
   }
   return new RpcError(describeBare(error), { cause: error });
@@ -147,7 +150,7 @@ function bare(status: StatusDescription['status'], reason: string, message: stri
 
 const TOO_LARGE = /message (?:larger than max|with a size larger than|that decompresses to a size larger)/i;
 
-/** Failures that grpc-js makes itself, without details, with a reason and an advice of ours. */
+/** Adds a reason and advice to the errors that grpc-js produces itself, which have no details. */
 function describeBare(error: ServiceError): StatusDescription {
   const status = statusName(error.code);
   if (status === 'RESOURCE_EXHAUSTED' && TOO_LARGE.test(error.details)) {

@@ -24,9 +24,9 @@ export type IncomingStream<Message> =
   | ServerDuplexStream<Message, Any>;
 
 /**
- * Writes, and resolves when the stream takes more: at once, unless its buffer is full. Rejects with UNAVAILABLE
- * (`STREAM_CLOSED`) when the stream closed first. One writer that awaits each call keeps memory bounded; several writers need
- * {@link tryWrite}.
+ * Writes a message and resolves when the stream can accept more, which is immediately unless its buffer is full.
+ * Rejects with UNAVAILABLE (`STREAM_CLOSED`) if the stream closes first. A single writer that awaits each call keeps
+ * memory bounded; concurrent writers need {@link tryWrite}.
  */
 export function writeWithBackpressure<Message>(stream: OutgoingStream<Message>, message: Message): Promise<void> {
   if (!isOpen(stream)) return Promise.reject(streamClosed());
@@ -47,8 +47,9 @@ export function writeWithBackpressure<Message>(stream: OutgoingStream<Message>, 
 const CLOSING_EVENTS = ['close', 'error', 'cancelled', 'finish'] as const;
 
 /**
- * Writes unless `maxQueued` messages wait in the stream already or it has closed, and tells whether it wrote. For what may be
- * dropped or is repeated later, such as messages between replicas: the caller counts the refusals.
+ * Writes a message unless the stream is closed or already has `maxQueued` messages queued. Returns whether it wrote.
+ * Use it for messages that may be dropped or are resent later, such as those between replicas. The caller counts the
+ * drops.
  */
 export function tryWrite<Message>(
   stream: OutgoingStream<Message>,
@@ -77,11 +78,11 @@ export function closed(stream: Pick<OutgoingStream<never>, 'on' | 'destroyed'>):
 }
 
 /**
- * The messages of a stream, read one at a time, so that a slow reader slows the sender. A failure of the call is thrown as
- * RpcError; on a client, leaving the loop early cancels the call.
+ * Iterates over a stream's messages one at a time, so that a slow reader slows the sender. A failure of the call is
+ * thrown as RpcError. On a client, leaving the loop early cancels the call.
  *
- * For servers it is more than comfort: a plain `for await` destroys a bidirectional stream when the client has finished, and
- * with it the answers that are still to be written.
+ * Servers must use this too: a plain `for await` destroys a bidirectional stream when the client finishes sending,
+ * which discards the responses that are still to be written.
  */
 export async function* messagesOf<Message>(stream: IncomingStream<Message>): AsyncGenerator<Message, void, undefined> {
   // A cancelled grpc-js call emits 'error' once more, after the iterator has let go of the stream.

@@ -6,22 +6,22 @@ import type { Identity } from '@synod/base';
 import { RpcSetupError } from './rpc-error.js';
 import type { RpcSecurity } from './security.js';
 
-/** What the PEM files of a process hold. */
+/** The contents of a process's PEM files. */
 export interface TlsMaterial {
   readonly cert: Buffer | undefined;
   readonly key: Buffer | undefined;
   readonly ca: Buffer | undefined;
-  /** Of the certificate; undefined without one. */
+  /** Details parsed from `cert`, if there is a certificate. */
   readonly own: OwnCertificate | undefined;
 }
 
 export interface OwnCertificate {
   readonly file: string;
-  /** Whom it is for; undefined when it doesn't say that in Synod's way. */
+  /** The role and name in the certificate. Undefined if it has no Synod URI. */
   readonly identity: Identity | undefined;
-  /** When it ends, or its authority, if that is sooner; Unix milliseconds. */
+  /** When the certificate or its authority expires, whichever is sooner, in Unix milliseconds. */
   readonly expiresAtMs: number;
-  /** From then on somebody should be told that it ends. */
+  /** When to start warning about the expiry, in Unix milliseconds. */
   readonly renewFromMs: number;
 }
 
@@ -29,12 +29,14 @@ type FileOption = 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile';
 const OPTIONS = ['tlsCertFile', 'tlsKeyFile', 'tlsCaFile'] as const;
 const FLAGS = { tlsCertFile: '--tls-cert', tlsKeyFile: '--tls-key', tlsCaFile: '--tls-ca' } as const;
 
-/** How long after a change the files are read again at the latest. */
+/** How often the TLS files are checked for changes. */
 const REFRESH_INTERVAL_MS = 10_000;
-/** People have three weeks to renew a certificate; of one that is short-lived, a quarter of its life. */
+/** Expiry warnings start three weeks ahead, or a quarter of the lifetime ahead for a short-lived certificate. */
 const NOTICE_MS = 21 * 86_400_000;
 
-/** The files of one `RpcSecurity`, for all its servers and channels: who connects later uses what they hold then. */
+/**
+ * The TLS files of one `RpcSecurity`, shared by its servers and channels. New connections use their latest contents.
+ */
 export class TlsFiles {
   readonly #security: RpcSecurity;
   readonly #listeners = new Set<(problem: Error | undefined) => void>();
@@ -53,13 +55,15 @@ export class TlsFiles {
     return this.#material;
   }
 
-  /** Told after each change: of new material, or why the files as they are now can't be used and the old material stays. */
+  /**
+   * Calls `listener` after each change. If the new files are unusable, it gets the error and the old material stays.
+   */
   onChange(listener: (problem: Error | undefined) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** A look that is a second old is good enough. */
+  /** Rereads the files unless they were read within the last second. */
   refreshIfOld(): void {
     if (Date.now() - this.#readAtMs >= 1_000) this.refresh();
   }
@@ -73,7 +77,7 @@ export class TlsFiles {
       this.#contents = contents;
       this.#material = materialOf(this.#security, contents);
     } catch (error) {
-      // Files that are being replaced are missing for a moment, or don't belong together: the next look finds them whole.
+      // A file can be missing or empty for a moment while it is replaced. The next refresh tries again.
       if ((error as RpcSetupError).code === 'tlsFileUnreadable') return;
       problem = error as Error;
     }
@@ -83,7 +87,7 @@ export class TlsFiles {
 
 const known = new Map<string, TlsFiles>();
 
-/** Throws as {@link TlsFiles} does, the first time. */
+/** Returns the shared {@link TlsFiles} for these settings. The first call throws if the files are unusable. */
 export function tlsFilesOf(security: RpcSecurity): TlsFiles {
   const name = JSON.stringify(OPTIONS.map((option) => security[option]));
   const there = known.get(name);
@@ -95,7 +99,7 @@ export function tlsFilesOf(security: RpcSecurity): TlsFiles {
   return files;
 }
 
-/** Reads all files again now. They are looked at every ten seconds anyway. */
+/** Rereads all TLS files now. This also happens automatically every ten seconds. */
 export function refreshTlsFiles(): void {
   for (const files of known.values()) files.refresh();
 }
@@ -109,7 +113,7 @@ function readPem(security: RpcSecurity, option: FileOption): Buffer | undefined 
   if (path === undefined || path === '') return undefined;
   try {
     const content = readFileSync(path);
-    // As a file is for a moment while it is written in its place.
+    // A file is briefly empty while it is being overwritten.
     if (content.length === 0) throw new Error('it is empty');
     return content;
   } catch (cause) {
@@ -126,7 +130,7 @@ function readPem(security: RpcSecurity, option: FileOption): Buffer | undefined 
 function materialOf(security: RpcSecurity, [cert, key, ca]: readonly (Buffer | undefined)[]): TlsMaterial {
   if (cert === undefined && key !== undefined) throw incomplete('tlsCertFile');
   if (key === undefined && cert !== undefined) throw incomplete('tlsKeyFile');
-  // grpc-js would find out with the first connection only.
+  // Validate the files now. grpc-js would notice a problem only on the first connection.
   usable(() => createSecureContext({ ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) }));
   const own = cert && usable(() => ownCertificate(security.tlsCertFile ?? '', cert, ca));
   if (own !== undefined && own.expiresAtMs <= Date.now()) throw expired(own);

@@ -2,17 +2,17 @@ import { asJson } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
 import type { WireAssignment, WirePartInput } from '@synod/wire';
 
-/** A spec with all that its assignment says beside it. */
+/** A job spec combined with the extra inputs that came with its assignment. */
 export interface AssignedSpec extends JobSpec {
-  /** There for a step: results of earlier ones, by name. */
+  /** For a workflow step: the results of earlier steps, by step name. */
   readonly results?: Readonly<Record<string, string>>;
 }
 
-/** What of the host decides how resources are handed out. */
+/** The host's properties that decide how an attempt gets its resources. */
 export interface HostDevices {
-  /** What CUDA calls each GPU of this agent; one that isn't here goes by its index. */
+  /** CUDA's name for each of this agent's GPUs. A GPU without a name here is identified by its index. */
   readonly gpuNames: readonly string[];
-  /** The agent has a control group. */
+  /** Whether the agent has a control group, which it needs to enforce CPU and memory limits. */
   readonly canLimit: boolean;
 }
 
@@ -20,7 +20,7 @@ export interface HostDevices {
 const MAX_HEADER_CHARACTERS = 4_096;
 const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0, pidsMax: 0, policy: 'prefer' };
 
-/** Puts index, item, GPUs and limits where the task finds them. */
+/** Merges an assignment's array index, item, GPUs and limits into the task, as variables, headers or limits. */
 export function assignedSpec(
   spec: JobSpec,
   { part, gpus }: Pick<WireAssignment, 'part' | 'gpus'>,
@@ -51,7 +51,7 @@ function variablesOf({ parent, step, index, size, item }: WirePartInput): Record
   };
 }
 
-/** The job's own limits go first. */
+/** Turns reserved CPU and memory into limits. Limits that the job sets explicitly take precedence. */
 function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Resources = {}): Pick<ExecTask, 'limits'> {
   if (cpu + memory === 0) return {};
   const { memoryMaxBytes, cpuMaxPercent, pidsMax } = limits;
@@ -66,7 +66,10 @@ function limitsOf({ limits = NO_LIMITS }: ExecTask, { cpu = 0, memory = 0 }: Res
   };
 }
 
-/** The variables of a command as headers, with the results, as far as they are short. A step that has no body of its own sends all as one. */
+/**
+ * Gives an HTTP task the values that a command would get as variables, plus earlier results, as headers. Values that
+ * are too long are left out. A step without a body of its own also sends results and item as a JSON body.
+ */
 function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
   const results = `{${Object.entries(part.results)
     .map(([name, text]) => `"${name}":${asJson(text)}`)
@@ -86,7 +89,7 @@ function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
   };
 }
 
-/** On one line and in ASCII; JSON stays the same JSON. */
+/** Escapes text to a single line of ASCII. JSON text keeps its meaning. */
 function headerText(text: string): string {
   return text
     .slice(0, MAX_HEADER_CHARACTERS + 1)

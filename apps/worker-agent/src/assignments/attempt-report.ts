@@ -4,7 +4,7 @@ import { OUTPUT_LOST } from '@synod/wire';
 import type { AttemptEnding } from '../guard/guard-protocol.js';
 import { readTail } from '../output/segments.js';
 
-/** Of each stream, with the end of an attempt. */
+/** How many trailing bytes of each output stream go into an attempt's end report. */
 export const TAIL_BYTES = 4_096;
 
 /** Output tails as base64. */
@@ -15,7 +15,7 @@ export interface Tails {
 
 export const NO_TAILS: Tails = { stdoutTail: '', stderrTail: '' };
 
-/** The last part of an attempt's output, from its directory. */
+/** Reads the last bytes of an attempt's stdout and stderr from its directory. */
 export function tailsIn(root: string): Tails {
   const tail = (stream: string): string => readTail(join(root, stream), TAIL_BYTES).toString('base64');
   return { stdoutTail: tail('stdout'), stderrTail: tail('stderr') };
@@ -26,7 +26,7 @@ export function startReport(ref: AttemptRef, startedAtMs: number): AttemptReport
 }
 
 export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
-  // On a disk that takes no file at all, readers find no mark of the gap: then only the record tells.
+  // Flag lost output in the report too: a completely full disk can't even hold the file that marks the gap.
   const lostOutput = ending.outcome === 'succeeded' && ending.tails !== undefined;
   const errorType = lostOutput ? OUTPUT_LOST : ending.errorType;
   const end: AttemptEnd = {

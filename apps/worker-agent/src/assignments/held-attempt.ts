@@ -5,30 +5,30 @@ import type { AttemptEnding, AttemptProcess, StopOrder } from '../guard/guard-pr
 import type { AssignedSpec } from './assigned-spec.js';
 
 /**
- * An attempt that this agent is answerable for.
+ * The phase of an attempt that this agent is responsible for.
  *
- *   waiting   assigned, not yet given to the guard: it waits for a lease, for a place or for the guard
- *   ordered   given to the guard
- *   running   the guard started its process
- *   ended     it is over; its report waits for a coordinator's acknowledgement
+ *   waiting   assigned, but waiting for a lease, for free capacity or for a guard
+ *   ordered   sent to the guard
+ *   running   the guard has started its process
+ *   ended     finished; its report waits for a coordinator's acknowledgement
  */
 export type Phase = 'waiting' | 'ordered' | 'running' | 'ended';
 
 export interface HeldAttempt {
   readonly key: string;
   readonly ref: AttemptRef;
-  /** Worker lease from the sending of the last acknowledged heartbeat; 0: none. */
+  /** Duration of the worker lease, counted from when the last acknowledged heartbeat was sent. 0 means no lease. */
   readonly leaseMs: number;
-  /** May run at most once: a drain leaves it to finish, for ended it would be lost for good. */
+  /** A drain lets an at-most-once attempt finish, because a stopped attempt could never be retried. */
   readonly atMostOnce: boolean;
   phase: Phase;
-  /** What to run; only until the guard has it. */
+  /** The job to run. Cleared once the attempt is sent to the guard. */
   spec: AssignedSpec | undefined;
-  /** Process as the guard started it. */
+  /** The attempt's process, once the guard has started it. */
   process: AttemptProcess | null;
-  /** No longer current: it is ended, and nobody wants to hear of it. */
+  /** The cluster no longer counts this attempt, so it is stopped and not reported. */
   outdated: boolean;
-  /** Asked for already; repeated to a guard that may have missed it. */
+  /** The stop order already sent, kept so that it can be resent after the guard reconnects. */
   stop: StopOrder | undefined;
 }
 
@@ -56,7 +56,7 @@ export function heldAttempt(
   };
 }
 
-/** An ending that the agent knows of by itself: the process never ran, or its guard died. */
+/** Builds the ending for an attempt that no guard will report: it never started, or its guard died. */
 export function endingWithoutGuard(
   outcome: AttemptEnding['outcome'],
   message: string,

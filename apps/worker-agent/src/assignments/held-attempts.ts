@@ -2,7 +2,7 @@ import { compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef } from '@synod/jobs';
 import { heldAttempt, type HeldAttempt } from './held-attempt.js';
 
-/** All attempts that the agent is answerable for, in the order in which they came. */
+/** All attempts that the agent is responsible for, in order of arrival. */
 export class HeldAttempts {
   readonly #byKey = new Map<string, HeldAttempt>();
   readonly #waiters = new Set<() => void>();
@@ -19,12 +19,12 @@ export class HeldAttempts {
     return [...this.#byKey.values()];
   }
 
-  /** Those that the guard answers for. */
+  /** The attempts that were sent to the guard and have not ended. */
   withGuard(): HeldAttempt[] {
     return this.all().filter((it) => it.phase === 'ordered' || it.phase === 'running');
   }
 
-  /** Undefined also when it is held under another token. */
+  /** Returns undefined if the attempt is unknown, or is held under a different fencing token. */
   find(ref: AttemptRef): HeldAttempt | undefined {
     const held = this.#byKey.get(heldAttempt(ref, 0, 'waiting').key);
     return held !== undefined && compareFencingTokens(held.ref.fencingToken, ref.fencingToken) === 0 ? held : undefined;
@@ -35,7 +35,7 @@ export class HeldAttempts {
     return held;
   }
 
-  /** A guard has it, though this incarnation of the agent never heard of it. */
+  /** Adds an attempt that the guard has but that this incarnation of the agent didn't know about. */
   adopt(ref: AttemptRef, leaseMs: number): HeldAttempt {
     return this.add(heldAttempt(ref, leaseMs, 'ordered'));
   }
@@ -45,7 +45,7 @@ export class HeldAttempts {
     this.changed();
   }
 
-  /** To be called when the phase of one has changed. */
+  /** Rechecks the conditions passed to `until`. Call it after an attempt's phase has changed. */
   changed(): void {
     for (const check of [...this.#waiters]) check();
   }

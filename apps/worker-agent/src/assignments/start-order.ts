@@ -7,7 +7,7 @@ import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protoco
 import type { AssignedSpec } from './assigned-spec.js';
 import type { HeldAttempt } from './held-attempt.js';
 
-/** The token as jobs see it: one number of 64 bits. */
+/** Formats a fencing token as jobs see it: a single 64-bit number. */
 export function tokenText(token: FencingToken): string {
   return fencingTokenToString(token);
 }
@@ -16,24 +16,27 @@ export function refFromProcess(it: { jobId: string; attempt: number; fencingToke
   return { jobId: it.jobId, attempt: it.attempt, fencingToken: fencingTokenFromString(it.fencingToken) };
 }
 
-/** What this host allows to be run. Each order carries it, so that a guard that outlives its agent keeps no old rules. */
+/**
+ * What this host allows jobs to do. The rules travel with each start order, so a guard that outlives its agent never
+ * applies stale rules.
+ */
 export interface WorkerRules {
   readonly http: HttpRules;
-  /** Absolute paths; absent: any command. */
+  /** Absolute paths of the allowed commands. If absent, any command is allowed. */
   readonly allowCommands?: readonly string[];
-  /** Absolute path of the directory of secrets; absent: it has none. */
+  /** Absolute path of the secrets directory, if the host has one. */
   readonly secrets?: string | undefined;
-  /** Of jobs that name no user; absent: the agent's own. */
+  /** The user for jobs that name no user. If absent, they run as the agent's user. */
   readonly jobUser?: string | undefined;
-  /** Others that jobs may name; absent: any. */
+  /** The other users that jobs may name. If absent, any user is allowed. */
   readonly allowUsers?: readonly string[] | undefined;
-  /** As in a {@link StartOrder}. */
+  /** See {@link StartOrder.workDirectory}. */
   readonly workDirectory?: string | undefined;
 }
 
 export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };
 
-/** Why this host doesn't run the job; undefined: it does. */
+/** Returns why this host refuses to run the job, or undefined if it accepts the job. */
 export function refusalOf({ task }: AssignedSpec, { secrets, jobUser, allowUsers }: WorkerRules): string | undefined {
   if (task.kind === 'workflow') return 'a workflow is run by its steps';
   if (task.kind === 'handler') return 'this worker calls no handlers';

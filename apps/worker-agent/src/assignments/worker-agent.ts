@@ -23,9 +23,9 @@ import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type Worker
 
 export interface WorkerAgentOptions {
   readonly workerId: string;
-  /** Attempts at the same time. An assignment above it waits for a place. */
+  /** How many attempts may run at once. Further assignments wait until an attempt ends. */
   readonly capacity: number;
-  /** What this host allows; default: everything, but no redirects into private networks. */
+  /** What this host allows. Default: everything except redirects into private networks. */
   readonly rules?: WorkerRules;
 }
 
@@ -34,35 +34,38 @@ export interface WorkerAgentModules {
   readonly log: Logger;
   readonly files: AttemptFiles;
   readonly spool: AttemptSpool;
-  /** Connected or not; what is sent to a guard that isn't there is lost, and said again when one welcomes the agent. */
+  /**
+   * The link to the guard. Messages sent while it is disconnected are dropped; the agent resynchronizes when a guard
+   * connects.
+   */
   readonly guard: {
     isConnected(): boolean;
     send(message: AgentMessage): void;
-    /** Whether it can do what a later release began. Without it: all that this release can. */
+    /** Whether the guard has this feature. If the method is absent, all features are assumed. */
     supports?(feature: GuardFeature): boolean;
   };
-  /** Whether this host can run jobs. Without it: it can. */
+  /** Tracks whether this host can run jobs. If absent, the host counts as healthy. */
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
-   * The cluster is to hear, before all that is reported from now on, why nothing more can be run here; undefined: it can again. False: it
-   * can't be told.
+   * Reports to the cluster why this host can't run jobs, or with undefined that it has recovered. The message is
+   * delivered ahead of all later attempt reports. Returns false if it can't be sent.
    */
   hinder?(reason: string | undefined): boolean;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
-  /** What is assigned may be outdated: only another Welcome can tell. */
+  /** Called when pending assignments may be outdated. Only the Welcome of a new session can settle that. */
   onDoubt(): void;
-  /** The outbox has something to send. */
+  /** Called when the outbox has reports to send. */
   onReports(): void;
   onEnded(): void;
 }
 
 export interface Assignment {
   readonly ref: AttemptRef;
-  /** Undefined: this agent is too old to understand it. */
+  /** Undefined if this agent is too old to decode the job spec. */
   readonly spec: AssignedSpec | undefined;
 }
 
-/** An attempt is started only if its lease lasts this long at least, or it would be killed as soon as it runs. */
+/** An attempt starts only if this much of its lease is left. Otherwise it would be killed right after starting. */
 const MIN_LEASE_LEFT_MS = 500;
 
 const OLD_GUARD = 'its guard is of an older release';
@@ -74,13 +77,14 @@ const DRAINED: StopOrder = { outcome: 'lost', message: 'drained', immediate: fal
 const STOPPING: StopOrder = { outcome: 'lost', message: 'its agent stopped', immediate: false };
 
 /**
- * What an agent knows and decides. Assignments come from the session and go to the guard as orders; what the guard tells
- * goes to the outbox as reports. Sessions and guards come and go; what is held is said anew to each.
+ * The agent's decision logic. It turns assignments from the session into orders for the guard, and the guard's events
+ * into reports in the outbox. Sessions and guards can be replaced at any time, so the held attempts are reconciled with
+ * each new session or guard.
  */
 export class WorkerAgent {
   readonly outbox: ReportOutbox;
   readonly #held = new HeldAttempts();
-  /** In the order of their tokens. */
+  /** Attempts not yet sent to the guard, in fencing token order. */
   readonly #waiting = new Set<HeldAttempt>();
   #highestToken: FencingToken = { generation: 0, counter: 0 };
   readonly #lease = new WorkerLease();
@@ -96,7 +100,7 @@ export class WorkerAgent {
     this.outbox = new ReportOutbox((key) => this.#acknowledged(key));
   }
 
-  /** Takes over what an earlier incarnation left on disk. Before anything else. */
+  /** Loads the attempts that an earlier incarnation left on disk. Must be called before any other method. */
   recover(): void {
     for (const record of this.modules.spool.recover().values()) {
       const phase = record.report === undefined ? 'ordered' : 'ended';
@@ -109,7 +113,7 @@ export class WorkerAgent {
     }
   }
 
-  /** For a Hello that is sent now: what runs, will run, or whose report is not acknowledged. */
+  /** Lists the attempts for a Hello that is being sent now: running, waiting, or with an unacknowledged report. */
   held(): AttemptRef[] {
     this.#lease.helloSent(this.modules.clock.monotonicMs());
     return this.#held
@@ -118,18 +122,18 @@ export class WorkerAgent {
       .map((it) => it.ref);
   }
 
-  /** Whether output may still come. */
+  /** Whether the attempt may still produce output. */
   isActive(key: string): boolean {
     const phase = this.#held.get(key)?.phase;
     return phase !== undefined && phase !== 'ended';
   }
 
-  /** Attempts that the guard has. */
+  /** The number of attempts that were sent to the guard and have not ended. */
   get running(): number {
     return this.#held.withGuard().length;
   }
 
-  /** Of what has not ended: 0 when something has no lease, Infinity when nothing is held. */
+  /** The shortest lease among unfinished attempts: 0 if any has no lease, Infinity if there are no such attempts. */
   get shortestLeaseMs(): number {
     const active = this.#held.all().filter(({ phase }) => phase !== 'ended');
     return Math.min(...active.map(({ leaseMs }) => leaseMs));
@@ -139,10 +143,10 @@ export class WorkerAgent {
     return this.#held.has(key);
   }
 
-  /** A session stands. */
+  /** Called when a session opens. Drops or stops the attempts that the cluster lists as outdated. */
   welcomed(clusterId: string, outdated: readonly AttemptRef[]): void {
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) {
-      // A restored cluster: tokens start anew, and what its predecessor assigned is listed as outdated.
+      // The cluster was restored from a backup. Tokens restart, and the old cluster's attempts are in `outdated`.
       this.modules.log.warn({ clusterId, previous: this.#clusterId }, 'the cluster is another one');
       this.#highestToken = { generation: 0, counter: 0 };
     }
@@ -179,9 +183,9 @@ export class WorkerAgent {
     this.#startWaiting();
   }
 
-  /** `withoutGrace`: those of them that end at once. */
+  /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
   cancelled(refs: readonly AttemptRef[], withoutGrace: readonly AttemptRef[] = []): void {
-    // Not both: a process that hears SIGTERM first would have time for something.
+    // Send only one order per attempt: a SIGTERM before the SIGKILL would give the process time to act.
     const atOnce = new Set(withoutGrace.map(({ fencingToken }) => tokenText(fencingToken)));
     for (const ref of withoutGrace) this.#cancel(ref, TERMINATED);
     for (const ref of refs) if (!atOnce.has(tokenText(ref.fencingToken))) this.#cancel(ref, CANCELLED);
@@ -194,7 +198,7 @@ export class WorkerAgent {
     else this.#stop(held, stop);
   }
 
-  /** The worker is drained and these have had their time: they run again elsewhere. */
+  /** Stops attempts that outlasted the worker's drain deadline, so that they run again elsewhere. */
   evicted(refs: readonly AttemptRef[]): void {
     for (const ref of refs) {
       const held = this.#held.find(ref);
@@ -204,7 +208,7 @@ export class WorkerAgent {
     }
   }
 
-  /** Takes no more work, and gives back what it hasn't begun; what runs goes on. */
+  /** Stops taking work and gives back attempts that have not started. Running attempts continue. */
   drain(): void {
     this.#draining = true;
     for (const held of [...this.#waiting]) {
@@ -212,22 +216,28 @@ export class WorkerAgent {
     }
   }
 
-  /** Reported as lost, what may run at most once would be lost for good: it is run, or given back by saying goodbye. */
+  /**
+   * Whether a drain gives this attempt back by reporting it as lost. A lost at-most-once attempt is never retried, so
+   * it is either run or given back by the session's goodbye.
+   */
   #givesBack({ atMostOnce }: HeldAttempt): boolean {
     return this.#draining && !atMostOnce;
   }
 
-  /** A quorum confirmed the leader after a heartbeat that was sent at this time. */
+  /** Extends the lease: a quorum confirmed the leader after the heartbeat that was sent at `sentAtMs`. */
   heard(sentAtMs: number): void {
     if (!this.#lease.heard(sentAtMs, this.modules.clock.monotonicMs())) return;
     this.modules.guard.send({ type: 'heard', heardAtMs: sentAtMs });
     this.#startWaiting();
   }
 
-  /** A guard, the same or a new one, says what it has. What it hasn't, though it was given to one, lost its guard. */
+  /**
+   * Reconciles the held attempts with the list from a guard that just connected. An ordered attempt that is missing
+   * from the list belonged to a guard that died.
+   */
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
-    // What was assigned while there was no guard to ask.
+    // Attempts assigned while no guard was connected may need features that this guard lacks.
     const beyond = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
     for (const held of beyond) this.#waiting.delete(held);
     for (const held of beyond) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
@@ -255,8 +265,8 @@ export class WorkerAgent {
   }
 
   /**
-   * Takes no more work and ends what runs, each with its grace or at once; while it drains, not what may run at most once. What has
-   * not started stays as it is: saying goodbye gives it back.
+   * Stops taking work and stops the running attempts, with their grace period unless `immediate`. During a drain,
+   * at-most-once attempts keep running. Waiting attempts stay untouched: the session's goodbye gives them back.
    */
   endAll(immediate: boolean): void {
     this.#stopping = true;
@@ -264,7 +274,7 @@ export class WorkerAgent {
     for (const held of this.#endable()) this.#stop(held, { ...stop, immediate });
   }
 
-  /** The host can't run jobs any more, or can again. */
+  /** Called when the host becomes unable to run jobs, or recovers. */
   hostChanged(problem: string | undefined): void {
     this.#hinder(problem);
     this.#startWaiting();
@@ -274,32 +284,34 @@ export class WorkerAgent {
     return this.modules.hinder?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
   }
 
-  /** Resolves when the guard has all that is assigned. */
+  /** Resolves when every assigned attempt has been sent to the guard. */
   untilAllBegun(): Promise<void> {
     return this.#held.until(() => this.#waiting.size === 0);
   }
 
-  /** Resolves when nothing runs that {@link endAll} would end. */
+  /** Resolves when all attempts that {@link endAll} stops have ended. */
   untilAllEnded(): Promise<void> {
     return this.#held.until(() => this.#endable().length === 0);
   }
 
-  /** Resolves when nothing runs. */
+  /** Resolves when no attempt is running. */
   untilEnded(): Promise<void> {
     return this.#held.until(() => this.#held.withGuard().length === 0);
   }
 
-  /** Resolves when nothing runs and the cluster knows how everything ended. */
+  /** Resolves when no attempt is running and the cluster has acknowledged every end report. */
   untilAcknowledged(): Promise<void> {
     return this.#held.until(() => this.#held.all().every((it) => it.phase === 'waiting'));
   }
 
-  /** As when the cluster evicts: ended, what may run at most once would be lost for good. */
+  /** The attempts that shutdown may stop. Like an eviction, a drain spares at-most-once attempts: they can't rerun. */
   #endable(): HeldAttempt[] {
     return this.#held.withGuard().filter((it) => !(this.#draining && it.atMostOnce));
   }
 
-  /** A guard outlives upgrades of its agent, and may not know what the job asks for. */
+  /**
+   * Whether the guard lacks a feature that the job needs. A guard outlives upgrades of its agent, so it may be older.
+   */
   #lacks({ task }: AssignedSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;

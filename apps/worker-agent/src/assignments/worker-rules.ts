@@ -11,7 +11,7 @@ import type { WorkerRules } from './start-order.js';
 
 const UNPRIVILEGED_USER = 'nobody';
 
-/** What the options allow on this host. Says in the log what jobs can reach that they should not. Throws UsageError. */
+/** Builds the host's rules from the options, and logs any keys or secrets that jobs could read. Throws UsageError. */
 export async function workerRules(
   options: AgentOptions,
   { tlsKeyFile, clusterKeyFile }: RpcSecurity,
@@ -38,7 +38,7 @@ export async function workerRules(
   };
 }
 
-/** Undefined for the agent's own. */
+/** Checks that the user exists and returns the name, or undefined if it is the agent's own user. */
 async function otherUser(name: string | undefined): Promise<string | undefined> {
   if (name === undefined) return undefined;
   try {
@@ -62,7 +62,7 @@ function directoryOf(option: string, path: string | undefined): string | undefin
   }
 }
 
-/** Whether everybody may read the file, and pass through all directories above it. */
+/** Whether every user may read the file and traverse all directories above it. */
 function isPublic(file: string): boolean {
   try {
     let path = realpathSync(file);

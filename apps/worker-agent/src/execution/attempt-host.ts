@@ -11,13 +11,13 @@ import { launch, type Launched, type LaunchRefused } from './launch.js';
 import { keepOutput, type OutputLimits, type OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from './result-files.js';
 
-/** Signals to process groups, and who of an attempt lives. Zombies don't. */
+/** Signals process groups and finds an attempt's live processes. Zombies don't count as live. */
 export interface ProcessSignals {
-  /** False when the group is gone. */
+  /** Sends a signal to a process group. Returns false if the group is gone. */
   signal(group: number, signal: NodeJS.Signals | 0): boolean;
-  /** All that the attempt started, wherever they went. */
+  /** Finds all processes that the attempt started, including those that left its session. */
   familyOf(family: FamilyTraits): readonly FamilyMember[];
-  /** Those in the session that the command leads or led. `isYoung`: since a moment ago. */
+  /** Finds the processes in the command's session. `isYoung` says that the session started recently. */
   sessionOf(leader: number, isYoung: boolean): readonly FamilyMember[];
 }
 
@@ -25,39 +25,39 @@ export interface ProcessSignals {
 export interface StartedProcess {
   readonly kind: 'launched';
   readonly pid: number;
-  /** All that it starts, if the host keeps that together. */
+  /** The control group that holds all of the attempt's processes, if the host has control groups. */
   readonly contained?: Containment | undefined;
-  /** To be called when its processes have gone. Never throws. */
+  /** Cleans up after the attempt's processes have exited. Never throws. */
   readonly tidy?: (() => void) | undefined;
-  /** Likewise, before `tidy`. */
+  /** Reads the command's result. Call it after the processes have exited and before `tidy`. */
   readonly takeResult?: () => LeftResult;
   readonly child: {
     once(event: 'exit', listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
   };
 }
 
-/** One output stream on its way to its files. */
+/** An output stream that is being written to its files. */
 export interface KeptOutput {
-  /** Nobody is left whose output counts: read what is there and stop. */
+  /** Call when the attempt's processes have exited: reads the remaining output and stops. */
   finish(): void;
-  /** Resolves when all is in the files. */
+  /** Resolves when all output is written. */
   readonly closed: Promise<void>;
-  /** There when the disk has refused a part. */
+  /** Set if some of the output could not be written to disk. */
   readonly loss?: OutputLoss | undefined;
 }
 
-/** All that an attempt needs of the host below it: processes, their output, and files that outlive the guard. */
+/** The operating system services that an attempt needs: processes, their output, and files that outlive the guard. */
 export interface AttemptHost<Process extends StartedProcess = StartedProcess> {
   /** Starts the command as the leader of a session of its own. */
   launch(order: StartOrder, files: AttemptDirectory): Promise<Process | LaunchRefused>;
   identity(pid: number): ProcessIdentity;
   readonly signals: ProcessSignals;
   keepOutput(process: Process, files: AttemptDirectory): readonly KeptOutput[];
-  /** Whole or not at all. */
+  /** Writes a JSON file atomically. */
   writeFile(path: string, value: unknown): void;
 }
 
-/** The host that the guard runs on. */
+/** The {@link AttemptHost} for the real machine that the guard runs on. */
 export function localHost(modules: {
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
@@ -76,7 +76,10 @@ export function localHost(modules: {
   };
 }
 
-/** Many attempts may end in the same moment, as when a lease lapses: within one turn of the event loop they share a look. */
+/**
+ * Calls within one turn of the event loop share a snapshot of the process table, because many attempts can end at once,
+ * for example when a lease lapses.
+ */
 function hostSignals(): ProcessSignals {
   let latest: ProcessSnapshot | undefined;
   const snapshot = (): ProcessSnapshot => {
@@ -90,12 +93,12 @@ function hostSignals(): ProcessSignals {
   };
 }
 
-/** Where there is no /proc, or no file descriptor to read it with, the command's own group is all that is known. */
+/** Runs `find`, or falls back to the command's own process group if /proc is missing or can't be read. */
 function look(leader: number, find: () => readonly FamilyMember[]): readonly FamilyMember[] {
   try {
     if (existsSync('/proc/loadavg')) return find();
   } catch {
-    // As below.
+    // Probably out of file descriptors. Use the fallback below.
   }
   return signalGroup(leader, 0) ? [{ pid: leader, group: leader, startTicks: '' }] : [];
 }

@@ -4,24 +4,24 @@ import type { ProcessSignals } from './attempt-host.js';
 
 const POLL_MS = 20;
 
-/** Looking at all processes costs milliseconds, so while a group that was seen is still there only each fifth poll does. */
+/** A scan of all processes takes milliseconds, so only every fifth poll scans while a known group is still alive. */
 const THOROUGH_EACH = 5;
 
-/** What ends by itself right behind the command (the reader of a pipe it wrote to) isn't disturbed. */
+/** Time for leftover processes to exit by themselves after the command, such as the reader of a pipe it wrote to. */
 const WIND_DOWN_MS = 100;
 
-/** No host gives out all its pids within this time. */
+/** Pids can't wrap around within this time, so a session this young holds only pids issued after its leader's. */
 const YOUNG_MS = 10_000;
 
 /**
- * The processes of an attempt, from the start of its command until none lives. Ending them is SIGTERM, then SIGKILL; the earliest
- * deadline asked for wins.
+ * Tracks an attempt's processes from the start of its command until none is left. Stopping them means SIGTERM, then
+ * SIGKILL; the earliest requested deadline wins.
  *
- * When the command has ended by itself, what is left of its session is ended the same way, and a daemon that made a session of its
- * own lives on. When the attempt was ordered to end, everybody has to go.
+ * If the command exits by itself, the rest of its session is stopped the same way, but a daemon with its own session
+ * survives. If the attempt was ordered to stop, every process is stopped, daemons included.
  */
 export class AttemptProcesses {
-  /** Who was seen last. */
+  /** The processes found by the latest scan. */
   #members: readonly FamilyMember[] = [];
   #everybody = false;
   #gone = false;
@@ -33,7 +33,7 @@ export class AttemptProcesses {
   #killed = false;
   readonly #startedMs: number;
 
-  /** Resolves when the command has ended and nobody lives who has to go. */
+  /** Resolves when the command has exited and every process that must stop is gone. */
   readonly gone: Promise<void>;
 
   constructor(
@@ -45,21 +45,21 @@ export class AttemptProcesses {
     this.gone = new Promise((resolve) => (this.#resolveGone = resolve));
   }
 
-  /** Whether the attempt was ordered to end before nobody was left: then no daemon lives on either. */
+  /** Whether the attempt was ordered to stop while it still had processes. In that case daemons are stopped too. */
   get everybody(): boolean {
     return this.#everybody;
   }
 
-  /** SIGTERM to everybody now, SIGKILL after the grace. */
+  /** Sends SIGTERM to all of the attempt's processes now, and SIGKILL after the grace period. */
   terminate(): void {
     if (this.#gone || this.#everybody) return;
     this.#everybody = true;
-    // What the command left in its session may have been told already, and daemons were not.
+    // Signal again: leftovers in the command's session may have had a SIGTERM already, but daemons have not.
     this.#terminated = false;
     this.#terminate();
   }
 
-  /** SIGKILL to everybody. */
+  /** Sends SIGKILL to all of the attempt's processes. */
   kill(): void {
     if (this.#gone) return;
     this.#everybody = true;
@@ -67,8 +67,8 @@ export class AttemptProcesses {
   }
 
   /**
-   * The command has ended and was reaped. From here on the kernel may give its pid out again as soon as its session is empty, so
-   * it is signalled only while polls show that somebody lives there.
+   * Call when the command has exited and was reaped. The kernel may reuse its pid once its session is empty, so from
+   * now on the session is signalled only while polls find live processes in it.
    */
   commandEnded(): void {
     if (this.#commandEnded) return;
@@ -80,7 +80,7 @@ export class AttemptProcesses {
     if (this.#terminated || this.#killed) return;
     if (this.killGraceMs === 0) return this.#kill();
     this.#terminated = true;
-    // A stopped process takes SIGTERM only when it goes on.
+    // A suspended process handles SIGTERM only after SIGCONT.
     this.#signal('SIGTERM', 'SIGCONT');
     this.#killTimer ??= this.modules.timers.after(this.killGraceMs, () => this.#kill());
   }
@@ -91,7 +91,7 @@ export class AttemptProcesses {
     this.#signal('SIGKILL');
   }
 
-  /** Looks first: when their parent has gone, some can't be told any more. */
+  /** Scans before signalling, because some processes can't be identified once their parent has died. */
   #signal(...signals: readonly NodeJS.Signals[]): void {
     this.#members = this.#look();
     this.#send(this.#groups(), signals);
@@ -121,7 +121,7 @@ export class AttemptProcesses {
       this.#resolveGone();
       return;
     }
-    // Again and again: one of them may have started another while the signal went round.
+    // Repeat SIGKILL on every poll: a process may have forked while the signal was being delivered.
     if (this.#killed) this.#send(this.#groups(), ['SIGKILL']);
     else if (this.#polls * POLL_MS >= WIND_DOWN_MS) this.#terminate();
     this.modules.timers.after(POLL_MS, () => this.#poll());

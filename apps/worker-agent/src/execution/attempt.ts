@@ -18,10 +18,10 @@ export interface AttemptModules {
   readonly host: AttemptHost;
 }
 
-/** For everything of a service that is being stopped to get its signal. */
+/** How long a service manager may take to signal every process of a unit that it stops. */
 const UNIT_STOP_MS = 2_000;
 
-/** What service managers stop a service by, and the exit statuses by which shells pass on that a command ended by it. */
+/** The signals that service managers stop a service with, and the matching shell exit statuses (128 + signal). */
 const STOP_SIGNALS: ReadonlySet<unknown> = new Set(['SIGTERM', 'SIGINT', 'SIGHUP', 143, 130, 129]);
 
 /** How the command ended. */
@@ -30,12 +30,18 @@ interface Exit {
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Whether this may have been the service manager's doing, and more is to be heard of it. `unitStops`: the guard knows that it stops all. */
+/**
+ * Whether a service manager may have caused this exit, in which case a signal or stop order should follow shortly.
+ * `unitStops` says that the guard has already received a stop signal.
+ */
 function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
   return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
 }
 
-/** A command whose result can't be taken has not succeeded: steps behind it would run without it. */
+/**
+ * Adds the command's result to the ending. An unreadable result turns a success into a failure or loss, because later
+ * steps would otherwise run without it.
+ */
 function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
   if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
   return ending.outcome === 'succeeded'
@@ -43,7 +49,7 @@ function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
     : ending;
 }
 
-/** The outcome stays that of the command: it has done its work, and must not do it again for the sake of its output. */
+/** Notes lost output in the ending. The outcome stays the same: lost output is no reason to run a command again. */
 function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
   if (losses.length === 0) return ending;
   const told = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
@@ -55,9 +61,9 @@ function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): Attem
 }
 
 /**
- * One attempt: starting, running, ending (its command has exited or is being ended), ended. It has ended when none of its processes
- * lives (except daemons, if the command ended by itself), its output is in its files and `ended.json` says how; only then does the
- * listener hear of it, because the job may run elsewhere from that moment on.
+ * Runs one command attempt. It counts as ended only when all its processes are gone (except daemons, if the command
+ * exited by itself), its output is on disk and `ended.json` is written. The listener is notified only then, because
+ * from that moment the job may run elsewhere.
  */
 export class GuardedAttempt implements GuardedWork {
   #process: AttemptProcess | null = null;
@@ -101,7 +107,7 @@ export class GuardedAttempt implements GuardedWork {
       else if (launched.kind === 'refused') ending = this.#never(launched);
       else ending = await this.#watch(launched);
     } catch (error) {
-      // Such as a full disk while `started.json` was written. What was started has to go before anything is said.
+      // For example, the disk was full when `started.json` was written. Kill the processes before reporting.
       this.#processes?.kill();
       await this.#processes?.gone;
       await this.#contained?.end();
@@ -115,8 +121,9 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * Ends the attempt. The first order says how it ended; a later one can only make it faster. After the command's own
-   * exit the outcome stands, unless a service manager may have caused it, and what it left behind is ended.
+   * Stops the attempt. The first order determines the outcome; a later order can only speed up the stop. If the command
+   * has already exited, its own outcome stands (unless a service manager may have caused the exit), and only its
+   * leftover processes are stopped.
    */
   stop(order: StopOrder): void {
     if (this.ended) return;
@@ -131,8 +138,8 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * The guard was sent a stop signal, and so, it seems, was this command: if it fails from now on, that is not its own fault. After SIGHUP,
-   * which ends neither agent nor guard, that holds for a moment only.
+   * Called when the guard receives a stop signal. The command probably received it too, so a failure from now on counts
+   * as lost, not failed. SIGHUP stops neither agent nor guard, so its effect lasts only `UNIT_STOP_MS`.
    */
   unitStops(signal: NodeJS.Signals): void {
     if (signal === 'SIGHUP' && this.#exit === undefined) {
@@ -180,8 +187,9 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   /**
-   * A service manager that stops a whole unit signals agent, guard and commands, one after the other. A command that ended by it may
-   * be the first: then the guard's own signal or an order of the agent follows, and says that the command didn't fail.
+   * Waits briefly to learn whether a service manager caused the exit. A manager that stops a unit signals agent, guard
+   * and commands one by one, and the command may be first. The guard's own signal or a stop order then follows, and
+   * shows that the command didn't fail.
    */
   async #explanation(exit: Exit): Promise<void> {
     if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;

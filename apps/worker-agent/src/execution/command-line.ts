@@ -4,7 +4,7 @@ import type { ExecLimits, Ulimit } from '@synod/jobs';
 import { findExecutable } from './executable.js';
 import type { HostUser } from './user.js';
 
-/** What is started, and whether it becomes the user by itself. */
+/** The program and arguments to spawn. `becomesUser` says that the command line switches the user itself. */
 export interface CommandLine {
   readonly command: string;
   readonly args: readonly string[];
@@ -14,16 +14,16 @@ export interface CommandLine {
 export interface Setting {
   readonly limits: ExecLimits | undefined;
   readonly user: HostUser | undefined;
-  /** Directory of the control group to go into. */
+  /** Directory of the control group that the process joins. */
   readonly cgroup: string | undefined;
-  /** Soft limit of open files that is set before any that the job asks for; undefined: the guard's own. */
+  /** Soft limit of open files, applied before the job's own limits. Undefined keeps the guard's limit. */
   readonly openFiles: string | undefined;
-  /** Of the guard itself, where the tools below are. */
+  /** The guard's own PATH, used to find `prlimit` and `setpriv`. */
   readonly path: string | undefined;
 }
 
 const SHELL = '/bin/sh';
-/** In this order: into the group, before anything else is done; mask and limit; then the rest of the line in the same process. */
+/** Joins the control group first, then sets the umask and the open file limit, then execs the remaining arguments. */
 const SCRIPT = [
   '[ -z "$1" ] || echo $$ > "$1" || exit 126',
   '[ -z "$2" ] || umask "$2" || exit 126',
@@ -32,9 +32,9 @@ const SCRIPT = [
 ].join('\n');
 
 /**
- * The command behind what sets it up: `sh` for the control group, the umask and the host's limit of open files, `prlimit` for the job's
- * limits, `setpriv` for the user with all groups. Each becomes the next by `exec`, so that the process is the same from start to end.
- * They are tools of every Debian (util-linux); one that is needed and isn't there gives its name.
+ * Wraps the command in the tools that set it up: `sh` for the control group, umask and the host's open file limit,
+ * `prlimit` for the job's limits, and `setpriv` for the user and its groups. Each tool execs the next, so the pid never
+ * changes. Every Debian has these tools (util-linux). If a required tool is absent, its name is returned as `missing`.
  */
 export function commandLine(
   command: string,
@@ -45,7 +45,7 @@ export function commandLine(
   let becomesUser = false;
   if (user !== undefined) {
     const setpriv = findSetpriv(path);
-    // Without it the user has the primary group only, by what Node does itself.
+    // Without `setpriv`, Node switches the user itself, which sets only the primary group.
     becomesUser = setpriv !== undefined;
     if (setpriv !== undefined) {
       line = [setpriv, `--reuid=${user.uid}`, `--regid=${user.gid}`, '--init-groups', '--', ...line];
@@ -73,7 +73,7 @@ function optionOf({ name, soft, hard }: Ulimit): string {
 
 const setprivs = new Map<string | undefined, string | undefined>();
 
-/** BusyBox has one that can't change the user: undefined, as if there were none. */
+/** Finds a usable `setpriv`. BusyBox's version can't change the user, so it counts as missing. */
 function findSetpriv(path: string | undefined): string | undefined {
   if (!setprivs.has(path)) {
     const found = findExecutable('setpriv', path);
@@ -83,7 +83,7 @@ function findSetpriv(path: string | undefined): string | undefined {
   return setprivs.get(path);
 }
 
-/** Throws when the host can't start it now. */
+/** Returns the program's `--help` output. Throws if the program can't be started. */
 function helpOf(program: string): string {
   const { error, stdout } = spawnSync(program, ['--help'], { encoding: 'utf8' });
   if (error !== undefined) throw error;

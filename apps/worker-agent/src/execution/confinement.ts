@@ -11,13 +11,15 @@ export interface Invocation {
 const SHELL_NAME = /^[A-Za-z_]\w*$/;
 
 /**
- * The same, for a command that root starts as another user. The tools that set it up run as root, and must take nothing from the job: its
- * LD_PRELOAD would run in them, and its working directory might lie behind a closed one. So the variables of the job (`names`) travel under other
- * names, and a shell that already is the user enters the directory and sets them. Throws `variableUnusable`.
+ * Rewrites an invocation that root starts as another user. The setup tools run as root and must take nothing from the
+ * job: its LD_PRELOAD would run inside them, and its working directory might be one that the user can't reach. So the
+ * job's variables (`names`) are passed under other names, and a shell that already runs as the user enters the
+ * directory and restores them. Throws `variableUnusable`.
  */
 export function confined({ command, args, env, cwd }: Invocation, names: readonly string[]): Invocation {
   const carried = names.map((name, at) => ({ name, carrier: `SYNOD_ENV_${at}` }));
-  // What a shell can't set, `env` does. That shows in the list of processes, and so secrets have no such names.
+  // Names that a shell can't export are set through `env`. Its arguments show in the process list, which is why secrets
+  // can't have such names.
   const odd = names.find((name) => !SHELL_NAME.test(name));
   if (odd !== undefined && command.includes('=')) {
     const message = `a command with "=" in its path can't be given the variable ${odd} on this host: rename one of them`;

@@ -4,7 +4,7 @@ import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
 /** Where `execvp` looks when there is no PATH. */
 const DEFAULT_PATH = '/bin:/usr/bin';
 
-/** The file that a command means, as `execvp` finds it; undefined when there is none that may be executed. */
+/** Resolves a command to a file the way `execvp` does. Returns undefined if there is no executable file. */
 export function findExecutable(command: string, path = DEFAULT_PATH, cwd = '/'): string | undefined {
   const candidates = command.includes('/')
     ? [isAbsolute(command) ? command : join(cwd, command)]
@@ -22,8 +22,8 @@ function isExecutable(file: string): boolean {
 }
 
 /**
- * Whether the file is one of those allowed. Links between directories (`/bin` to `/usr/bin`) make no difference; what the file
- * itself leads to says nothing, for one program may go by many names and do what its name says.
+ * Whether the file is in the allow list. Symlinked directories (`/bin` to `/usr/bin`) are resolved. A symlink in the
+ * file name itself is not, because one program can have many names and behave differently under each.
  */
 export function isAllowed(file: string, allowed: readonly string[]): boolean {
   return allowed.some((it) => it === file || inRealDirectory(it) === inRealDirectory(file));
@@ -37,10 +37,13 @@ function inRealDirectory(file: string): string {
   }
 }
 
-/** What the kernel reads of a script's first line. */
+/** How many bytes of a script's `#!` line the kernel reads. */
 const FIRST_LINE_BYTES = 256;
 
-/** The interpreter that a script asks for in its first line, if it isn't there: the kernel says then that the script isn't. */
+/**
+ * Returns the interpreter in a script's `#!` line if it is missing. The kernel reports that case as if the script
+ * itself were missing.
+ */
 export function missingInterpreter(file: string): string | undefined {
   const [, interpreter] = /^#! *([^ \t\n]+)/.exec(beginningOf(file)) ?? [];
   return interpreter === undefined || !isAbsolute(interpreter) || isExecutable(interpreter) ? undefined : interpreter;
@@ -56,7 +59,7 @@ function beginningOf(file: string): string {
       closeSync(fd);
     }
   } catch {
-    // What may be executed need not be readable.
+    // An executable file need not be readable.
     return '';
   }
 }

@@ -1,6 +1,6 @@
 import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StartOrder, StopOrder } from '../guard/guard-protocol.js';
 
-/** An attempt under the guard, whatever it does: a process or a request. */
+/** An attempt that the guard runs: either a command or an HTTP request. */
 export interface GuardedWork {
   readonly order: StartOrder;
   readonly ended: boolean;
@@ -9,15 +9,15 @@ export interface GuardedWork {
   snapshot(): AttemptSnapshot;
   /** Resolves when the attempt has ended; never rejects. */
   run(): Promise<void>;
-  /** Ends the attempt. The first order says how it ended; a later one can only make it faster. */
+  /** Stops the attempt. The first order determines the outcome; a later order can only speed up the stop. */
   stop(order: StopOrder): void;
-  /** The service manager ends all processes of this service by this signal. */
+  /** Called when the service manager is stopping all processes of the service with this signal. */
   unitStops?(signal: NodeJS.Signals): void;
 }
 
 export interface AttemptListener {
   started(process: AttemptProcess): void;
-  /** Its command was killed, by whomever. An order to stop that is given now still says how it ended. */
+  /** Called when the command died of SIGKILL. A stop order given during this call still determines the outcome. */
   killed(): void;
   ended(key: string, ending: AttemptEnding): void;
 }

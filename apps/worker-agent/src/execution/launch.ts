@@ -21,7 +21,7 @@ import type { LeftResult } from './result-files.js';
 import { readSecrets } from '../secrets/secrets.js';
 import { findUser, type HostUser } from './user.js';
 
-/** A process that runs. */
+/** A command that was started successfully. */
 export interface Launched {
   readonly kind: 'launched';
   readonly child: ChildProcess;
@@ -29,13 +29,16 @@ export interface Launched {
   readonly stdout: Readable;
   readonly stderr: Readable;
   readonly contained: Containment | undefined;
-  /** Values that its output must not show. */
+  /** Secret values to mask in the command's output. */
   readonly hidden: readonly Buffer[];
   readonly tidy: (() => void) | undefined;
   readonly takeResult: () => LeftResult;
 }
 
-/** A command that could not be started: with the exit status that a shell would give, or `lost` when the host is to blame. */
+/**
+ * A command that could not be started. It fails with the exit status that a shell would give, or is `lost` if the host
+ * is at fault.
+ */
 export interface LaunchRefused {
   readonly kind: 'refused';
   readonly outcome: 'failed' | 'lost';
@@ -50,7 +53,7 @@ const NOT_FOUND = 127;
 export interface LaunchModules {
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
-  /** Soft limit of open files for commands; undefined: the guard's own. */
+  /** Soft limit of open files for commands. Undefined keeps the guard's limit. */
   readonly openFiles: Promise<string | undefined>;
   readonly log: Logger;
 }
@@ -69,7 +72,7 @@ export async function launch(
     const { values, hidden } = await readSecrets(given);
     const order = { ...given, env: { ...given.env, ...values } };
     const user = order.user === '' ? undefined : await findUser(order.user);
-    // Only root becomes another; anybody else is asked for as himself only.
+    // Only root can switch users. For any other agent, `findUser` accepts only the agent's own user.
     const becomes = process.getuid?.() === 0 ? user : undefined;
     const work = makeDirectories(order, files, becomes);
     const results = await resultFiles(order, work, files, becomes);
@@ -98,7 +101,7 @@ export async function launch(
     if (child.pid === undefined) {
       return refusedBy(await new Promise<Error>((resolve) => child.once('error', resolve)), order.command);
     }
-    // Later errors (a signal that could not be sent) are of no interest: exits are what counts.
+    // Ignore later errors, such as a signal that could not be sent. Only the exit matters.
     child.on('error', () => undefined);
     const stdout = outputs[0]?.reader ?? (child.stdout as Readable);
     const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
@@ -118,7 +121,7 @@ export async function launch(
   }
 }
 
-/** An agent that allows some commands only allows no preloaded code either. */
+/** Enforces `--allow-commands`. It also forbids `LD_*` variables, which could load other code. */
 function refuseCommand(order: StartOrder, env: NodeJS.ProcessEnv, cwd: string): LaunchRefused | undefined {
   const { allowCommands: allowed, command } = order;
   if (allowed === undefined) return undefined;
@@ -148,7 +151,7 @@ function refuseMissing(
   return undefined;
 }
 
-/** What can't be found is refused here: the tools before it would say so by a status only. */
+/** Builds the command line. A missing command is refused here, since the wrapper tools would give only a status. */
 function lineOf(
   order: StartOrder,
   env: NodeJS.ProcessEnv,
@@ -179,7 +182,7 @@ function notExecutable(message: string): LaunchRefused {
 
 interface Output {
   readonly stdio: number | 'pipe';
-  /** Undefined: Node makes a socket for the child. */
+  /** The reading end of the pipe. Undefined if Node creates a socket for the child instead. */
   readonly reader: Readable | undefined;
 }
 
@@ -189,10 +192,10 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
   return { stdio: ends.writeFd, reader: new Socket({ fd: ends.readFd, readable: true, writable: false }) };
 }
 
-/** Of the agent's environment these are not for jobs. */
+/** Variables in the agent's environment that hold credentials and are not passed to jobs. */
 const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH)$/;
 
-/** The agent's environment, the user's, the task's, and what no task may change. */
+/** Builds the command's environment. Later sources win: the agent, the user, the task, then Synod's own variables. */
 function attemptEnvironment(
   base: NodeJS.ProcessEnv,
   order: StartOrder,
@@ -211,7 +214,7 @@ function attemptEnvironment(
   };
 }
 
-/** They lie beside the attempt's own working directory, where another user can reach them too. */
+/** Prepares the result files next to the attempt's working directory, where a job of another user can reach them. */
 async function resultFiles(
   { results }: StartOrder,
   work: string,
@@ -227,16 +230,16 @@ async function resultFiles(
   return made;
 }
 
-/** Gives the attempt's own working directory. */
+/** Creates the attempt's directories and returns the path of its default working directory. */
 function makeDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
     return lendWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
-    // A job that names its directory and is no step runs without one. It only can't leave a result.
+    // A job that sets its own `cwd` and isn't a step can still run. It just can't leave a result.
     if (order.cwd !== '' && order.results === undefined) return files.work;
-    // As it is, it would be taken for a command that isn't there.
+    // Wrap the error, or an ENOENT would be reported as "command not found".
     throw isShortage(cause) ? cause : new Error(`no working directory could be made: ${messageOf(cause)}`, { cause });
   }
 }

@@ -4,21 +4,21 @@ import { allPids, environmentOf, livingProcesses, type ProcessFacts } from '../p
 /** One of the processes of an attempt. */
 export type FamilyMember = Pick<ProcessFacts, 'pid' | 'group' | 'startTicks'>;
 
-/** What the processes of an attempt are recognised by. */
+/** The traits that identify the processes of an attempt. */
 export interface FamilyTraits {
-  /** Their first process, which leads a session; 0 when it is not known. */
+  /** The pid of the attempt's first process, which leads its session. 0 if unknown. */
   readonly leader: number;
-  /** `NAME=value` that stands in the environment of each, unless it was cleared. */
+  /** A `NAME=value` entry that every process of the attempt inherits, unless it clears its environment. */
   readonly mark: string;
-  /** Who was seen before: what bears no mark is known by its parent, which may have gone since. */
+  /**
+   * Processes found by an earlier scan. An unmarked process is recognized by its parent, which may have exited since.
+   */
   readonly seen?: readonly FamilyMember[];
 }
 
 const VARIABLE = 'SYNOD_ATTEMPT_DIR';
 
-/**
- * The variable that marks all processes of the attempt that has this directory. No other attempt on this host has it.
- */
+/** The environment variable that marks all processes of an attempt. Its value is unique on this host. */
 export function familyVariable(attemptRoot: string): Readonly<Record<string, string>> {
   return { [VARIABLE]: `${attemptRoot}/` };
 }
@@ -33,8 +33,8 @@ export class ProcessSnapshot {
   readonly #environments = new Map<number, readonly string[]>();
 
   /**
-   * All that an attempt started, wherever they went: who is in its session, bears its mark, or descends from such a process. A
-   * session that one of them is in holds nobody else. Never this process itself.
+   * Finds all processes of an attempt: those in its session, those with its mark, and their descendants. Any session
+   * that contains such a process belongs to the attempt entirely. The calling process is never included.
    */
   familyOf({ leader, mark, seen = [] }: FamilyTraits): ProcessFacts[] {
     const sessions = new Set(leader === 0 ? [] : [leader]);
@@ -54,7 +54,7 @@ export class ProcessSnapshot {
         others.delete(it);
         family.push(it);
         parents.add(it.pid);
-        // 0 is any session that began outside of this container.
+        // Session 0 stands for any session that started outside this container.
         if (it.session !== 0) sessions.add(it.session);
       }
     }
@@ -72,17 +72,17 @@ function identityOf({ pid, startTicks }: FamilyMember): string {
   return `${pid}/${startTicks}`;
 }
 
-/** Who lives in a session. `isYoung`: it began a moment ago, so that few processes have to be looked at. */
+/** The live processes in a session. If it started recently (`isYoung`), only newer pids are scanned. */
 export function sessionOf(leader: number, isYoung: boolean): ProcessFacts[] {
   const pids = isYoung ? pidsSince(leader) : allPids();
   return livingProcesses(pids).filter((it) => it.session === leader);
 }
 
-/** The pids that were given to processes after this one. The kernel counts up, and begins anew at the highest. */
+/** The pids issued after `first`. The kernel counts upward and wraps around at its maximum. */
 function pidsSince(first: number): number[] {
   const newest = Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
   const count = newest - first;
-  // Mostly a few: to try each is quicker than to list all there are.
+  // Usually there are only a few, and probing each is faster than listing /proc.
   if (count >= 0 && count < 100) return Array.from({ length: count }, (_, at) => first + 1 + at);
   return allPids().filter((it) => (newest >= first ? it > first && it <= newest : it > first || it <= newest));
 }

@@ -6,7 +6,7 @@ import { errnoOf } from '../platform/platform.js';
 import { isShortage } from '../guard/errors.js';
 import { masked } from '../secrets/masker.js';
 
-/** What a command left as its result, in base64; or why that is none, and whether the host is to blame. */
+/** A command's result in base64, or the reason why it can't be read. `byHost` means that the host is at fault. */
 export type LeftResult = { readonly result: string } | { readonly problem: string; readonly byHost?: true };
 
 interface Owner {
@@ -14,13 +14,16 @@ interface Owner {
   readonly gid: number;
 }
 
-/** `$SYNOD_RESULT` and `$SYNOD_RESULTS` of one attempt. */
+/** Manages an attempt's `$SYNOD_RESULT` file and `$SYNOD_RESULTS` directory. */
 export class ResultFiles {
   private readonly own: string;
   private readonly earlier: string;
   private hasEarlier = false;
 
-  /** `directory` is the attempt's alone, and its command may write there. `owner`: who that runs as, if not as the guard. */
+  /**
+   * `directory` is private to the attempt and writable by its command. `owner` is the command's user, if that differs
+   * from the guard's.
+   */
   constructor(
     directory: string,
     private readonly owner: Owner | undefined,
@@ -33,7 +36,7 @@ export class ResultFiles {
     return { SYNOD_RESULT: this.own, ...(this.hasEarlier ? { SYNOD_RESULTS: this.earlier } : {}) };
   }
 
-  /** Before the command starts, while nobody else can write to the directory. */
+  /** Writes the results of earlier steps. Call it before the command starts, while only the guard can write here. */
   async provide(results: Readonly<Record<string, string>>): Promise<void> {
     this.hasEarlier = true;
     await mkdir(this.earlier, { recursive: true, mode: 0o700 });
@@ -45,11 +48,14 @@ export class ResultFiles {
     await this.handOver(this.earlier);
   }
 
-  /** When the command has ended. It reads no link, no pipe and no file of another user: the guard may be root. Never throws. */
+  /**
+   * Reads the result after the command has exited. The guard may be root, so it refuses symlinks, pipes and other
+   * users' files. Never throws.
+   */
   take(hidden: readonly Buffer[]): LeftResult {
     let fd: number | undefined;
     try {
-      // Most commands leave none. To see that takes no descriptor, of which the host may be short.
+      // Most commands leave no result. `lstat` shows that without a file descriptor, which the host may be out of.
       if (lstatSync(this.own, { throwIfNoEntry: false }) === undefined) return { result: '' };
       fd = openSync(this.own, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const stat = fstatSync(fd);
@@ -57,7 +63,7 @@ export class ResultFiles {
       const bytes = Buffer.alloc(Math.min(stat.size, RESULT_MAX_BYTES));
       const result = masked(bytes.subarray(0, readSync(fd, bytes)), hidden);
       const size = Math.max(stat.size, result.length);
-      // As it lies there, it may show secrets.
+      // The file is unmasked and may contain secrets.
       if (hidden.length > 0) rmSync(this.own);
       if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
       return {

@@ -10,15 +10,16 @@ export interface HostUser {
   readonly home: string;
 }
 
-/** Runs a tool of the host and gives what it prints; throws when it fails. */
+/** Runs a program and returns its stdout. Throws if the program fails. */
 type Ask = (tool: string, args: readonly string[]) => Promise<string>;
 
 const run = promisify(execFile);
 const askHost: Ask = async (tool, args) => (await run(tool, args)).stdout;
 
 /**
- * Looks in /etc/passwd first, then asks the host's directory service (LDAP, sssd) through `getent`, or through `id`, which doesn't know
- * the home. Numbers are taken as uids. An agent that isn't root finds nobody but the user that it runs as.
+ * Looks up a user by name or uid: first in /etc/passwd, then in the host's directory service (LDAP, sssd) through
+ * `getent`, then through `id`, which doesn't know the home directory. An agent that isn't root accepts only its own
+ * user.
  */
 export async function findUser(user: string, ownUid = process.getuid?.(), ask = askHost): Promise<HostUser> {
   const found = inPasswd(user) ?? (await byGetent(user, ask)) ?? (await byId(user, ask));
@@ -45,7 +46,7 @@ function fromPasswd(line: string): HostUser {
 
 async function byGetent(user: string, ask: Ask): Promise<HostUser | undefined> {
   try {
-    // It may have a longer name there, such as with its domain.
+    // The directory service may return a longer name, for example with a domain.
     return fromPasswd(await ask('getent', ['--', 'passwd', user]));
   } catch (error) {
     return unknown(error);
@@ -61,7 +62,7 @@ async function byId(user: string, ask: Ask): Promise<HostUser | undefined> {
   }
 }
 
-/** The tool isn't there, or knows nobody of that name. One that could not be started says nothing of the user. */
+/** Treats a missing tool or an unknown name as "not found". Rethrows a resource shortage, which proves nothing. */
 function unknown(error: unknown): undefined {
   if (isShortage(error)) throw error;
 }

@@ -17,16 +17,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AttemptDirectory } from '../storage/data-directory.js';
 
-// An attempt that runs as another user can't pass through the agent's data directory. It works in `OUTSIDE/work`, where OUTSIDE is a fresh
-// directory of the agent's that a link in the attempt's directory leads to.
+// An attempt that runs as another user can't traverse the agent's data directory. It works in `OUTSIDE/work` instead,
+// where OUTSIDE is a new directory owned by the agent. This symlink in the attempt's directory points to it.
 
 const LINK = 'outside';
-/** Beside `work`: where results are handed over. */
+/** The directory next to `work` that holds the attempt's result files. */
 export const HANDED_DIRECTORY = 'handed';
-/** On a disk, where /tmp is often in memory. */
+/** Preferred to /tmp, which is often in memory. */
 const USUAL_PARENT = '/var/tmp';
 
-/** Makes a working directory that this user can reach, and gives its path. */
+/** Creates a working directory that the user can reach, and returns its path. */
 export function lendWorkDirectory(
   files: AttemptDirectory,
   user: { readonly uid: number; readonly gid: number },
@@ -41,7 +41,7 @@ export function lendWorkDirectory(
   return work;
 }
 
-/** When the attempt has ended: what it left goes to its other files, out of the reach of later jobs of that user. Never throws. */
+/** Moves a finished attempt's files into its directory, out of reach of that user's later jobs. Never throws. */
 export function takeBackWorkDirectory(files: AttemptDirectory): void {
   const outside = outsideDirectory(files);
   if (outside === undefined) return;
@@ -53,11 +53,14 @@ export function takeBackWorkDirectory(files: AttemptDirectory): void {
     rmdirSync(outside);
     unlinkSync(join(files.root, LINK));
   } catch {
-    // On another file system it stays, closed, until the attempt is pruned.
+    // The rename fails across file systems. The directory then stays, inaccessible, until the attempt is pruned.
   }
 }
 
-/** What the attempt has outside the data directory. The host may have cleaned that up, and anybody may have taken its name since. */
+/**
+ * The attempt's directory outside the data directory, if any. Ownership is checked, because the host may have removed
+ * the directory and another user may have reused its name.
+ */
 export function outsideDirectory(files: AttemptDirectory): string | undefined {
   try {
     const outside = readlinkSync(join(files.root, LINK));

@@ -14,19 +14,19 @@ import { Watchdog } from './watchdog.js';
 
 const STDERR = 2;
 
-/** Segments of a stream: so many files, so that what is dropped at a time is an eighth. */
+/** Each output stream is split into this many segment files, so that rotation drops an eighth at a time. */
 const SEGMENTS = 8;
 
-/** A full disk takes no line of the log; what runs must not end for that. */
+/** Writes a log line and ignores errors, because a full disk must not kill the running attempts. */
 function writeLog(line: string): void {
   try {
     writeSync(STDERR, line);
   } catch {
-    // Nobody can be told.
+    // There is nowhere to report the error.
   }
 }
 
-/** Starts a guard that serves until it has nothing to do; resolves when its socket takes connections. */
+/** Starts a guard, which runs until it has nothing left to do. Resolves when its socket accepts connections. */
 export async function runGuard(given: GuardArguments): Promise<void> {
   const directory = dataDirectory(given.data);
   const log = jsonLogger(writeLog, { name: 'guard', pid: process.pid });
@@ -62,7 +62,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       leases,
       requests: httpRequester({ timers: hostTimers, directory }),
       exit,
-      // Only now, when an agent has died, is gRPC loaded: the guard of an agent that is well never needs it.
+      // Load gRPC lazily: the guard needs it only after its agent has died.
       report: async (report, signal) => {
         const { reportGuardEnded } = await import('./final-report.js');
         await reportGuardEnded(report, signal, { log, directory });
@@ -70,11 +70,11 @@ export async function runGuard(given: GuardArguments): Promise<void> {
     },
   );
   process.on('uncaughtException', (error) => {
-    // The agent sees the guard die and ends what it had started.
+    // The agent notices the guard's death and kills the attempts that it leaves behind.
     log.error({ error: error.stack ?? messageOf(error) }, 'guard failed');
     process.kill(process.pid, 'SIGKILL');
   });
-  // What a terminal or a service manager sends is for the agent; the guard follows it.
+  // These signals don't stop the guard. They are meant for the agent, which then tells the guard what to do.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => guard.unitStops(signal));
   await listenForAgents(guardSocketPath(directory), guard, { log });
 }

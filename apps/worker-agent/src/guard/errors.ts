@@ -14,7 +14,7 @@ export class GuardError extends TypedError<GuardFacts> {}
 
 const SHORTAGES = new Set(['EAGAIN', 'EMFILE', 'ENFILE', 'ENOMEM', 'ENOSPC', 'EDQUOT', 'EROFS', 'EIO']);
 
-/** Whether the host is short of something: what failed for that may well succeed elsewhere. */
+/** Whether the error means that the host ran out of a resource, so that the job may succeed on another host. */
 export function isShortage(error: unknown): boolean {
   return SHORTAGES.has(errnoOf(error));
 }

@@ -11,16 +11,16 @@ import { messageOf } from '../platform/platform.js';
 import type { AttemptSnapshot } from './guard-protocol.js';
 import type { FinalReport } from './guard.js';
 
-/** How long the guard tries. After that the cluster has counted the agent as lost by itself, unless jobs allow for more. */
+/** How long the guard retries. By then the cluster has declared the attempts lost, unless their jobs allow longer. */
 const REPORT_DEADLINE_MS = 60_000;
 
-/** Of one coordinator. */
+/** Deadline for a call to one coordinator. */
 const CALL_DEADLINE_MS = 5_000;
 
-/** Reports of one message, as the agent sends them. */
+/** The most reports in one message, the same as for the agent. */
 const MAX_BATCH = 256;
 
-/** Above all that the agent can have used. */
+/** Higher than any sequence number that the agent can have used. */
 const FIRST_SEQUENCE = 2 ** 50;
 
 export interface FinalReportModules {
@@ -29,9 +29,9 @@ export interface FinalReportModules {
 }
 
 /**
- * Tells a coordinator that the agent died and what ran was ended, so that the jobs run elsewhere at once. Results that came
- * while nobody was there to report them go first, in a session like the agent's own: they would count as lost otherwise, and
- * be done twice. Never rejects.
+ * Reports to a coordinator that the agent died and its attempts were killed, so that the jobs can run elsewhere at
+ * once. Unreported results are delivered first, in a session like the agent's own; otherwise those attempts would count
+ * as lost and run twice. Never rejects.
  */
 export async function reportGuardEnded(
   report: FinalReport,
@@ -52,7 +52,7 @@ export async function reportGuardEnded(
       new AddressRotation(target.addresses),
       async ({ address, deadlineMs }) => {
         const client = clients.get(address);
-        // What one coordinator took is taken again by the next without harm.
+        // After a failover the reports may be delivered twice, which is harmless.
         if (reports.length > 0) await deliver(client, report, reports, signal);
         const options = { deadlineMs: Math.min(deadlineMs, CALL_DEADLINE_MS), signal };
         await callUnary(client, 'reportGuardEnded', request, options);
@@ -80,7 +80,7 @@ function resultReport(
   return [endReport(ref, ending, tailsIn(attemptDirectory(directory, key).root))];
 }
 
-/** Opens a session in the agent's place, repeats nothing but these reports, and leaves when they are acknowledged. */
+/** Opens a session on the agent's behalf, sends the reports, and closes the session once they are acknowledged. */
 function deliver(
   client: AgentServiceClient,
   { workerId, incarnation, target, ended }: FinalReport,
@@ -113,7 +113,7 @@ function deliver(
       ...reports.map((it) => attemptRefToWire(it)),
       ...ended.map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken })),
     ];
-    // It runs nothing any more: places that the results free are not for this worker.
+    // `runsExec: false` keeps the cluster from assigning new work to the capacity that these results free up.
     call.write({ hello: { workerId, incarnation, ...target.worker, runsExec: false, handlers: [], held } });
   }).finally(() => {
     signal.removeEventListener('abort', abort);

@@ -23,7 +23,7 @@ import { AgentError } from '../errors.js';
 
 export interface GuardLinkOptions {
   readonly directory: DataDirectory;
-  /** Script of the guard. */
+  /** Path of the guard's script. */
   readonly guardEntry: string;
   readonly guard: Omit<GuardArguments, 'data'>;
   readonly workerId: string;
@@ -37,19 +37,19 @@ export interface GuardListener {
   ended(key: string, ending: AttemptEnding): void;
 }
 
-/** A guard that hasn't answered within this time is frozen, or isn't one. */
+/** A guard that doesn't answer within this time is considered frozen or broken. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
-/** Between two tries to get a guard; only a guard that can't start comes to the second. */
+/** Base delay between tries to start a guard. It applies only after a start has failed. */
 const RETRY_MS = 250;
 const MAX_RETRY_MS = 5_000;
 
-/** A guard that can't be started at first is a matter of configuration. */
+/** At startup the agent gives up after this many tries, because the cause is probably its configuration. */
 const START_TRIES = 3;
 
 const MAX_LOG_BYTES = 1024 * 1024;
 
-/** The agent's end of the socket to its guard: connects to the one that runs or starts one, again and again. */
+/** The agent's connection to its guard. Connects to the running guard or starts one, and reconnects when needed. */
 export class GuardLink {
   #socket: Socket | undefined;
   #target: ReportTarget;
@@ -70,28 +70,28 @@ export class GuardLink {
     return this.#socket !== undefined;
   }
 
-  /** Whether the guard that is there can do what a later release began; one may be older than its agent. */
+  /** Whether the connected guard has this feature. A guard can be of an older release than its agent. */
   supports(feature: GuardFeature): boolean {
     return this.#features.has(feature);
   }
 
-  /** Resolves when a guard has welcomed the agent. Throws `guardUnusable` when none can be had. */
+  /** Resolves when a guard has welcomed the agent. Throws `guardUnusable` if no guard can be started. */
   async start(): Promise<void> {
     await this.#obtain(START_TRIES);
   }
 
-  /** Does nothing while there is no guard. */
+  /** Sends a message to the guard, or drops it while no guard is connected. */
   send(message: AgentMessage): void {
     this.#socket?.write(encodeLine(message));
   }
 
-  /** Where the guard reports when the agent has died. */
+  /** Sets the coordinators that the guard reports to if the agent dies. */
   setTarget(target: ReportTarget): void {
     this.#target = target;
     this.send({ type: 'target', target });
   }
 
-  /** Leaves the guard. With `retire` it ends what it has and exits; else it waits for the next agent. */
+  /** Disconnects. With `retire` the guard kills its attempts and exits; with `leave` it waits for the next agent. */
   async stop(how: 'leave' | 'retire'): Promise<void> {
     this.#stopped = true;
     const socket = this.#socket;
@@ -175,11 +175,11 @@ export class GuardLink {
     this.#socket = undefined;
     if (this.#stopped) return;
     this.modules.log.warn({}, 'connection to the guard lost');
-    // What ran is ended by the agent when the next guard doesn't know of it, so there has to be a next one.
+    // Retry forever: the agent cleans up a dead guard's attempts only after a new guard has connected.
     void this.#obtain(Number.POSITIVE_INFINITY);
   }
 
-  /** A guard that is there but of no use is killed: what it ran is lost, and ended by the agent. */
+  /** Kills a guard that is running but unusable. Its attempts are lost, and the agent kills their processes. */
   #replace(error: unknown): void {
     const holder = readJsonFile(join(this.options.directory.guard, 'guard.lock')) as
       | { readonly pid: number; readonly identity: string }
@@ -205,7 +205,7 @@ export class GuardLink {
     child.unref();
     const { stdout } = child;
     await new Promise<void>((resolve, reject) => {
-      // Ready, or ended: with status 75 when there is a guard already, and the next connection finds it.
+      // The guard prints a line when it is ready. Status 75 means that another guard runs: connect to that guard.
       stdout?.once('data', () => resolve());
       child.once('error', reject);
       child.once('exit', (code) => {

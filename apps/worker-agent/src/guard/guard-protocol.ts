@@ -1,23 +1,23 @@
 import type { ExecLimits } from '@synod/jobs';
 
 /**
- * What an agent and its guard say to each other: JSON objects, one a line, over the guard's unix socket. Agent and guard
- * may be of different releases (a guard outlives its agent's upgrade), so the version is checked at the first message.
+ * Agent and guard exchange JSON objects, one per line, over the guard's unix socket. A guard outlives upgrades of its
+ * agent, so the two may be of different releases. The first message checks this version.
  */
 export const GUARD_PROTOCOL_VERSION = 1;
 
-/** An order holds a job's stdin (256 KiB) and environment; beyond this the connection is closed. */
+/** A longer line closes the connection. The limit leaves room for a job's stdin (256 KiB) and environment. */
 export const MAX_LINE_BYTES = 16 * 1024 * 1024;
 
-/** What a guard of this release can do beyond its protocol's first version; said in `welcome`. */
+/** The features added since the protocol's first version. The guard announces them in `welcome`. */
 export const GUARD_FEATURES = ['http', 'limits', 'secrets', 'results'] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
-/** Where requests may lead. */
+/** Restricts which networks HTTP tasks may reach. */
 export interface HttpRules {
-  /** Redirects into private networks are followed. Default false: what answers a request doesn't choose where the guard goes. */
+  /** Follow redirects into private networks. Default false, so that a remote server can't steer the guard there. */
   readonly privateRedirects: boolean;
-  /** Not even the job's own URL may lead into a private network. Default false: hooks of one's own services are common. */
+  /** Refuse private networks even for the job's own URL. Default false, since calling internal services is common. */
   readonly forbidPrivate: boolean;
 }
 
@@ -26,16 +26,16 @@ export interface RequestOrder {
   readonly method: string;
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Base64. */
+  /** The request body in base64. */
   readonly body: string;
   readonly expectedStatuses: readonly { readonly from: number; readonly to: number }[];
   readonly requestTimeoutMs: number;
   readonly maxRedirects: number;
-  /** The agent's rules of where requests may lead. */
+  /** The agent's restrictions on which networks the request may reach. */
   readonly rules: HttpRules;
 }
 
-/** An `exec` attempt to run, or an `http` one, of which everything about the process is empty. */
+/** An order to run an `exec` or `http` attempt. For `http`, the fields that describe a process are empty. */
 export interface StartOrder {
   /** `<jobId>.<attempt>`. */
   readonly key: string;
@@ -46,35 +46,35 @@ export interface StartOrder {
   readonly workerId: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** Of the task: added to the guard's own environment. */
+  /** The task's variables, which are added to the guard's own environment. */
   readonly env: Readonly<Record<string, string>>;
-  /** Empty: the attempt's own directory. */
+  /** The working directory. Empty means the attempt's own directory. */
   readonly cwd: string;
-  /** Base64. */
+  /** The command's standard input in base64. */
   readonly stdin: string;
-  /** Empty: the agent's own. */
+  /** The user to run as. Empty means the agent's user. */
   readonly user: string;
-  /** From start to forced end; 0: none. */
+  /** How long the attempt may run before it is stopped. 0 means no limit. */
   readonly timeoutMs: number;
-  /** Between SIGTERM and SIGKILL. */
+  /** The time between SIGTERM and SIGKILL. */
   readonly killGraceMs: number;
-  /** How long the worker lease lasts from `heardAtMs`; 0: none, the attempt is left alone. */
+  /** How long the worker lease lasts after `heardAtMs`. 0 means that the attempt has no lease. */
   readonly leaseMs: number;
-  /** Of the process; only for guards with the feature `limits`. */
+  /** Resource limits of the process. Requires the guard feature `limits`. */
   readonly limits?: ExecLimits;
-  /** Absolute paths; the command must be one of them. Absent: any may run. */
+  /** Absolute paths of the allowed commands. If absent, any command may run. */
   readonly allowCommands?: readonly string[];
-  /** Its user must get at nothing by the rights of the guard, which starts it. */
+  /** Prevents the job from using the guard's privileges during setup. See `execution/confinement.ts`. */
   readonly confined?: boolean;
-  /** Where attempts of other users than the guard's have their own directories; absent: a temporary directory of the host. */
+  /** Parent of the working directories of attempts that run as another user. Default: a temporary directory. */
   readonly workDirectory?: string;
-  /** Variables, or headers of a request, each with the path of the file that has its value; only for guards with the feature `secrets`. */
+  /** The path of each secret's file, by variable or header name. Requires the guard feature `secrets`. */
   readonly secretFiles?: Readonly<Record<string, string>>;
-  /** Base64: values that are masked in its output or its answer, as those of the files are. */
+  /** Further values to mask in the output or response, in base64. */
   readonly hidden?: readonly string[];
-  /** Of a step: results of earlier ones, by name; only for guards with the feature `results`. */
+  /** For a workflow step: the results of earlier steps, by step name. Requires the guard feature `results`. */
   readonly results?: Readonly<Record<string, string>>;
-  /** Instead of a process; only for guards with the feature `http`. */
+  /** The HTTP request to send instead of starting a process. Requires the guard feature `http`. */
   readonly request?: RequestOrder;
 }
 
@@ -88,26 +88,26 @@ export interface StopOrder {
 
 export type EndOutcome = 'succeeded' | 'failed' | 'timedOut' | 'cancelled' | 'lost';
 
-/** How an attempt ended. When this is said, no process of its group lives and nothing more comes into its files. */
+/** How an attempt ended. By the time this is sent, its process group is gone and its files are complete. */
 export interface AttemptEnding {
   readonly outcome: EndOutcome;
-  /** Null when a signal ended it or it never ran. */
+  /** Null if a signal killed the command, or if it never ran. */
   readonly exitCode: number | null;
-  /** Empty when none. */
+  /** The signal that killed the command, or an empty string. */
   readonly signal: string;
   readonly message: string;
-  /** Unix milliseconds; null when it never ran. */
+  /** Unix time in milliseconds, or null if the attempt never started. */
   readonly startedAtMs: number | null;
   readonly finishedAtMs: number;
-  /** Base64; of a request that was answered, or what a command left in `$SYNOD_RESULT`. */
+  /** The HTTP response, or the content of the command's `$SYNOD_RESULT`, in base64. */
   readonly result?: string;
-  /** There when the host is to blame for a loss. */
+  /** Set if the attempt was lost through a fault of the host. */
   readonly errorType?: HostFault;
-  /** Base64 of the last bytes of each stream of which the disk has refused a part. */
+  /** The last bytes, in base64, of each stream that could not be fully written to disk. */
   readonly tails?: { readonly stdout?: string; readonly stderr?: string };
 }
 
-/** `notStarted`: the command surely never ran. `hostFailed`: it may have. */
+/** `notStarted`: the command certainly never ran. `hostFailed`: the command may have run. */
 export type HostFault = 'notStarted' | 'hostFailed';
 
 /** The process of an attempt; also the content of its `started.json`. */
@@ -117,16 +117,16 @@ export interface AttemptProcess {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly leaseMs: number;
-  /** Process and process group; 0 for a request, which is none. */
+  /** The id of both the process and its process group. 0 for an HTTP request. */
   readonly pid: number;
-  /** See `ProcessIdentity`. */
+  /** Distinguishes the process from a later process with the same pid. See `ProcessIdentity`. */
   readonly identity: string;
   readonly startedAtMs: number;
   /** Directory of its control group, if it has one. */
   readonly cgroup?: string;
 }
 
-/** An attempt as the guard knows it; `process` null: not started yet, or it never could. */
+/** The guard's view of an attempt. `process` is null if the attempt has not started, or failed to start. */
 export interface AttemptSnapshot {
   readonly key: string;
   readonly jobId: string;
@@ -141,7 +141,7 @@ export interface AttemptSnapshot {
 export interface ReportTarget {
   readonly addresses: readonly string[];
   readonly security: Readonly<Record<string, string | boolean>>;
-  /** What the agent says of itself in a Hello. */
+  /** The worker's description, for the Hello that the guard sends on the agent's behalf. */
   readonly worker: {
     readonly labels: Readonly<Record<string, string>>;
     readonly capacity: number;
@@ -151,7 +151,7 @@ export interface ReportTarget {
 }
 
 export type AgentMessage =
-  /** First of all. The guard answers with `welcome`; a connection of an older incarnation is closed. */
+  /** The first message. The guard answers with `welcome`, and closes any older incarnation's connection. */
   | {
       readonly type: 'hello';
       readonly version: number;
@@ -163,11 +163,11 @@ export type AgentMessage =
   /** Repeating an order is harmless. */
   | { readonly type: 'start'; readonly order: StartOrder; readonly heardAtMs: number }
   | { readonly type: 'stop'; readonly key: string; readonly stop: StopOrder }
-  /** A quorum confirmed the leader after a heartbeat sent at this time since the boot: leases count from there. */
+  /** A quorum confirmed the leader after a heartbeat sent at `heardAtMs` (time since boot). Leases count from then. */
   | { readonly type: 'heard'; readonly heardAtMs: number }
-  /** The endings of these attempts are safe with the agent. */
+  /** The agent has stored these attempts' endings, so the guard can drop them. */
   | { readonly type: 'forget'; readonly keys: readonly string[] }
-  /** The agent leaves for good: end everything, and don't wait for another agent. */
+  /** The agent is stopping permanently: kill all attempts and exit without waiting for another agent. */
   | { readonly type: 'retire' };
 
 export type GuardMessage =
@@ -176,7 +176,7 @@ export type GuardMessage =
       readonly version: number;
       readonly pid: number;
       readonly attempts: readonly AttemptSnapshot[];
-      /** Absent from the first release. */
+      /** The guard's {@link GUARD_FEATURES}. Guards of the first release don't send this field. */
       readonly features?: readonly string[];
     }
   | { readonly type: 'started'; readonly process: AttemptProcess }

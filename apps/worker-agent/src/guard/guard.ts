@@ -23,30 +23,30 @@ export interface AgentLink {
   close(): void;
 }
 
-/** What ran when the agent died, told to a coordinator. Resolves when it is known there or there is no hope. */
+/** The report that the guard sends to a coordinator after its agent has died. */
 export interface FinalReport {
   readonly workerId: string;
   readonly incarnation: number;
   readonly target: ReportTarget;
-  /** Ended because the agent died. */
+  /** Attempts that were lost, typically killed because the agent died. */
   readonly ended: readonly AttemptSnapshot[];
-  /** Ended otherwise, and nobody has been told. */
+  /** Attempts with any other outcome, which the agent had not yet taken over. */
   readonly results: readonly AttemptSnapshot[];
 }
 
 export interface GuardOptions {
   readonly directory: DataDirectory;
-  /** How long it waits for a restarted agent. Default 2,000: the jobs run elsewhere the sooner, the lower it is. */
+  /** How long the guard waits for a restarted agent. Default 2,000. A lower value lets jobs run elsewhere sooner. */
   readonly orphanGraceMs: number;
 }
 
 export interface GuardModules extends AttemptModules {
-  /** Without it, http attempts fail. */
+  /** Sends the requests of `http` attempts. If absent, those attempts fail. */
   readonly requests?: Requester;
-  /** Keeps leases also while this process is frozen, and when it is dead. */
+  /** Enforces leases even while the guard is frozen or dead. */
   readonly leases?: LeaseWatch;
   report(report: FinalReport, signal: AbortSignal): Promise<void>;
-  /** The guard has nothing left to do. */
+  /** Called when the guard has nothing left to do. */
   exit(): void;
 }
 
@@ -56,7 +56,7 @@ interface Agent {
   readonly incarnation: number;
 }
 
-/** A timer stands still while the host sleeps, and leases don't. */
+/** The longest delay between lease checks. Timers pause while the host is suspended, but leases keep running out. */
 const MAX_LAPSE_DELAY_MS = 500;
 
 const LAPSED: StopOrder = { outcome: 'lost', message: 'its worker lease lapsed', immediate: true };
@@ -64,14 +64,15 @@ const ORPHANED: StopOrder = { outcome: 'lost', message: 'its agent died', immedi
 const RETIRED: StopOrder = { outcome: 'lost', message: 'its agent stopped', immediate: true };
 
 /**
- * The guard of an agent: parent of its attempts, and their end when nobody may vouch for them any more.
+ * The guard is the parent process of an agent's attempts. It kills them when their agent or their lease is gone.
  *
- *   attended   an agent is connected: orders are carried out, endings told.
- *   orphaned   no agent: for `orphanGraceMs` everything goes on, and an agent that comes back takes over what runs.
- *   ending     none came: all attempts are ended by SIGKILL, then a coordinator is told, then the guard exits. An agent that
- *              comes now is attended as ever and learns that its attempts are lost.
+ *   attended   An agent is connected. The guard carries out its orders and reports endings to it.
+ *   orphaned   No agent is connected. Attempts keep running for `orphanGraceMs`, and a new agent takes them over.
+ *   ending     No agent came back. The guard kills all attempts, reports to a coordinator and exits. An agent that
+ *              connects now is served as usual, and learns that its attempts are lost.
  *
- * In every state an attempt with a lease is ended when `heardAtMs` + its `leaseMs` has passed; by the watchdog, if not by the guard.
+ * In every state, an attempt with a lease is killed once `heardAtMs` + its `leaseMs` has passed. If the guard can't do
+ * that, the watchdog does.
  */
 export class Guard {
   readonly #attempts = new Map<string, GuardedWork>();
@@ -122,7 +123,10 @@ export class Guard {
     if (!this.#retired) this.#awaitAgent();
   }
 
-  /** This process was sent a stop signal, as by a service manager that ends all of a service. The guard itself follows its agent. */
+  /**
+   * Tells the attempts that the guard received a stop signal, as when a service manager stops the whole unit. The guard
+   * itself keeps running until its agent is done.
+   */
   unitStops(signal: NodeJS.Signals): void {
     for (const attempt of this.#live()) attempt.unitStops?.(signal);
   }
@@ -165,7 +169,7 @@ export class Guard {
     const files = attemptDirectory(this.options.directory, order.key);
     const listener = {
       started: (process: AttemptProcess) => this.#started(process),
-      // If this process was frozen until now, it may have been the watchdog.
+      // The watchdog may have killed the command while the guard was frozen. If so, report a lapsed lease.
       killed: () => this.#endLapsed(this.modules.clock.monotonicMs()),
       ended: (key: string, ending: AttemptEnding) => this.#ended(key, ending),
     };
@@ -176,7 +180,7 @@ export class Guard {
         : new GuardedRequest({ ...order, request }, files, this.modules, listener);
     this.#heard(heardAtMs);
     this.#attempts.set(order.key, attempt);
-    // An order that lay in the socket while this process was frozen may have outlived its lease: then it never runs.
+    // If the guard was frozen, the lease may have lapsed while the order sat in the socket. Then it never starts.
     this.#endLapsed(this.modules.clock.monotonicMs());
     for (const lease of this.#leaseOf(attempt)) this.modules.leases?.add(lease);
     void attempt.run();
@@ -198,8 +202,8 @@ export class Guard {
   }
 
   #heard(atMs: number): void {
-    // A lease that has lapsed by now has lapsed for good, also if this process was frozen and looks only now: the cluster may
-    // have given the work to others, whenever that heartbeat was sent.
+    // Expire leases before extending them. A lapsed lease stays lapsed, even if the guard was frozen and notices only
+    // now, because the cluster may already have reassigned the work.
     this.#endLapsed(Math.max(atMs, this.modules.clock.monotonicMs()));
     this.#heardAtMs = Math.max(this.#heardAtMs, atMs);
     this.#endLapsed(this.modules.clock.monotonicMs());
@@ -210,7 +214,7 @@ export class Guard {
     this.modules.leases?.watch(this.#live().flatMap((it) => this.#leaseOf(it)));
   }
 
-  /** None for a request, which has no process of its own. */
+  /** The attempt's lease for the watchdog. Empty for an attempt without a lease, or a request, which has no process. */
   #leaseOf(attempt: GuardedWork): WatchedLease[] {
     const { key, leaseMs, request } = attempt.order;
     if (request !== undefined || leaseMs === 0) return [];
@@ -218,7 +222,7 @@ export class Guard {
     return [{ untilMs: this.#heardAtMs + leaseMs, process: attempt.snapshot().process, root }];
   }
 
-  /** One timer for all leases: it is set to the first that lapses unless the leader is heard again. */
+  /** Kills attempts whose lease has lapsed, and sets a single timer for the next lease to lapse. */
   #endLapsed(nowMs: number): void {
     this.#lapse?.();
     let nextMs = Number.POSITIVE_INFINITY;

@@ -11,9 +11,9 @@ interface Holder {
 }
 
 /**
- * At most one guard for a directory. The lock is a file that names its holder; it is taken by link(2), which fails when the
- * name exists, and a dead holder's is moved away first. The guard has this instead of the store's lock because it loads no
- * native module. Returns the release.
+ * Ensures that a directory has at most one guard, and returns a function that releases the lock. The lock is a file
+ * that names its holder. It is taken with link(2), which fails if the name exists; a dead holder's file is moved away
+ * first. The guard can't use the store's lock, because it loads no native modules.
  */
 export function lockGuardDirectory(directory: string): () => void {
   const path = join(directory, 'guard.lock');
@@ -44,7 +44,7 @@ function removeStale(directory: string, path: string): void {
     if (errnoOf(error) === 'ENOENT') return;
     throw error;
   }
-  // Another guard may have replaced the stale lock by its own between the two steps: then that one is put back.
+  // Another guard may have taken the lock between the check and the rename. If so, put its lock back.
   const moved = readJsonFile(aside) as Holder | undefined;
   if (moved !== undefined && isSameProcess(moved.pid, moved.identity)) {
     renameSync(aside, path);

@@ -3,7 +3,7 @@ import { runGuard } from './bootstrap.js';
 import { GuardError } from './errors.js';
 import { parseGuardArguments } from './options.js';
 
-/** Another guard has the directory: the agent that started this one connects to that. */
+/** Exit status when another guard already serves the directory. The agent then connects to that guard. */
 const EXIT_RUNNING = 75;
 
 async function main(): Promise<void> {

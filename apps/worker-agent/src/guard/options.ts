@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
 
-/** The guard is started by its agent only; people give options to the agent. */
+/** The guard's command-line arguments. Only the agent starts a guard; users configure it through the agent. */
 export interface GuardArguments {
   readonly data: string;
-  /** Of each output stream of an attempt. */
+  /** How many bytes to keep of each output stream of an attempt. */
   readonly streamBytes: number;
   readonly orphanGraceMs: number;
-  /** Control group for attempts: a directory or `auto`; undefined: none. */
+  /** The parent control group for attempts: a directory or `auto`. Undefined disables control groups. */
   readonly cgroup?: string | undefined;
 }
 

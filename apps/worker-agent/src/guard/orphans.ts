@@ -8,10 +8,10 @@ import { isSameProcess, signalGroup } from '../platform/process-table.js';
 
 const POLL_MS = 20;
 
-/** Longer than the kernel needs for any process that isn't stuck in a device. */
+/** Five seconds of polling: enough for the kernel to kill any process that isn't blocked on a device. */
 const MAX_POLLS = 250;
 
-/** An attempt whose guard died; `process` null when no trace of its process is on disk. */
+/** An attempt whose guard died. `process` is null if the guard had not recorded its process on disk. */
 export interface Orphan {
   readonly key: string;
   readonly process: AttemptProcess | null;
@@ -23,8 +23,8 @@ export interface OrphanModules {
 }
 
 /**
- * Kills what a dead guard left behind, daemons too, and resolves when it is gone. A pid may belong to somebody else by now, so the
- * command is known by its pid only if it is the very process that the guard noted.
+ * Kills the processes that a dead guard left behind, including daemons, and resolves when they are gone. Pids get
+ * reused, so a recorded pid is trusted only if the process's identity matches too.
  */
 export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModules): Promise<void> {
   for (let poll = 0; poll < MAX_POLLS; poll++) {
@@ -38,7 +38,7 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
   modules.log.error({ attempts: orphans.map((it) => it.key) }, 'processes of a dead guard could not be ended');
 }
 
-/** False when nobody was left. */
+/** Sends SIGKILL to the orphans' remaining processes. Returns false if there were none. */
 function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean {
   for (const { process: command } of orphans) if (command?.cgroup !== undefined) killCgroup(command.cgroup);
   const snapshot = new ProcessSnapshot();
@@ -46,7 +46,7 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory): boolean
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
   });
-  // Not this agent's own children: an attempt may have started this very agent, and then its new guard bears the mark as well.
+  // Spare this agent's own children. If an attempt started this agent, the new guard inherited the attempt's mark.
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
   return groups.size > 0;

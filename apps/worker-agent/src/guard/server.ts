@@ -6,8 +6,8 @@ import { messageOf } from '../platform/platform.js';
 import type { AgentLink, Guard } from './guard.js';
 
 /**
- * Listens for agents. The directory's lock is held, so a socket that is there is a dead guard's. `umask` keeps others out
- * from the first moment on, not only after the chmod.
+ * Listens for agents on a unix socket. The caller holds the directory's lock, so an existing socket belongs to a dead
+ * guard. The umask keeps other users out in the moment before the chmod.
  */
 export function listenForAgents(path: string, guard: Guard, modules: { readonly log: Logger }): Promise<Server> {
   const server = createServer((socket) => serve(socket, guard, modules.log));

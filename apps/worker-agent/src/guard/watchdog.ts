@@ -7,30 +7,34 @@ import { messageOf } from '../platform/platform.js';
 import { familyMark } from '../execution/process-family.js';
 import { signalGroup } from '../platform/process-table.js';
 
-/** An attempt that has to end at a time by the host's clock. */
+/** An attempt that must be killed at `untilMs`, by the host's monotonic clock. */
 export interface WatchedLease {
   readonly untilMs: number;
-  /** Null while it is being started: then its processes are found by their mark alone. */
+  /** Null while the command is starting. Its processes are then found only by their environment mark. */
   readonly process: AttemptProcess | null;
   /** Directory of the attempt. */
   readonly root: string;
 }
 
-/** Ends attempts whose lease has lapsed when their guard can't. */
+/** Kills attempts whose lease has lapsed when their guard can't. */
 export interface LeaseWatch {
-  /** One that is about to start. It is watched when this returns, as the guard may die the moment after its command began. */
+  /**
+   * Adds the lease of an attempt that is about to start. It takes effect before returning, because the guard may die
+   * right after starting the command.
+   */
   add(lease: WatchedLease): void;
-  /** All there are now. */
+  /** Replaces the set of watched leases. */
   watch(leases: readonly WatchedLease[]): void;
 }
 
-/** The guard has the first turn: it also says how the attempt ended. */
+/** The watchdog acts this much later than the guard, because only the guard also reports the attempt's end. */
 const LATER_MS = 100;
 
 /**
- * Each second, or when a lease lapses: SIGKILL for each lapsed attempt, to its control group, to the group of its command (if that is
- * still the same process), and to all that bear its mark. It ends after a minute without leases. Times are hundredths of a second
- * since the boot, as in /proc/uptime.
+ * The watchdog's shell script. Every second, and whenever a lease lapses, it sends SIGKILL for each lapsed attempt: to
+ * its control group, to its command's process group (if the pid wasn't reused), and to every process with its
+ * environment mark. It exits after a minute without live leases. Times are hundredths of a second since boot, as in
+ * /proc/uptime.
  */
 const SCRIPT = `
 end() { # pid, start, control group, mark
@@ -65,8 +69,8 @@ rm -f "$1"
 `;
 
 /**
- * A shell beside the guard that knows when each lease lapses, for the case that agent and guard are both dead or frozen. It is told by
- * a file, since no message reaches anybody from a frozen process.
+ * Runs a shell beside the guard that enforces leases if agent and guard are both dead or frozen. The shell reads the
+ * deadlines from a file, since a frozen process can't send messages.
  */
 export class Watchdog implements LeaseWatch {
   readonly #table: string;
@@ -92,7 +96,7 @@ export class Watchdog implements LeaseWatch {
     this.#leases = leases;
     if (!isNews || this.#isWriting || !existsSync('/proc/uptime')) return;
     this.#isWriting = true;
-    // Once for all that happens at the same time.
+    // Batch all changes of this event loop turn into one write.
     setImmediate(() => this.#write());
   }
 
@@ -117,7 +121,7 @@ export class Watchdog implements LeaseWatch {
       write();
       this.#shell ??= this.#start();
     } catch (error) {
-      // Such as a full disk: by the old table it would end what has its lease extended.
+      // The disk may be full. Stop the watchdog, or its stale table would kill attempts whose lease was extended.
       this.modules.log.warn({ error: messageOf(error) }, 'no watchdog: leases are kept by this guard alone');
       this.stop();
     }
@@ -128,7 +132,7 @@ export class Watchdog implements LeaseWatch {
       stdio: 'ignore',
       detached: true,
     });
-    // The next heartbeat starts another one.
+    // If the shell exits, the next heartbeat starts a new shell.
     shell.once('exit', () => (this.#shell = undefined));
     shell.once('error', (error) => {
       this.#shell = undefined;

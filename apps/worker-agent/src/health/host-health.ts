@@ -7,29 +7,29 @@ export interface HostHealthModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Logger;
-  /** Why nothing can be written where attempts are kept; undefined: it can. */
+  /** Returns why the attempts directory can't be written to, or undefined if it can. */
   readonly shortage: () => string | undefined;
   readonly hasGuard: () => boolean;
-  /** Has the guard start a command that does nothing; its end comes to {@link HostHealth.tried}. Repeating it is harmless. */
+  /** Asks the guard to run a no-op command, whose ending goes to {@link HostHealth.tried}. Safe to repeat. */
   readonly tryStart: () => void;
-  /** The host can't run jobs, and why, or it can again. */
+  /** Called with the reason when the host becomes unable to run jobs, and with undefined when it recovers. */
   readonly onChange: (problem: string | undefined) => void;
 }
 
 const LOOK_INTERVAL_MS = 500;
 
-/** With many short jobs not each of them looks at the disk. */
+/** How long the result of a disk check is reused, so that many short jobs don't each check the disk. */
 const FRESH_MS = 50;
 
 /**
- * Whether this host can run jobs. It can't while its disk is full or it has no guard, which is looked at twice a second, and from the
- * first attempt on that it could not start, whatever it lacked: processes, memory, files. It can again when the guard has started a
- * command that does nothing, as it starts every other.
+ * Tracks whether this host can run jobs. It becomes unhealthy when its disk is full or it has no guard (both checked
+ * twice a second), or when an attempt fails to start for lack of processes, memory or files. It becomes healthy again
+ * when the guard has run a no-op command the same way it runs any job.
  */
 export class HostHealth {
   #problem: string | undefined;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
-  /** A guard that died is replaced within one interval. */
+  /** Whether the previous check found a guard. One miss is tolerated, since a dead guard is replaced that fast. */
   #hadGuard = true;
   #looks: CancelTimer | undefined;
 
@@ -44,7 +44,7 @@ export class HostHealth {
     this.#looks = undefined;
   }
 
-  /** Why it can't run jobs at this moment; undefined: it can. */
+  /** Why the host can't run jobs right now, or undefined if it can. */
   get problem(): string | undefined {
     const nowMs = this.modules.clock.monotonicMs();
     if (this.#problem === undefined && nowMs - this.#lookedAtMs >= FRESH_MS) {
@@ -55,7 +55,7 @@ export class HostHealth {
     return this.#problem;
   }
 
-  /** Something could not be started for this reason. */
+  /** Marks the host as unable to run jobs, for the given reason. */
   failed(problem: string): void {
     if (this.#problem === problem) return;
     const isNew = this.#problem === undefined;
@@ -65,7 +65,7 @@ export class HostHealth {
     this.modules.onChange(problem);
   }
 
-  /** How the command that does nothing ended. */
+  /** Handles the ending of the no-op trial command. */
   tried({ outcome, message }: Pick<AttemptEnding, 'outcome' | 'message'>): void {
     if (this.#problem === undefined) return;
     const problem = outcome === 'lost' ? message : this.modules.shortage();
@@ -83,17 +83,17 @@ export class HostHealth {
   }
 }
 
-/** What some attempts need for their directories and small files. */
+/** Enough space for the directories and small files of a few attempts. */
 const MIN_FREE_BYTES = 2 ** 20;
 const MIN_FREE_FILES = 100;
 
-/** Whether new files can be made below this directory, without making any. */
+/** Returns why no files can be created below this directory, or undefined if they can. Creates nothing itself. */
 export function shortageIn(directory: string): string | undefined {
   try {
     closeSync(openSync(directory, 'r'));
     const { bavail, bsize, files, ffree } = statfsSync(directory);
     if (bavail * bsize < MIN_FREE_BYTES) return `no space left in ${directory}`;
-    // Some file systems have no fixed number of files, and say 0.
+    // File systems without a fixed number of inodes report 0.
     if (files > 0 && ffree < MIN_FREE_FILES) return `no inodes left in ${directory}`;
     return undefined;
   } catch (error) {
@@ -101,7 +101,10 @@ export function shortageIn(directory: string): string | undefined {
   }
 }
 
-/** To the cluster it is an attempt that never was: should it outlive its agent, the next session calls it outdated. */
+/**
+ * Key of the no-op trial command. The cluster doesn't know this attempt, so if it outlives its agent, the next session
+ * declares it outdated.
+ */
 export const TRIAL_KEY = 'trial.1';
 
 export function trialOrder(workerId: string): StartOrder {

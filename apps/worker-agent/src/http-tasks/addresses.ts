@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 
-/** Networks that are nobody's on the internet: one's own host, one's own network, a cloud's metadata service. */
+/** Networks that aren't on the public internet: loopback, local networks, and cloud metadata services. */
 const PRIVATE_IPV4: readonly (readonly [string, number])[] = [
   ['0.0.0.0', 8],
   ['10.0.0.0', 8],
@@ -24,14 +24,17 @@ const PRIVATE_IPV6: readonly (readonly [string, number])[] = [
 const blocked = new BlockList();
 for (const [network, bits] of PRIVATE_IPV4) blocked.addSubnet(network, bits, 'ipv4');
 for (const [network, bits] of PRIVATE_IPV6) blocked.addSubnet(network, bits, 'ipv6');
-/** Ways to write an IPv4 address within IPv6: mapped, translated (NAT64), 6to4. The first four bytes behind it are the address. */
+/**
+ * IPv6 prefixes that embed an IPv4 address (mapped, NAT64, 6to4): network, prefix length, and the index of the 16-bit
+ * group where the IPv4 address starts.
+ */
 const EMBEDDINGS: readonly (readonly [string, number, number])[] = [
   ['::ffff:0:0', 96, 6],
   ['64:ff9b::', 96, 6],
   ['2002::', 16, 1],
 ];
 
-/** Whether an address is in a private network, or is none. */
+/** Whether an address is in a private network. An invalid address counts as private. */
 export function isPrivateAddress(address: string): boolean {
   const plain = address.split('%')[0] ?? '';
   const family = isIP(plain);

@@ -9,9 +9,9 @@ export interface ExchangeOptions {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
-  /** Whether it may go to this address, in a private network. */
+  /** Whether the request may connect to this private address. */
   readonly mayReachPrivate: (address: string) => boolean;
-  /** Of the answer's body; the rest is not read. */
+  /** The most bytes of the response body to read. */
   readonly maxBodyBytes: number;
 }
 
@@ -24,7 +24,7 @@ export interface Answer {
   readonly from: string;
 }
 
-/** The address that a name leads to is in a private network. */
+/** The request's host is in a private network that the request may not reach. */
 export class PrivateAddressError extends Error {
   constructor(host: string) {
     const options = '--http-private-redirects and --http-forbid-private';
@@ -33,19 +33,18 @@ export class PrivateAddressError extends Error {
 }
 
 /**
- * One request and its answer, on a connection of its own. Node's own client, because it lets the addresses be chosen at the
- * moment of connecting: a name is looked up once, and the connection goes to an address that was looked at, so that a name
- * which is answered differently the next time (DNS rebinding) leads nowhere else. Its `fetch` can't be told so without another
- * package, follows redirects by itself, and unpacks what it gets.
+ * Sends one request on its own connection and reads the response. It uses `node:http`, which allows filtering addresses
+ * while connecting: the name is resolved once and the connection goes to a checked address, which defeats DNS
+ * rebinding. `fetch` needs another package for that, and it also follows redirects and decompresses bodies by itself.
  */
 export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise<Answer> {
   const { method, url, body } = options;
   const mayReach = (address: string): boolean => !isPrivateAddress(address) || options.mayReachPrivate(address);
-  // Node says it for POST, PUT and PATCH only, and sends the body of others with nothing that tells where it ends.
+  // Node sets the length only for POST, PUT and PATCH. With other methods the body would have no marked end.
   const length = body.length === 0 ? {} : { 'content-length': String(body.length) };
   return new Promise((resolve, reject) => {
     const host = url.hostname.replace(/^\[|\]$/g, '');
-    // An address is not looked up.
+    // An IP address bypasses the lookup function, so check it here.
     if (isIP(host) !== 0 && !mayReach(host)) return reject(new PrivateAddressError(host));
     const send = url.protocol === 'https:' ? requestSecure : requestPlain;
     const call: ClientRequest = send(url, {
@@ -55,12 +54,12 @@ export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise
       agent: false,
       lookup: lookupWithin(mayReach),
       maxHeaderSize: 32 * 1024,
-      // Old servers end lines by LF alone, or send what is not quite HTTP. Since a connection has one answer, none is taken for another.
+      // Accept old servers that end lines with LF or bend the protocol. This is safe with one response per connection.
       insecureHTTPParser: true,
     });
     let answer: IncomingMessage | undefined;
     call.on('error', (error) => {
-      // Some send more than they announced, such as a body after HEAD: the answer is whole all the same.
+      // Some servers send more than they announced, such as a body after HEAD. The response is still complete.
       if (answer?.complete !== true) reject(error);
     });
     call.on('socket', (socket) =>

@@ -12,26 +12,26 @@ import { messageOf } from '../platform/platform.js';
 import type { AttemptModules } from '../execution/attempt.js';
 import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js';
 
-/** What came of a request. */
+/** The outcome of an HTTP request. */
 export interface RequestOutcome {
   readonly outcome: 'succeeded' | 'failed' | 'timedOut';
-  /** Empty on success. */
+  /** Why the request failed. Empty on success. */
   readonly message: string;
-  /** Base64 of the answer as JSON; empty when none came. */
+  /** The response as base64-encoded JSON. Empty if there was no response. */
   readonly result: string;
 }
 
-/** Makes requests. When `signal` aborts, the connection is closed at once, and what is returned counts no more. */
+/** Sends HTTP requests. When `signal` aborts, the connection closes at once and the returned outcome is ignored. */
 export interface Requester {
-  /** Makes the attempt's directory. */
+  /** Creates the attempt's directory. */
   prepare(order: StartOrder): void;
   send(order: StartOrder & { readonly request: RequestOrder }, signal: AbortSignal): Promise<RequestOutcome>;
 }
 
 /**
- * One `http` attempt. It lives in the guard itself, so that the guard's rules hold for it as for a process: a lapsed lease, a
- * cancellation and a dead agent close its connection at once. What the other side has read by then it may carry out: against
- * that only the fencing token protects.
+ * Runs one `http` attempt inside the guard, so that the same rules apply as to a command: a lapsed lease, a
+ * cancellation or a dead agent closes the connection at once. The server may still act on what it has already received;
+ * only the fencing token protects against that.
  */
 export class GuardedRequest implements GuardedWork {
   readonly #abort = new AbortController();
@@ -103,7 +103,7 @@ export class GuardedRequest implements GuardedWork {
     return this.#stop === undefined ? undefined : { ...this.#stop, result: '' };
   }
 
-  /** Returns how to cancel the time limit. */
+  /** Records and reports the start, then starts the timeout. Returns a function that cancels the timeout. */
   #announce(startedAtMs: number): CancelTimer | undefined {
     const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
     this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid: 0, identity: '', startedAtMs };

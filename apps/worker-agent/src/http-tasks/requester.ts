@@ -11,12 +11,12 @@ import { exchange, type Answer } from './exchange.js';
 import { encodeResult } from './result.js';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-/** Headers that go to the origin that they were meant for only: its name, and what opens its doors. */
+/** Headers that are dropped on a redirect to another origin: the host name, credentials and job data. */
 const OF_ORIGIN = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
-/** Headers about a body, which go when it goes. */
+/** Headers that describe the body, and are dropped along with it. */
 const OF_BODY = /^content-/;
 
-/** Makes the requests of `http` attempts, from the guard's own process. */
+/** Sends the requests of `http` attempts from within the guard's process. */
 export function httpRequester(modules: { readonly timers: Timers; readonly directory: DataDirectory }): Requester {
   return {
     prepare({ key }) {
@@ -68,11 +68,11 @@ async function follow(
     const target = redirects < request.maxRedirects ? targetOf(answer, url) : undefined;
     if (target === undefined) return outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
     const isOwn = target.origin === url.origin;
-    // A service may redirect to itself. Its name alone is no proof: it may lead elsewhere the next time.
+    // A service may redirect to itself. Compare the address too, since its name may resolve differently next time.
     mayReachPrivate = (address) =>
       !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
     if (!isOwn) headers = withoutValues(without(headers, OF_ORIGIN), hidden);
-    // As browsers do: a form that was sent is answered by a page.
+    // As in browsers, a 303 turns the request into a GET, and so does a 301 or 302 after a POST.
     const becomesGet = answer.status === 303 ? method !== 'HEAD' : answer.status < 303 && method === 'POST';
     if (becomesGet) {
       method = 'GET';
@@ -86,7 +86,7 @@ async function follow(
 function targetOf({ status, headers }: Answer, from: URL): URL | undefined {
   const { location } = headers;
   if (!REDIRECTS.has(status) || location === undefined) return undefined;
-  // Node reads each byte as a character. Those beyond ASCII, mostly UTF-8, are escaped, as browsers do.
+  // Node decodes headers as Latin-1. Percent-encode the non-ASCII bytes (usually UTF-8), as browsers do.
   const escaped = location.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
   if (!URL.canParse(escaped, from.href))
     throw new Error(`it was redirected to ${JSON.stringify(location.slice(0, 500))}, which is no URL`);
@@ -107,7 +107,7 @@ function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: stri
   return { outcome: 'failed', message: `HTTP status ${answer.status}; expected: ${expected}`, result };
 }
 
-/** A service may repeat what it was sent. A body that was cut may end within a secret: that part is left out. */
+/** Masks secrets that the server echoed. A truncated body may end in the middle of a secret; that end is dropped. */
 function maskedAnswer(answer: Answer, hidden: readonly Buffer[]): Answer {
   const headers = Object.entries(answer.headers).map(([name, value]) => [name, maskedText(value, hidden)] as const);
   const body = answer.truncated ? new Masker(hidden).push(answer.body) : masked(answer.body, hidden);
@@ -135,7 +135,7 @@ function without(headers: Readonly<Record<string, string>>, names: RegExp): Reco
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.test(name)));
 }
 
-/** Connecting to several addresses fails with all their reasons at once. */
+/** Describes a request error for users. If several addresses were tried, lists the error of each. */
 function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ');
   const { code = '' } = error as NodeJS.ErrnoException;

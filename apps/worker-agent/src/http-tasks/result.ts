@@ -15,7 +15,7 @@ const KEPT_HEADERS: readonly string[] = [
 ];
 const MAX_HEADER_CHARACTERS = 1_024;
 
-/** An answer as the attempt's result: JSON of at most {@link RESULT_MAX_BYTES}; a body that doesn't fit is cut. */
+/** Encodes a response as the attempt's result: JSON of at most {@link RESULT_MAX_BYTES}, truncating the body to fit. */
 export function encodeResult({ status, headers, body, truncated }: Answer, url: string): Buffer {
   const kept = KEPT_HEADERS.flatMap((name) => {
     const value = headers[name];
@@ -25,7 +25,7 @@ export function encodeResult({ status, headers, body, truncated }: Answer, url: 
   const isText = isUtf8(body);
   for (let length = body.length; ; length = Math.floor(length * 0.9)) {
     const part = body.subarray(0, length);
-    // A character that was cut in two at the end is left out.
+    // Drop a final character that the truncation cut in half.
     const content = isText
       ? { body: part.toString('utf8').replace(/\ufffd$/, '') }
       : { bodyBase64: part.toString('base64') };
@@ -34,7 +34,7 @@ export function encodeResult({ status, headers, body, truncated }: Answer, url: 
   }
 }
 
-/** Node reads each byte of a header as a character; many servers send UTF-8. */
+/** Re-decodes a header value as UTF-8 if it is valid UTF-8. Node decodes headers as Latin-1. */
 function readable(value: string): string {
   const bytes = Buffer.from(value, 'latin1');
   return isUtf8(bytes) ? bytes.toString('utf8') : value;

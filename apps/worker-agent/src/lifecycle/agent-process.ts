@@ -10,9 +10,11 @@ import type { WorkerAgent } from '../assignments/worker-agent.js';
 
 export interface AgentProcessOptions {
   /**
-   * `drain`: what runs has `stopTimeoutMs` to end by itself; what hasn't is ended and runs elsewhere, except that attempts which may
-   * run at most once are left to finish. `end`: all is ended at once
-   * and runs elsewhere. `keep`: the guard keeps it for an agent that is started in this one's place.
+   * What happens to running attempts when the agent stops.
+   * - `drain`: they get `stopTimeoutMs` to finish, then they are stopped and run elsewhere. At-most-once attempts are
+   * left to finish.
+   * - `end`: they are stopped right away and run elsewhere.
+   * - `keep`: the guard keeps them running for the agent that replaces this one.
    */
   readonly onStop: 'drain' | 'end' | 'keep';
   readonly stopTimeoutMs: number;
@@ -30,25 +32,28 @@ export interface AgentProcessModules {
   readonly discovery: Pick<Discovery, 'start' | 'stop'>;
   readonly timers: Timers;
   readonly log: Logger;
-  /** Closes the spool and gives the data directory up. */
+  /** Closes the spool and releases the lock on the data directory. */
   readonly close: () => Promise<void>;
 }
 
-/** After the attempts have ended: for their reports to be acknowledged. What isn't stays in the spool. */
+/** How long shutdown waits for the last reports to be acknowledged. Unacknowledged reports stay in the spool. */
 const ACKNOWLEDGE_TIMEOUT_MS = 5_000;
 
-/** For the cluster to decide that no more is assigned. Without a leader it can't; then nothing is assigned either. */
+/**
+ * How long shutdown waits for the cluster to mark this worker as draining. A cluster without a leader can't do that,
+ * but it assigns nothing either.
+ */
 const DECIDED_TIMEOUT_MS = 2_000;
 
-/** For what was assigned last to be given to the guard: it may wait for a heartbeat. */
+/** How long shutdown waits for the last assignments to reach the guard. They may need a heartbeat first. */
 const BEGUN_TIMEOUT_MS = 1_500;
 
-/** After SIGKILL: for the processes to be gone. */
+/** How long shutdown waits for processes to exit after SIGKILL. */
 const KILL_TIMEOUT_MS = 5_000;
 
 const STDERR = 2;
 
-/** The life of the process: the order in which the parts start and stop. */
+/** Starts and stops the agent's components in the right order. */
 export class AgentProcess {
   #usable: () => void = () => undefined;
   #stopping: Promise<void> | undefined;
@@ -58,14 +63,14 @@ export class AgentProcess {
     readonly modules: AgentProcessModules,
   ) {}
 
-  /** Resolves when the first session stands, or when `signal` aborts. */
+  /** Resolves when the first session is open, or when `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     const { agent, guard, session, pruner, health, discovery } = this.modules;
     const usable = new Promise<void>((resolve) => {
       this.#usable = resolve;
       signal.addEventListener('abort', () => resolve(), { once: true });
     });
-    // What an earlier incarnation left has to be known before a Hello says what is held.
+    // Recover the previous incarnation's attempts first, because the session's Hello lists all held attempts.
     agent.recover();
     await guard.start();
     health.start();
@@ -79,7 +84,10 @@ export class AgentProcess {
     this.#usable();
   }
 
-  /** A newer incarnation has this worker's id: what runs here no longer counts, and must not run on beside it. */
+  /**
+   * Called when a newer incarnation has registered with this worker's id. The attempts here no longer count, so they
+   * are killed and the process exits.
+   */
   outdated(): void {
     if (this.#stopping !== undefined) return;
     const { workerId } = this.options.worker;
@@ -94,13 +102,13 @@ export class AgentProcess {
     });
   }
 
-  /** Ends what runs at once, and tells nobody: the next agent here reports it as lost. */
+  /** Kills all running attempts without reporting them. The next agent on this directory reports them as lost. */
   async abandon(): Promise<void> {
     this.modules.session.stop();
     await this.modules.guard.stop('retire');
   }
 
-  /** Twice is fine. */
+  /** Shuts the agent down as `onStop` says. Safe to call twice. */
   stop(): Promise<void> {
     this.#stopping ??= this.#shutDown(() => (this.options.onStop === 'keep' ? this.#leave() : this.#end()));
     return this.#stopping;
@@ -118,8 +126,8 @@ export class AgentProcess {
   }
 
   /**
-   * What the cluster assigned and no agent began would be lost to the next one, and for good if it may run at most once. So no more is
-   * assigned first, and what is on its way is begun.
+   * Leaves the running attempts to the next agent. An assignment that has not reached the guard would be lost,
+   * permanently if it is at-most-once. So this stops new assignments first, then starts the pending ones.
    */
   async #leave(): Promise<void> {
     const { agent, guard, session } = this.modules;
@@ -132,7 +140,7 @@ export class AgentProcess {
   async #end(): Promise<void> {
     const { agent, guard, session, log } = this.modules;
     const drains = this.options.onStop === 'drain';
-    // First the word, then what is given back: so it counts as drained, and doesn't come back here.
+    // Announce the drain before giving attempts back, so that they count as drained and aren't reassigned here.
     const decided = session.drain('its agent stops');
     if (drains) await this.#drain(decided);
     agent.endAll(false);
@@ -147,13 +155,13 @@ export class AgentProcess {
       );
       await agent.untilEnded();
     }
-    // A goodbye says that all that was begun is reported: what the cluster can't have heard of would run again.
+    // A goodbye promises that every started attempt was reported. An unreported attempt would run again.
     if (await this.#within(ACKNOWLEDGE_TIMEOUT_MS, agent.untilAcknowledged())) await session.goodbye();
     else session.stop();
     await guard.stop('retire');
   }
 
-  /** Resolves when nothing runs or the time is over. */
+  /** Resolves when no attempt is running, or after the stop timeout. */
   async #drain(decided: Promise<void>): Promise<void> {
     const { agent, log } = this.modules;
     log.info({ stopTimeoutMs: this.options.stopTimeoutMs }, 'draining: no more work is taken');

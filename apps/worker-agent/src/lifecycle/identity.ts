@@ -11,8 +11,9 @@ interface Kept {
 }
 
 /**
- * The restart number of this start: above every earlier one, also when the clock was set back or the directory is new
- * (then Unix time is above what an earlier directory had). The directory's lock is held.
+ * Stores and returns the incarnation (restart number) for this start. It exceeds every earlier incarnation, even if the
+ * clock was set back, or if the directory is new (Unix time then exceeds the old directory's number). The caller must
+ * hold the directory's lock.
  */
 export function nextIncarnation(directory: DataDirectory, workerId: string, wallMs: number): number {
   const kept = readJsonFile(directory.incarnationFile) as Kept | undefined;
@@ -27,14 +28,14 @@ export function nextIncarnation(directory: DataDirectory, workerId: string, wall
   return incarnation;
 }
 
-/** The cluster that this worker has followed, in this start or an earlier one. */
+/** Loads the record of which cluster this worker belongs to. The record is kept across restarts. */
 export function followedCluster(directory: DataDirectory): FollowedCluster {
   const kept = readJsonFile(directory.incarnationFile) as Kept;
   return new FollowedCluster(kept.followed, (followed) => {
     try {
       writeJsonFile(directory.incarnationFile, { ...kept, followed } satisfies Kept);
     } catch (error) {
-      // Without room on the disk the session goes on; it is written down with a later token.
+      // A full disk must not break the session. The record is written again with a later fencing token.
       if (errnoOf(error) === '') throw error;
     }
   });

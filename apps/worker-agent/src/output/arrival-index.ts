@@ -5,14 +5,17 @@ import { encodeTime, TIME_RECORD_BYTES, timesGapMs, timesPath } from './log-time
 export interface Arrived {
   readonly data: Buffer;
   readonly atMs: number;
-  /** How much of the other stream had arrived before. */
+  /** How many bytes of the other stream had arrived before this chunk. */
   readonly otherPosition: number;
 }
 
-/** An index takes an eighth of its segment, and so much at least. */
+/** The size limit of an index is an eighth of its segment's size, but at least this many bytes. */
 const MIN_BYTES = 16 * 1024;
 
-/** Writes down when the bytes of a segment arrived, and behind how much of the other stream: coarser the fuller it is. */
+/**
+ * Records when the bytes of a segment arrived, and the other stream's position at that moment. Records become sparser
+ * as the index fills up.
+ */
 export class ArrivalIndex {
   #bytes = 0;
   #lastTimeMs = 0;
@@ -23,12 +26,12 @@ export class ArrivalIndex {
     readonly maxBytes: number,
   ) {}
 
-  /** For the segment that begins at this position. `base` is `…/stdout`. */
+  /** Creates the index for the segment that starts at `position`. `base` is a path such as `…/stdout`. */
   static async create(base: string, position: number, segmentBytes: number): Promise<ArrivalIndex> {
     return new ArrivalIndex(await open(timesPath(base, position), 'w', 0o600), Math.max(MIN_BYTES, segmentBytes / 8));
   }
 
-  /** These parts follow one another from `position` on. */
+  /** Records consecutive chunks, the first of which starts at `position`. */
   async add(position: number, parts: readonly Arrived[]): Promise<void> {
     const records: Buffer[] = [];
     let partPosition = position;

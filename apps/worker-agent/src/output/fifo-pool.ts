@@ -10,13 +10,13 @@ export interface PipeEnds {
   readonly writeFd: number;
 }
 
-/** One run of `mkfifo` costs a process start, so it makes enough for 32 attempts. */
+/** Pipes created per run of `mkfifo`: enough for 32 attempts, since each run costs a process start. */
 const BATCH = 64;
 
 /**
- * Real pipes for the children's output. Node gives a child that it spawns unix sockets instead of pipes, and a socket can't
- * be opened by name: `echo oops > /dev/stderr` would fail in every job. Node can't make a pipe itself, so named ones are made
- * in batches by `mkfifo`; a name is removed as soon as both ends are open.
+ * Provides real pipes for the commands' output. Node gives its children unix sockets instead, and a socket can't be
+ * opened by name, so `echo oops > /dev/stderr` would fail in every job. Node can't create pipes itself, so `mkfifo`
+ * creates named pipes in batches. Each name is removed as soon as both ends are open.
  */
 export class FifoPool {
   #names: string[] = [];
@@ -29,7 +29,10 @@ export class FifoPool {
     readonly modules: { readonly log: Logger },
   ) {}
 
-  /** Undefined when this host has no `mkfifo`: the caller falls back to sockets. Throws when the host is short of something. */
+  /**
+   * Opens a pipe. Returns undefined if the host has no `mkfifo`, and the caller falls back to sockets. Throws if the
+   * host is out of a resource.
+   */
   async take(): Promise<PipeEnds | undefined> {
     while (this.#names.length === 0 && !this.#unavailable) {
       this.#refill ??= this.#make().finally(() => (this.#refill = undefined));
@@ -39,7 +42,7 @@ export class FifoPool {
     if (name === undefined) return undefined;
     let readFd: number | undefined;
     try {
-      // A reader first: opening for reading doesn't wait when it may not block, and then neither does the writer.
+      // Open the reading end first and non-blocking. With a reader present, opening the writing end doesn't block.
       readFd = openSync(name, constants.O_RDONLY | constants.O_NONBLOCK);
       return { readFd, writeFd: openSync(name, constants.O_WRONLY) };
     } catch (error) {
@@ -73,9 +76,9 @@ export class FifoPool {
     });
   }
 
-  /** What the host lacks just now; undefined when it has no `mkfifo`, or no named pipes in this directory. */
+  /** Returns the resource shortage that made `mkfifo` fail, or undefined if `mkfifo` or named pipes are unsupported. */
   #shortage(error: Error): Error | undefined {
-    // A process that could not be started says why by itself; one that failed doesn't, but another file fails for the same reason.
+    // A failed spawn has an errno. A failed run doesn't, so write a probe file, which fails for the same reason.
     if (errnoOf(error) !== '') return errnoOf(error) === 'ENOENT' ? undefined : error;
     const name = join(this.directory, `probe.${process.pid}`);
     try {

@@ -16,14 +16,17 @@ export interface LogReadingModules {
   isActive(key: string): boolean;
 }
 
-/** The files' changes are watched; on a file system that tells none, they are looked at this often. */
+/** Polling interval, the fallback for file systems that send no change notifications. */
 const POLL_MS = 250;
-/** How long a part waits for what had arrived before it in the other stream and isn't in its file: a moment, unless its disk refused it. */
+/**
+ * How long a chunk waits for earlier bytes of the other stream to reach their file. They normally arrive at once,
+ * unless the write failed.
+ */
 const TURN_MS = 1_000;
 
 /**
- * The output of one attempt, from the files that the guard writes: both streams in the order in which they arrived. Slow readers slow down
- * nobody but themselves, unless they ask the job to wait for them.
+ * Reads one attempt's output from the guard's files, merging stdout and stderr in order of arrival. A slow reader
+ * doesn't slow down the job, unless it asked for lossless output.
  */
 export class FileLogReading implements LogReading {
   readonly #key: string;
@@ -34,7 +37,7 @@ export class FileLogReading implements LogReading {
   readonly #hold: OutputHold | undefined;
   #watcher: FSWatcher | undefined;
   #wake: () => void = () => undefined;
-  /** While a part waits for its turn. */
+  /** Set while a chunk waits for earlier bytes of the other stream. */
   #turn: { isOver: boolean; readonly cancel: () => void } | undefined;
 
   constructor(
@@ -58,7 +61,7 @@ export class FileLogReading implements LogReading {
     return this.modules.isActive(this.#key);
   }
 
-  /** @throws when the attempt's directory was removed, and the reader has had a part of its output */
+  /** @throws if the attempt's directory was removed after the reader had received some of the output */
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined {
     const isActive = this.isActive();
     this.#hold?.readsOn({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
@@ -74,7 +77,7 @@ export class FileLogReading implements LogReading {
     const [next, other] = isStdout ? [this.#stdout, this.#stderr] : [this.#stderr, this.#stdout];
     const mayGrow = this.#follow && isActive;
     if (other.isEmpty && mayGrow && !next.isNextAfter(other)) {
-      // What had arrived before it is about to be written, or just was.
+      // Earlier bytes of the other stream are about to be written, or were written just now.
       if (other.fill(false)) return this.next(maxBytes);
       if (!this.#isTurnOver()) return undefined;
     }
@@ -90,7 +93,7 @@ export class FileLogReading implements LogReading {
   #isStdoutFirst(): boolean {
     const stdout = this.#stdout.isNextAfter(this.#stderr);
     const stderr = this.#stderr.isNextAfter(this.#stdout);
-    // Both or none: the records are coarse there, or something is missing.
+    // If both streams or neither claim to be next, the index is coarse or has a gap here: compare times.
     return stdout === stderr ? this.#stdout.timeMs <= this.#stderr.timeMs : stdout;
   }
 
@@ -125,7 +128,7 @@ export class FileLogReading implements LogReading {
       this.#watcher = watch(this.#root, () => this.#wake());
       this.#watcher.on('error', () => undefined);
     } catch {
-      // Not there yet, or no watches left on this host: then the poll finds it.
+      // The directory doesn't exist yet, or the host is out of watches. Polling covers both cases.
     }
   }
 }

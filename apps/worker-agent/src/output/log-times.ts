@@ -2,18 +2,19 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { listSegments, segmentPath } from './segments.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** When bytes of a stream arrived: those from `position` to the next one's. */
+/** The arrival time of a stream's bytes from `position` up to the next record's position. */
 export interface LogTime {
   readonly position: number;
   /** Unix time. */
   readonly timeMs: number;
-  /** How much of the attempt's other stream had arrived before: what tells the order of the two. Undefined: not known. */
+  /** How many bytes of the attempt's other stream had arrived by then, if known. This orders the two streams. */
   readonly otherPosition?: number | undefined;
 }
 
 /**
- * Beside each segment lies `stdout.<position>.arrivals`: a record for each part that arrived at another millisecond or behind a part of the
- * other stream, little endian, written before its bytes. A record at the end that isn't whole is none.
+ * Size of a record in `stdout.<position>.arrivals`, the index beside each segment. A chunk gets a record if it arrived
+ * in a new millisecond or after a chunk of the other stream. Records are little endian and are written before their
+ * data. An incomplete last record is ignored.
  */
 export const TIME_RECORD_BYTES = 24;
 
@@ -31,7 +32,7 @@ export function encodeTime({ position, timeMs, otherPosition = 0 }: LogTime): Bu
   return record;
 }
 
-/** The file of a segment's times, and how long its records are. */
+/** An open index file and the size of its records. */
 interface Index {
   readonly fd: number;
   readonly recordBytes: number;
@@ -49,7 +50,7 @@ function openIndex(base: string, segment: number): Index | undefined {
       if (errnoOf(error) !== 'ENOENT') throw error;
     }
   }
-  // It has just been rotated away.
+  // The segment was just dropped by rotation.
   return undefined;
 }
 
@@ -65,15 +66,15 @@ function readRecords({ fd, recordBytes }: Index, first: number, count: number): 
 }
 
 export interface TimesOfPiece {
-  /** By rising position; the first may lie before the piece. Empty when nothing is known. */
+  /** Sorted by position. The first record may start before the requested range. Empty if no times are known. */
   readonly times: readonly LogTime[];
-  /** Where the piece has to end, as more times than asked for lie behind; undefined: they all are here. */
+  /** If the range has more than `maxTimes` records: the position where the returned records stop applying. */
   readonly endPosition: number | undefined;
 }
 
 const NOTHING: TimesOfPiece = { times: [], endPosition: undefined };
 
-/** The times of `bytes` bytes from `position` on, which lie in one segment: at most `maxTimes`. */
+/** Reads at most `maxTimes` arrival times for `bytes` bytes from `position`. The range must lie in one segment. */
 export function readTimes(base: string, position: number, bytes: number, maxTimes: number): TimesOfPiece {
   const segment = listSegments(base).findLast((it) => it.position <= position);
   if (segment === undefined) return NOTHING;
@@ -92,7 +93,7 @@ export function readTimes(base: string, position: number, bytes: number, maxTime
   }
 }
 
-/** Records rise, so a few looks find it among many. */
+/** Binary search for the last record that starts at or before `position`. */
 function lastAtOrBefore(index: Index, count: number, position: number): number | undefined {
   let low = 0;
   let high = count;
@@ -104,7 +105,7 @@ function lastAtOrBefore(index: Index, count: number, position: number): number |
   return low === 0 ? undefined : low - 1;
 }
 
-/** The fuller an index is, in parts of its bound, the longer the least time between two records: coarser at the end rather than none. */
+/** The minimum time between two records, by how full the index is. A filling index gets coarser before it stops. */
 const COARSER: readonly (readonly [share: number, gapMs: number])[] = [
   [0.25, 1],
   [0.5, 10],
@@ -112,7 +113,7 @@ const COARSER: readonly (readonly [share: number, gapMs: number])[] = [
   [1, 1_000],
 ];
 
-/** How long after the last record another one is taken, where an index of at most `maxBytes` has `bytes`. */
+/** The minimum time until the next record, for an index that has used `bytes` of its `maxBytes`. */
 export function timesGapMs(bytes: number, maxBytes: number): number {
   const share = (bytes + TIME_RECORD_BYTES) / maxBytes;
   return COARSER.find(([upTo]) => share <= upTo)?.[1] ?? Infinity;

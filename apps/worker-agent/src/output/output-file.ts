@@ -10,9 +10,9 @@ import { drainPipe } from './pipe-drain.js';
 import { SegmentWriter } from './segment-writer.js';
 
 export interface OutputLimits {
-  /** Of one stream on disk; the oldest segment goes when it is exceeded. */
+  /** The most bytes of one stream to keep on disk. Above it, the oldest segment is dropped. */
   readonly streamBytes: number;
-  /** An eighth of the above: so much at least is still there whatever was printed. */
+  /** Size of one segment file, an eighth of `streamBytes`. At least this much of the latest output is always kept. */
   readonly segmentBytes: number;
 }
 
@@ -22,7 +22,7 @@ export interface OutputModules {
   readonly log: Logger;
 }
 
-/** The disk has refused a part of a stream. */
+/** Describes output that could not be written to disk. */
 export interface OutputLoss {
   readonly stream: 'stdout' | 'stderr';
   readonly cause: string;
@@ -30,18 +30,18 @@ export interface OutputLoss {
   readonly tail: Buffer;
 }
 
-/** A reader that wants all of the output may take so long from the attempt's start until it is there. */
+/** No output is dropped this soon after the attempt's start, which gives a lossless reader time to connect. */
 const READER_COMES_MS = 1_000;
-/** How often it is looked whether a reader has gone on. */
+/** How often to check whether a lossless reader has advanced. */
 const HOLD_LOOK_MS = 50;
 
-/** Above this much unwritten output the child's pipe is not read on, so that the child waits for the disk. */
+/** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
 const HIGH_WATER_BYTES = 256 * 1024;
 
 /**
- * One output stream of an attempt: from a pipe into bounded, rotated files. The names carry the position of their first
- * byte, so that a reader can go on by position; beside each lies when its bytes arrived. What the disk refuses is lost,
- * and that is said; it never stops the job.
+ * Copies one output stream of an attempt from a pipe into rotated files of bounded total size. Each file name holds the
+ * position of its first byte, so readers can resume by position, and an index beside it records arrival times. Output
+ * that can't be written is reported as lost; it never stops the job.
  */
 export class OutputFile {
   readonly #closed: Promise<void>;
@@ -72,7 +72,7 @@ export class OutputFile {
     this.#openedAtMs = modules.clock.monotonicMs();
     this.#closed = new Promise((resolve) => (this.#resolveClosed = resolve));
     source.on('data', (chunk: Buffer) => this.#keep(masker.push(chunk)));
-    // An error of the pipe is its end as well: 'close' follows.
+    // A pipe error also ends the stream: 'close' follows.
     source.on('error', () => undefined);
     source.on('close', () => {
       this.#keep(masker.end());
@@ -81,7 +81,7 @@ export class OutputFile {
     });
   }
 
-  /** With those that are not written yet, or lost. */
+  /** Total bytes received from the pipe, including unwritten and lost bytes. */
   get arrivedBytes(): number {
     return this.#arrivedBytes;
   }
@@ -90,12 +90,12 @@ export class OutputFile {
     return this.#lossCause === undefined ? undefined : { stream: this.name, cause: this.#lossCause, tail: this.#tail };
   }
 
-  /** Resolves when the pipe has ended and all is in the file. */
+  /** Resolves when the pipe has closed and all output is written. */
   get closed(): Promise<void> {
     return this.#closed;
   }
 
-  /** The attempt's processes have gone: read what is left and stop, even if somebody else holds the pipe. */
+  /** Call when the attempt's processes have exited. Reads what is left and stops, even if a daemon holds the pipe. */
   finish(): void {
     this.#finishing = true;
     if (!this.#atEnd) drainPipe(this.source, this.modules.timers);
@@ -131,7 +131,7 @@ export class OutputFile {
   #lost(error: string): void {
     if (this.#lossCause !== undefined) return;
     this.modules.log.error({ file: this.#writer.base, error }, 'output is lost');
-    // Node names the system call and the path behind a comma.
+    // Strip the system call and path that Node appends after a comma.
     this.#lossCause = error.replace(/, .*/s, '');
   }
 
@@ -141,13 +141,13 @@ export class OutputFile {
     this.#pump();
   }
 
-  /** Until no more is left than is kept. The child waits meanwhile for a reader who wants all of its output. */
+  /** Drops old segments until the stream fits its limit. The command is paused while a lossless reader needs them. */
   async #dropOldest(): Promise<void> {
     const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
     const writer = this.#writer;
     while (writer.filledSegments > keep - 1) {
       if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionBehindOldest)) {
-        // The end of an attempt waits for nobody: what is still in the pipe is kept besides.
+        // A finishing attempt doesn't wait for readers. The rest of the pipe is kept in excess of the limit.
         if (this.#finishing) return;
         await new Promise<void>((resolve) => this.modules.timers.after(HOLD_LOOK_MS, resolve));
       } else {
@@ -156,7 +156,10 @@ export class OutputFile {
     }
   }
 
-  /** Half of what is kept stays behind the reader, who may lose what is on its way and ask for it again. */
+  /**
+   * Whether a reader may still need the bytes before `end`. Half of the size limit is kept behind the reader's
+   * position, because it may lose data in transit and ask for it again.
+   */
   #isHeld(end: number): boolean {
     const { clock } = this.modules;
     if (clock.monotonicMs() - this.#openedAtMs < READER_COMES_MS) return true;
@@ -171,7 +174,7 @@ export class OutputFile {
   }
 }
 
-/** Keeps both output streams of an attempt in its directory, with masks in place of the `hidden` values. */
+/** Writes both output streams of an attempt to its directory, masking the `hidden` values. */
 export function keepOutput(
   sources: Readonly<Record<'stdout' | 'stderr', Readable>>,
   root: string,

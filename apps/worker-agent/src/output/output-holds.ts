@@ -4,32 +4,32 @@ import type { CancelTimer, Timers } from '@synod/base';
 import { readJsonFile, writeJsonFile } from '../storage/data-directory.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** How far somebody has read the output of an attempt. */
+/** A reader's position in each output stream of an attempt. */
 export interface Reached {
   readonly stdout: number;
   readonly stderr: number;
 }
 
-/** In the attempt's directory, with how far the reader is. An agent that is gone renews it no more. */
+/** Prefix of the hold files in an attempt's directory. Each has a reader's position, and expires unless renewed. */
 const PREFIX = 'reader.';
 const RENEWED_EACH_MS = 1_000;
-/** One that is older counts no longer: time enough for a reader that has to come back through another coordinator. */
+/** A hold expires this long after its last renewal: enough for a reader to reconnect through another coordinator. */
 const STANDS_FOR_MS = 10_000;
-/** For a reader that takes nothing the output is held so long. */
+/** How long output is held for a reader that has stopped reading. */
 const PATIENCE_MS = 600_000;
-/** The file is written again when the reader is so much further, or has read all that there is. */
+/** The hold file is rewritten when the reader has advanced this far, or has caught up. */
 const STEP_BYTES = 1024 * 1024;
 
-/** Tells the guard of a reader who wants all of the output, so that nothing is dropped before it was read. */
+/** Publishes a lossless reader's position in a file, so that the guard doesn't drop output before it is read. */
 export class OutputHold {
   readonly #path: string;
   readonly #cancel: CancelTimer;
   #reached: Reached = { stdout: 0, stderr: 0 };
-  /** Bytes of both streams up to there, as the file has it. */
+  /** The sum of both stream positions, as last written to the file. */
   #writtenBytes = -Infinity;
   #renewals = 0;
 
-  /** `reader` is a name of its own for each. */
+  /** `reader` must be unique for each reader of the attempt. */
   constructor(root: string, reader: string, timers: Timers) {
     this.#path = join(root, `${PREFIX}${encodeURIComponent(reader)}`);
     this.#cancel = timers.every(RENEWED_EACH_MS, () => {
@@ -38,19 +38,19 @@ export class OutputHold {
     });
   }
 
-  /** The reader asks for what comes behind these positions. */
+  /** Records that the reader has asked for the output after these positions. */
   readsOn(reached: Reached): void {
     this.#reached = reached;
     this.#renewals = 0;
     if (this.#unwrittenBytes >= STEP_BYTES) this.#write();
   }
 
-  /** There was nothing behind these positions. */
+  /** Records that the reader has caught up with the output. */
   hasAll(): void {
     if (this.#unwrittenBytes > 0) this.#write();
   }
 
-  /** The reader may come back: what it has not read is held for a while yet. */
+  /** Stops renewing the hold. The file stays valid for a while, in case the reader reconnects. */
   close(): void {
     this.#cancel();
   }
@@ -64,12 +64,12 @@ export class OutputHold {
       writeJsonFile(this.#path, this.#reached);
       this.#writtenBytes = this.#reached.stdout + this.#reached.stderr;
     } catch {
-      // The attempt has no directory yet, or the disk is full: the next renewal may do better.
+      // The attempt has no directory yet, or the disk is full. The next renewal tries again.
     }
   }
 }
 
-/** How far the slowest reader is who wants all of the output; undefined: nobody does. */
+/** The position of the slowest lossless reader in each stream, or undefined if there is no such reader. */
 export function heldFrom(root: string, nowMs: number): Reached | undefined {
   const readers = readersIn(root).flatMap((name) => {
     const path = join(root, name);

@@ -3,15 +3,16 @@ import type { Readable } from 'node:stream';
 import type { Timers } from '@synod/base';
 
 const LOOK_EACH_MS = 200;
-/** A daemon that keeps talking is heard for so many looks: a second. */
+/** Output from a daemon that keeps writing is kept for this many checks, which is one second. */
 const MAX_LOOKS = 5;
-/** What the largest pipe holds. */
+/** The capacity of the largest pipe. */
 const PIPE_BYTES = 1024 * 1024;
 
 /**
- * Ends the reading of a pipe whose attempt's processes have gone; a daemon may hold it open for ever. What they wrote is in the pipe. It has
- * been read when the pipe was once read without a pause from one look to the next, or when more came than the pipe can hold. Time alone
- * proves nothing: the disk may be slow, and this process may have stood still.
+ * Reads the rest of a pipe after the attempt's processes have exited, without waiting for a daemon that may hold it
+ * open forever. Their output is complete once the pipe was read without a pause between two checks, or once more bytes
+ * arrived than a pipe can hold. A timeout alone would not be safe: the disk may be slow, or the guard may have been
+ * frozen.
  */
 export function drainPipe(source: Readable, timers: Timers): void {
   let bytesLeft = PIPE_BYTES + source.readableLength;
@@ -36,8 +37,9 @@ export function drainPipe(source: Readable, timers: Timers): void {
 }
 
 /**
- * Has somebody else read on what nobody keeps any more. A daemon that still writes to the pipe would be killed by its next line if
- * there were no reader. `cat` ends with the last writer, and outlives the guard. Where it can't be started the daemon is on its own.
+ * Hands the pipe to a `cat` that discards further output. Without a reader, a daemon's next write would kill it with
+ * SIGPIPE. `cat` outlives the guard and exits with the last writer. If `cat` can't be started, the pipe is simply
+ * closed.
  */
 function leaveToCat(source: Readable): void {
   if (source.destroyed) return;
@@ -46,7 +48,7 @@ function leaveToCat(source: Readable): void {
     cat.on('error', () => undefined);
     cat.unref();
   } catch {
-    // Node throws for some reasons, such as no memory, and tells of others by the event.
+    // `spawn` throws some errors, such as ENOMEM, and emits the others as events. Both are ignored.
   }
   source.destroy();
 }

@@ -4,7 +4,7 @@ import { segmentPath } from './segments.js';
 import { ArrivalIndex, type Arrived } from './arrival-index.js';
 
 interface Segment {
-  /** Of its first byte in the stream. */
+  /** Stream position of the segment's first byte. */
   readonly position: number;
   bytes: number;
 }
@@ -16,23 +16,24 @@ interface OpenSegment {
 }
 
 /**
- * Writes one output stream into its segments; each call is awaited before the next. What the disk refuses is left out, and the next
- * segment begins behind it. So positions stay true, and a reader sees the gap. An empty segment marks a gap at the end: it needs no block.
+ * Writes one output stream into segment files. Callers must await each call before the next. Bytes that can't be
+ * written are skipped and a new segment starts after them, so positions stay correct and readers see the gap. A gap at
+ * the end is marked by an empty segment, which needs no disk block.
  */
 export class SegmentWriter {
-  /** Those on the disk, the oldest first. */
+  /** The segments on disk, oldest first. */
   readonly #segments: Segment[] = [];
   #open: OpenSegment | undefined;
-  /** Of the next byte. */
+  /** Stream position of the next byte to write. */
   #position = 0;
 
   constructor(
-    /** Path without the position: `…/stdout`. */
+    /** Path of the stream's segments without the position suffix, such as `…/stdout`. */
     readonly base: string,
     readonly segmentBytes: number,
   ) {}
 
-  /** How many segments the writer has filled and left. One that a gap has cut short counts as a fraction. */
+  /** The number of completed segments. A segment cut short by a gap counts as a fraction. */
   get filledSegments(): number {
     const closed = this.#segments.slice(0, -1);
     return closed.reduce((sum, { bytes }) => sum + Math.min(1, bytes / this.segmentBytes), 0);
@@ -43,7 +44,7 @@ export class SegmentWriter {
     return this.#segments[1]?.position ?? this.#position;
   }
 
-  /** `makeRoom` is awaited before anything is written. @throws when these parts are lost, all or some; later ones may be written again */
+  /** Appends chunks, awaiting `makeRoom` first. Throws if any of them are lost; later calls may still succeed. */
   async append(arrived: readonly Arrived[], makeRoom: () => Promise<void>): Promise<void> {
     const end = arrived.reduce((sum, { data }) => sum + data.length, this.#position);
     try {
@@ -63,13 +64,13 @@ export class SegmentWriter {
     await this.#remove(this.#segments.splice(0, 1));
   }
 
-  /** Never rejects. */
+  /** Marks a trailing gap, if there is one, and closes the files. Never rejects. */
   async close(): Promise<void> {
     if (this.#open === undefined && this.#position > 0) await this.#markGap();
     await this.#closeFiles();
   }
 
-  /** Where not even an empty file can be made, the next write tries again, and so does the end. */
+  /** Starts a new segment after a gap. If even that fails, the next write or `close` tries again. */
   async #markGap(): Promise<void> {
     await this.#begin().catch(() => undefined);
   }
@@ -104,13 +105,13 @@ export class SegmentWriter {
 }
 
 async function writeParts({ segment, file, arrivals }: OpenSegment, arrived: readonly Arrived[]): Promise<void> {
-  // Before the bytes themselves, so that none that is read is taken for one that came earlier.
+  // Write the index before the data, so that a reader never gives new bytes an earlier arrival time.
   await arrivals.add(segment.position + segment.bytes, arrived);
   const parts = arrived.map(({ data }) => data);
   const before = segment.bytes;
   const end = parts.reduce((sum, part) => sum + part.length, before);
   segment.bytes += (await file.writev(parts)).bytesWritten;
-  // Only a disk that is about to be full takes a part.
+  // A short write happens only when the disk is nearly full.
   while (segment.bytes < end) {
     segment.bytes += (await file.write(Buffer.concat(parts).subarray(segment.bytes - before))).bytesWritten;
   }

@@ -31,12 +31,15 @@ function namesIn(directory: string): string[] {
 }
 
 export interface StreamPiece {
-  /** Of the first byte of `data`: above the position asked for when bytes before it have been dropped. */
+  /** Stream position of the first byte of `data`. It exceeds the requested position if earlier bytes were dropped. */
   readonly position: number;
   readonly data: Buffer;
 }
 
-/** Up to `maxBytes` from `position` on; empty data: nothing there yet. What was dropped or lost is passed over, also at the end. */
+/**
+ * Reads up to `maxBytes` from `position`. Empty data means that nothing is there yet. Dropped or lost ranges are
+ * skipped, including a gap at the end.
+ */
 export function readStream(base: string, position: number, maxBytes: number): StreamPiece {
   for (let from = position; ;) {
     const segments = listSegments(base);
@@ -46,14 +49,14 @@ export function readStream(base: string, position: number, maxBytes: number): St
     const next = segments[index + 1];
     if (segment === undefined) return { position, data: Buffer.alloc(0) };
     const data = readAt(segment.path, at - segment.position, maxBytes);
-    // It was dropped between listing and reading; the next listing shows what is left.
+    // The segment was dropped between listing and reading, so list again.
     if (data === undefined) continue;
     if (data.length > 0 || next === undefined) return { position: at, data };
     from = next.position;
   }
 }
 
-/** Behind the last byte of a stream that is in its files now. */
+/** The position just after the last byte of the stream that is on disk. */
 export function streamEnd(base: string): number {
   for (const { path, position } of listSegments(base).reverse()) {
     const size = sizeOf(path) ?? 0;

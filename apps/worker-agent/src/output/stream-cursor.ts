@@ -1,41 +1,44 @@
 import { readTimes, type LogTime } from './log-times.js';
 import { readStream } from './segments.js';
 
-/** Read ahead at a time; a piece with more times than these is read in parts. */
+/** The most bytes to read ahead at once. A read is cut short if it spans more than `MAX_TIMES` arrival times. */
 const PIECE_BYTES = 256 * 1024;
 const MAX_TIMES = 1_000;
 
 const NOTHING = Buffer.alloc(0);
 
-/** What follows at a place of an output stream. */
+/** A chunk of an output stream, with its position and arrival times. */
 export interface StreamPart {
   readonly position: number;
   readonly data: Buffer;
-  /** Bytes before it were dropped or lost. */
+  /** Whether bytes just before this chunk were dropped or lost. */
   readonly truncated: boolean;
   readonly times: readonly LogTime[];
 }
 
-/** A place in one of the two output streams of an attempt. It reads a piece ahead, and gives it in parts. */
+/** A read position in an attempt's stdout or stderr. It reads ahead into a buffer and hands out chunks. */
 export class StreamCursor {
   #position: number;
   #data: Buffer = NOTHING;
   #times: readonly LogTime[] = [];
   #truncated = false;
-  /** Up to here this stream is taken for read, though bytes before it are missing. */
+  /** The stream counts as read up to this position, although some bytes before it are missing. */
   #passedOver = 0;
 
   constructor(
-    /** Path without the position: `…/stdout`. */
+    /** Path of the stream's segments without the position suffix, such as `…/stdout`. */
     readonly base: string,
     position: number,
-    /** No further piece is read from here on, however fast the job writes. */
+    /** Reading stops at this position, however fast the job writes. */
     private readonly end = Infinity,
   ) {
     this.#position = position;
   }
 
-  /** False when there is nothing at this place, or nothing yet. When the stream `hasEnded` in a gap, that is a part without data. */
+  /**
+   * Reads ahead if the buffer is empty. Returns false if there is no data yet. If the stream `hasEnded` with a gap, the
+   * gap is returned as a chunk without data.
+   */
   fill(hasEnded: boolean): boolean {
     if (!this.isEmpty) return true;
     if (this.#position >= this.end) return false;
@@ -49,17 +52,17 @@ export class StreamCursor {
     return true;
   }
 
-  /** When what follows had arrived; 0 where that isn't known. */
+  /** When the next buffered bytes arrived, or 0 if that is unknown. */
   get timeMs(): number {
     return this.#times[0]?.timeMs ?? 0;
   }
 
-  /** Whether all of `other` was given that had arrived before what follows here. */
+  /** Whether every byte of `other` that arrived before this stream's next bytes has been handed out. */
   isNextAfter(other: StreamCursor): boolean {
     return isAfter(this.#times[0], other);
   }
 
-  /** What follows up to where `other` goes on; without `other` nothing more comes of that. */
+  /** Takes buffered bytes up to the point where `other` is next. Pass no `other` if that stream has no more data. */
   take(maxBytes: number, other: StreamCursor | undefined): StreamPart {
     const position = this.#position;
     const truncated = this.#truncated;
@@ -69,7 +72,7 @@ export class StreamCursor {
     const data = this.#data.subarray(0, end - position);
     const behind = this.#times.findIndex((time) => time.position >= end);
     const times = behind < 0 ? this.#times : this.#times.slice(0, behind);
-    // The time of the first byte that is left may lie before it.
+    // Keep the record that covers the first remaining byte, even if the record starts before that byte.
     this.#times = this.#times.slice(this.#times[behind]?.position === end ? behind : times.length - 1);
     this.#data = this.#data.subarray(data.length);
     this.#position = end;
@@ -77,7 +80,7 @@ export class StreamCursor {
     return { position, data, truncated, times };
   }
 
-  /** What is missing before `position` will not come: the other stream doesn't wait for it. */
+  /** Gives up on bytes missing before `position`, so that the other stream stops waiting for them. */
   passOver(position: number): void {
     this.#passedOver = Math.max(this.#passedOver, position);
   }
@@ -94,6 +97,6 @@ export class StreamCursor {
 function isAfter(time: LogTime | undefined, other: StreamCursor): boolean {
   if (time === undefined) return true;
   if (time.otherPosition !== undefined) return time.otherPosition <= other.reached;
-  // A guard of an earlier release wrote no more than the time.
+  // Guards of an earlier release recorded only the time.
   return other.isEmpty || time.timeMs <= other.timeMs;
 }

@@ -2,8 +2,9 @@ import { openSync, readSync } from 'node:fs';
 import type { Clock, LogFields, Logger, Timers } from '@synod/base';
 
 /**
- * Counts on while the host sleeps, as leases do: `awakeMs` is a clock that stands still then, `uptimeMs` one that doesn't, but has
- * coarse steps (undefined: there is none). The latter is read first, so that no pause between the two is taken for sleep.
+ * Builds a clock that keeps counting while the host is suspended, as leases do. `awakeMs` is precise but pauses during
+ * a suspend. `uptimeMs` keeps counting but is coarse, and returns undefined if unavailable. It is read first, so that a
+ * delay between the two reads isn't mistaken for a suspend.
  */
 export function sleeplessClock(awakeMs: () => number, uptimeMs: () => number | undefined): () => number {
   let sleptMs = 0;
@@ -15,7 +16,7 @@ export function sleeplessClock(awakeMs: () => number, uptimeMs: () => number | u
   };
 }
 
-/** Stays open: it is read many times for each job. */
+/** The descriptor of /proc/uptime. It stays open because the file is read many times per job. */
 let uptimeFile: number | undefined;
 const uptimeText = Buffer.alloc(64);
 
@@ -30,15 +31,15 @@ function uptimeMs(): number | undefined {
 }
 
 /**
- * The guard's own clock, timers and log: it is one process for each agent and stays small, so it loads neither a logging
- * nor a metrics library. `monotonicMs` is the time since the boot, which agent and guard of one host can compare.
+ * The guard has its own clock, timers and logger, so that it stays small and loads no logging or metrics library.
+ * `monotonicMs` is the time since boot, so an agent and its guard can compare their readings.
  */
 export const hostClock: Clock = {
   monotonicMs: sleeplessClock(() => Number(process.hrtime.bigint() / 1_000n) / 1_000, uptimeMs),
   wallMs: () => Date.now(),
 };
 
-/** Node fires timers of a longer delay at once, so longer waits are cut into pieces. */
+/** Node fires a timer with a longer delay immediately, so longer waits are split up. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 export const hostTimers: Timers = {
@@ -57,7 +58,7 @@ export const hostTimers: Timers = {
   },
 };
 
-/** JSON lines in the shape of the other processes' logs. */
+/** A minimal logger that writes JSON lines in the same format as the other programs. */
 export function jsonLogger(write: (line: string) => void, bindings: LogFields = {}): Logger {
   const at =
     (level: string) =>
@@ -74,7 +75,7 @@ export function jsonLogger(write: (line: string) => void, bindings: LogFields = 
 
 /** The `code` of a system error (`ENOENT`), or an empty string. */
 export function errnoOf(error: unknown): string {
-  // Not by `instanceof`: errors of Node itself are of another realm under some test runners.
+  // Avoid `instanceof`: under some test runners, Node's own errors come from another realm.
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   return typeof code === 'string' ? code : '';
 }

@@ -2,8 +2,8 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { errnoOf } from './platform.js';
 
 /**
- * Who a process is beyond its pid, which the kernel gives out again: its start in clock ticks and the boot it belongs to.
- * Empty where there is no /proc; such an identity equals nothing, so nothing is ever signalled on a guess.
+ * Identifies a process despite pid reuse, by the boot id and its start time in clock ticks. It is empty without /proc.
+ * An empty identity matches nothing, so no process is ever signalled on a guess.
  */
 export type ProcessIdentity = string;
 
@@ -30,11 +30,11 @@ function currentBoot(): string {
   return bootId;
 }
 
-/** Undefined when it is gone. Throws when that can't be told, as without a file descriptor to look with. */
+/** Returns undefined if the process is gone. Throws if /proc can't be read, as when file descriptors run out. */
 function processFacts(pid: number): ProcessFacts | undefined {
   const stat = readProcess(pid, 'stat');
   if (stat === undefined) return undefined;
-  // The command's name is in parentheses and may hold anything; what follows the last one are numbers.
+  // The command name is in parentheses and may contain anything, so parse from the last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state = '', parent, group, session] = fields;
   const numbers = { parent: Number(parent), group: Number(group), session: Number(session) };
@@ -65,7 +65,7 @@ export function processIdentity(pid: number): ProcessIdentity {
   return facts === undefined ? '' : `${currentBoot()}/${facts.startTicks}`;
 }
 
-/** Whether this very process lives (a zombie doesn't). */
+/** Whether the process with this pid and identity is still alive. A zombie is not. */
 export function isSameProcess(pid: number, identity: ProcessIdentity): boolean {
   const facts = processFacts(pid);
   return (
@@ -73,7 +73,7 @@ export function isSameProcess(pid: number, identity: ProcessIdentity): boolean {
   );
 }
 
-/** All pids there are; empty without /proc. Throws as above. */
+/** Lists all pids, or none without /proc. Throws if /proc can't be read. */
 export function allPids(): number[] {
   if (!existsSync('/proc')) return [];
   return readdirSync('/proc')
@@ -81,7 +81,7 @@ export function allPids(): number[] {
     .filter((pid) => Number.isInteger(pid));
 }
 
-/** Those of the pids that belong to a process which is more than a zombie. */
+/** Describes the given processes, leaving out zombies and processes that are gone. */
 export function livingProcesses(pids: readonly number[] = allPids()): ProcessFacts[] {
   return pids.flatMap((pid) => {
     const facts = processFacts(pid);
@@ -95,7 +95,7 @@ export function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean 
     process.kill(-group, signal);
     return true;
   } catch (error) {
-    // EPERM: there are members, but of another user; they live.
+    // EPERM means that the group is alive but belongs to another user.
     return errnoOf(error) === 'EPERM';
   }
 }

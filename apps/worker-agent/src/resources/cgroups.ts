@@ -8,25 +8,25 @@ import { GuardError } from '../guard/errors.js';
 
 const POLL_MS = 20;
 const CPU_PERIOD_US = 100_000;
-/** What `DelegateSubgroup=` of a systemd unit should be: processes may not lie in a group that hands out controllers. */
+/** The expected `DelegateSubgroup=` of the systemd unit. A group that delegates controllers can't hold processes. */
 const AGENT_SUBGROUP = 'agent';
-/** Beside those of the attempts: where daemons are that outlived theirs. */
+/** The group for daemons that outlived their attempt. It is a sibling of the attempts' groups. */
 const DAEMONS = 'daemons';
 const CONTROLLERS = ['memory', 'cpu', 'pids'] as const;
 
-/** Everything that an attempt started, wherever it put itself. */
+/** The control group of one attempt. It holds every process that the attempt started, including daemons. */
 export interface Containment {
   /** Directory of its control group. */
   readonly path: string;
-  /** SIGKILL to all, at once. */
+  /** Sends SIGKILL to all processes in the group. */
   kill(): void;
-  /** Kills what is left; resolves when nobody lives in it and it is gone. */
+  /** Kills the remaining processes. Resolves when the group is empty and removed. */
   end(): Promise<void>;
-  /** Removes it; the daemons that are left in it live on in a group without limits. */
+  /** Removes the group. Remaining daemons move to a group without limits and keep running. */
   release(): void;
 }
 
-/** Control groups (v2) of attempts, below one that was given to this agent. */
+/** Manages the attempts' control groups (v2), below a group that is delegated to this agent. */
 export class Cgroups {
   private constructor(
     private readonly root: string,
@@ -34,8 +34,8 @@ export class Cgroups {
   ) {}
 
   /**
-   * `setting` is the directory of a group that is delegated to this agent, or `auto`: the agent's own, or its parent when its own
-   * is called `agent`. Ends what an earlier guard left in it. Throws `cgroupUnusable`.
+   * `setting` is the directory of a delegated group, or `auto` for the agent's own group (or its parent, if the agent's
+   * group is named `agent`). Kills any attempts that an earlier guard left there. Throws `cgroupUnusable`.
    */
   static open(setting: string, data: string, modules: { readonly timers: Timers; readonly log: Logger }): Cgroups {
     const base = setting === 'auto' ? ownCgroup() : setting;
@@ -62,13 +62,13 @@ export class Cgroups {
     return cgroups;
   }
 
-  /** A group for this attempt, with those of the limits that can be set; `missing` names the others. */
+  /** Creates a group for the attempt and applies its limits. `missing` names the limits that could not be set. */
   create(key: string, limits: ExecLimits | undefined): { readonly group: Containment; readonly missing: string[] } {
     const path = join(this.root, key);
     mkdirSync(path, { recursive: true });
     const missing = cgroupLimits(limits).flatMap(({ name, file, value }) => {
       try {
-        // Opened only if it is there: what is created beside it would be no limit.
+        // Check first: writing to a missing file could create a plain file, which would limit nothing.
         if (!existsSync(join(path, file))) return [name];
         writeFileSync(join(path, file), value);
         if (name === 'memory') forbidSwap(path);
@@ -91,7 +91,7 @@ export class Cgroups {
     };
   }
 
-  /** Empties and removes a group again and again, as its members may start others meanwhile. */
+  /** Retries emptying and removing a group until it is gone, because its processes may keep forking. */
   #remove(path: string, empty: () => void): Promise<void> {
     return new Promise((resolve) => {
       const look = (): void => {
@@ -104,14 +104,14 @@ export class Cgroups {
   }
 }
 
-/** SIGKILL to all in this group and below. A group that is gone is fine. */
+/** Sends SIGKILL to all processes in this group and its subgroups. A missing group is not an error. */
 export function killCgroup(path: string): void {
   try {
     if (existsSync(join(path, 'cgroup.kill'))) return writeFileSync(join(path, 'cgroup.kill'), '1');
-    // Before Linux 5.14.
+    // Linux before 5.14 has no `cgroup.kill`.
     for (const pid of membersOf(path)) process.kill(Number(pid), 'SIGKILL');
   } catch {
-    // Somebody of it, or all of it, has gone meanwhile: the caller looks again.
+    // A process or the whole group has disappeared meanwhile. The caller retries.
   }
 }
 
@@ -119,7 +119,7 @@ function moveAll(from: string, to: string): void {
   try {
     for (const pid of membersOf(from)) writeFileSync(join(to, 'cgroup.procs'), pid);
   } catch {
-    // As above.
+    // A process or the whole group has disappeared meanwhile. The caller retries.
   }
 }
 
@@ -127,13 +127,13 @@ function membersOf(path: string): string[] {
   return readFileSync(join(path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
 }
 
-/** What may not be in memory isn't swapped out either. A kernel that doesn't count swap has no such file. */
+/** Disables swap, so that it can't be used to exceed the memory limit. Without swap accounting the file is missing. */
 function forbidSwap(path: string): void {
   const file = join(path, 'memory.swap.max');
   if (existsSync(file)) writeFileSync(file, '0');
 }
 
-/** The limits of a control group that are asked for. */
+/** Translates the requested limits into control group files and their values. */
 export function cgroupLimits(limits: ExecLimits | undefined): { name: string; file: string; value: string }[] {
   if (limits === undefined) return [];
   const { memoryMaxBytes, cpuMaxPercent, pidsMax } = limits;
@@ -157,7 +157,7 @@ function removed(path: string): boolean {
   }
 }
 
-/** Hands the controllers that are there down to the groups below; those that aren't are missed when they are asked for. */
+/** Enables the available controllers for child groups. A missing controller is reported when a job needs it. */
 function enableControllers(path: string, log: Logger): void {
   const there = readFileSync(join(path, 'cgroup.controllers'), 'utf8').trim().split(' ');
   for (const controller of CONTROLLERS.filter((name) => there.includes(name))) {

@@ -3,33 +3,35 @@ import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { parentOf } from '../platform/process-table.js';
 
-/** Of open files. */
+/** A process's limit of open files. */
 interface Limit {
   readonly soft: string;
   readonly hard: string;
 }
 
-/** What the search asks of the host. */
+/** The host queries that {@link givenFileLimit} needs. */
 export interface LimitSources {
-  /** Undefined when it can't be told. */
+  /** Returns undefined if the process's limit can't be read. */
   limitOf(pid: number): Limit | undefined;
   parentOf(pid: number): number | undefined;
-  /** Of the service that this process belongs to, as systemd set it; empty when there is none. */
+  /** The soft limit that systemd set for this process's service, or an empty string outside a service. */
   ofService(): Promise<string>;
 }
 
 /**
- * The soft limit of open files that this host gave to its agent; undefined: the one that this process has. Node raises its own to the hard
- * one, and what it starts inherits that; programs that walk over all descriptors below the limit take minutes then.
+ * Finds the soft limit of open files that the agent was started with. Undefined means: keep this process's limit. Node
+ * raises its soft limit to the hard limit and its children inherit that, so programs that loop over all possible
+ * descriptors take minutes.
  *
- * Whoever started the agent still has the original, except other Node processes, such as `npx`. systemd sets it for each service.
+ * The original value comes from the nearest ancestor that didn't raise it (Node programs such as `npx` do), or else
+ * from the systemd service.
  */
 export async function givenFileLimit(pid = process.pid, sources: LimitSources = host): Promise<string | undefined> {
   const own = sources.limitOf(pid);
   let ancestor = sources.parentOf(pid);
   while (ancestor !== undefined && ancestor > 1) {
     const limit = sources.limitOf(ancestor);
-    // Somebody has set another limit on the way here: that one was meant.
+    // A different hard limit means that the limit was changed on purpose below this ancestor, so keep it.
     if (limit === undefined || limit.hard !== own?.hard) return undefined;
     if (limit.soft !== limit.hard) return limit.soft;
     ancestor = sources.parentOf(ancestor);

@@ -10,7 +10,7 @@ export interface HostResources extends HostDevices {
   readonly resources: Resources;
 }
 
-/** What this host offers: what `--resources` says, else what is found. Throws UsageError. */
+/** The resources that this host offers: detected amounts, overridden by `--resources`. Throws UsageError. */
 export function hostResources(
   { resources = {}, cgroup }: Pick<AgentOptions, 'resources' | 'cgroup'>,
   env: NodeJS.ProcessEnv,

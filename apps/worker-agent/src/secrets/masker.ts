@@ -2,21 +2,22 @@ import { SECRET_MASK } from '@synod/jobs';
 
 const MASK = Buffer.from(SECRET_MASK);
 const NOTHING: Buffer = Buffer.alloc(0);
-/** Shorter values stand in any output by chance, and masks in those places would give them away. */
+/** Shorter secrets aren't masked: they occur in output by chance, and the masks would reveal them. */
 const MIN_BYTES = 4;
 
 /**
- * Puts a mask in place of secret values in a stream of bytes, wherever its chunks end. It holds back only what may be the beginning of a
- * value. Values that overlap get one mask. Each value is looked for as Knuth, Morris and Pratt do, so that no output makes the guard slow.
+ * Replaces secret values in a byte stream with a mask, even across chunk boundaries. It holds back only bytes that
+ * could start a secret. Overlapping secrets get one mask. The search is Knuth-Morris-Pratt, which takes linear time, so
+ * no output can slow down the guard.
  */
 export class Masker {
   readonly #searches: readonly Search[];
   #held = NOTHING;
-  /** For each byte that is held: 1 where it is part of a value. */
+  /** One flag for each held byte: 1 if the byte is part of a secret. */
   #covered = NOTHING;
   #inMask = false;
 
-  /** Blanks and line ends around a value don't count. */
+  /** Whitespace around each value is ignored. */
   constructor(values: readonly Buffer[]) {
     this.#searches = values
       .map(trimmed)
@@ -24,7 +25,7 @@ export class Masker {
       .map((value) => new Search(value));
   }
 
-  /** What may be passed on now. */
+  /** Adds a chunk and returns the masked bytes that are safe to pass on. */
   push(chunk: Buffer): Buffer {
     if (this.#searches.length === 0) return chunk;
     const from = this.#held.length;
@@ -34,7 +35,7 @@ export class Masker {
     return this.#release(this.#held.length - Math.max(...this.#searches.map(({ matched }) => matched)));
   }
 
-  /** What was held back, when no more comes. */
+  /** Returns the bytes still held back. Call it at the end of the stream. */
   end(): Buffer {
     return this.#release(this.#held.length);
   }
@@ -57,7 +58,7 @@ export class Masker {
   }
 }
 
-/** All of it at once. */
+/** Masks a complete buffer in one call. */
 export function masked(bytes: Buffer, values: readonly Buffer[]): Buffer {
   const masker = new Masker(values);
   return Buffer.concat([masker.push(bytes), masker.end()]);
@@ -69,9 +70,9 @@ function trimmed(value: Buffer): Buffer {
 }
 
 class Search {
-  /** Bytes of the value with which the stream ends. */
+  /** Length of the longest prefix of the value that the stream currently ends with. */
   matched = 0;
-  /** By the number of bytes that matched: how many still do when the next one doesn't. */
+  /** The KMP failure table: for each match length, the length to fall back to after a mismatch. */
   readonly #fallback: Uint32Array;
 
   constructor(readonly value: Buffer) {
@@ -80,7 +81,7 @@ class Search {
       this.#fallback[at + 1] = this.#step(this.#fallback[at] ?? 0, value[at]);
   }
 
-  /** Reads on from `from`, and notes in `covered` where the value stands. */
+  /** Scans `bytes` starting at `from`, and flags each occurrence of the value in `covered`. */
   cover(bytes: Buffer, from: number, covered: Buffer): void {
     const { length } = this.value;
     let coveredUntil = 0;

@@ -5,17 +5,17 @@ import type { StartOrder } from '../guard/guard-protocol.js';
 import { errnoOf } from '../platform/platform.js';
 import { GuardError, isShortage } from '../guard/errors.js';
 
-/** Half of what Linux lets a variable hold. */
+/** Half of Linux's size limit for an environment variable. */
 const MAX_SECRET_BYTES = 64 * 1024;
 
 export interface AttemptSecrets {
-  /** Of the files, by variable or header. */
+  /** The contents of the secret files, by variable or header name. */
   readonly values: Readonly<Record<string, string>>;
-  /** Those, and what the job has marked. */
+  /** All values to mask: the contents of the files, and the values that the job marked as secret. */
   readonly hidden: readonly Buffer[];
 }
 
-/** Reads the files anew for each attempt, so that a secret is replaced by replacing its file. Throws `secretUnusable`. */
+/** Reads the secret files for each attempt, so that replacing a file rotates its secret. Throws `secretUnusable`. */
 export async function readSecrets({ secretFiles = {}, hidden = [] }: StartOrder): Promise<AttemptSecrets> {
   const read: [string, string][] = [];
   for (const [name, path] of Object.entries(secretFiles)) read.push([name, await readSecret(path)]);

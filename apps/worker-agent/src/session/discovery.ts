@@ -13,7 +13,7 @@ import {
 import type { CoordinatorAddresses, RpcSecurity } from '@synod/rpc';
 import { messageOf } from '../platform/platform.js';
 
-/** What others see of this worker in a registry, in Consul or in ZooKeeper. */
+/** This worker's entry in a registry, Consul or ZooKeeper. */
 export interface RegisteredWorker {
   readonly workerId: string;
   readonly incarnation: number;
@@ -27,7 +27,10 @@ export interface StoreOptions extends ConsulValues, ZooKeeperValues {
   readonly consul: string | undefined;
 }
 
-/** The node stores that the options name, as one; undefined when they name none. Each worker has a registry of its own to begin with. */
+/**
+ * Opens all configured node stores as one merged store, or returns undefined if none is configured. The worker id
+ * decides which registry is tried first, which spreads workers over the registries.
+ */
 export function openNodeStore(
   workerId: string,
   options: StoreOptions,
@@ -47,16 +50,16 @@ export function openNodeStore(
 }
 
 export interface DiscoverySettings {
-  /** Undefined: coordinators are known by options alone, and this worker by its session alone. */
+  /** Undefined when no store is configured: coordinators come from the options, and the worker doesn't register. */
   readonly store: NodeStore | undefined;
   readonly coordinators: CoordinatorAddresses;
   readonly log: Logger;
 }
 
 /**
- * Finds coordinators through registries, Consul and ZooKeeper, and registers this worker there for others to see. Nothing that runs
- * depends on it: when it is away, the addresses known so far serve on; and who is the newest of two workers with one id is
- * for the coordinators to say.
+ * Finds coordinators through registries, Consul and ZooKeeper, and registers this worker there. Running jobs don't
+ * depend on discovery: while a store is unreachable, the agent keeps using the addresses it knows. The coordinators,
+ * not the store, decide which of two workers with the same id is newer.
  */
 export class Discovery {
   constructor(readonly settings: DiscoverySettings) {}
@@ -75,7 +78,9 @@ export class Discovery {
     store.register({ ...facts, nodeId, kind: 'worker', address: '', ttlMs: DEFAULT_TTL_MS }, warn).catch(warn);
   }
 
-  /** `leave`: the worker is taken out; else its registration waits for its next incarnation, or ends by itself. */
+  /**
+   * With `leave`, deregisters the worker. Otherwise the next incarnation takes the entry over, or the entry expires.
+   */
   async stop(worker: RegisteredWorker, leave: boolean): Promise<void> {
     const { store, log } = this.settings;
     if (store === undefined) return;

@@ -8,7 +8,7 @@ import { assignedSpec } from '../assignments/assigned-spec.js';
 import type { HostResources } from '../resources/host-resources.js';
 import type { Assignment, WorkerAgent } from '../assignments/worker-agent.js';
 
-/** What this worker says of itself in each Hello. */
+/** The description of this worker that is sent in each Hello. */
 export interface WorkerFacts {
   readonly workerId: string;
   readonly incarnation: number;
@@ -22,20 +22,20 @@ export interface SessionOwnerModules {
   readonly agent: WorkerAgent;
   readonly heartbeats: Heartbeats;
   readonly log: Logger;
-  /** Whether its guard makes requests; asked with each Hello. Without it: no. */
+  /** Whether the guard can run HTTP tasks. Called for each Hello. Default: false. */
   readonly runsHttp?: () => boolean;
-  /** Likewise, whether it hands results from step to step. */
+  /** Whether the guard can pass results between workflow steps. Called for each Hello. Default: false. */
   readonly runsParts?: () => boolean;
-  /** Without it: the host offers no resources. */
+  /** The host's resources. If absent, the worker offers none. */
   readonly host?: HostResources;
-  /** A session stands, and heartbeats have begun. */
+  /** Called when a session is open and heartbeats have started. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
-  /** A newer incarnation of this worker has registered. */
+  /** Called when a newer incarnation of this worker has registered. */
   readonly onOutdated: () => void;
 }
 
-/** An agent as its session knows it: what comes from the wire is given to the {@link WorkerAgent} in the domain's terms. */
+/** Connects the session to the {@link WorkerAgent}: converts wire messages to domain types and passes them on. */
 export class AgentSessionOwner implements SessionOwner {
   #failures = 0;
 
@@ -84,7 +84,7 @@ export class AgentSessionOwner implements SessionOwner {
     const { status, reason, message } = toRpcError(cause);
     if (reason === 'INCARNATION_OUTDATED') return onOutdated();
     this.#failures += 1;
-    // The first tries, and now and then: an agent may wait for its coordinators for hours.
+    // Warn for the first failures and then only occasionally: an agent may wait hours for its coordinators.
     const level = this.#failures <= 3 || this.#failures % 30 === 0 ? 'warn' : 'debug';
     log[level]({ address, status, error: message }, 'no session');
   }

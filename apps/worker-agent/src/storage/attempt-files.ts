@@ -4,11 +4,11 @@ import { attemptDirectory, readJsonFile, writeJsonFile, type DataDirectory } fro
 import type { AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
 import { errnoOf } from '../platform/platform.js';
 
-/** What guards have written of attempts; it outlives them. */
+/** Access to the files that the guard writes for each attempt. The files outlive the guard. */
 export class AttemptFiles {
   constructor(readonly directory: DataDirectory) {}
 
-  /** The last part of the output; nothing when it can't be read, for that is no reason to keep the end itself from the cluster. */
+  /** Returns the last bytes of the output, or empty tails on a read error, which must not block the end report. */
   tails(key: string): Tails {
     try {
       return tailsIn(attemptDirectory(this.directory, key).root);
@@ -21,7 +21,10 @@ export class AttemptFiles {
     return readJsonFile(attemptDirectory(this.directory, key).endedFile) as AttemptEnding | undefined;
   }
 
-  /** Marks an attempt as ended whose guard could not. Without room for that the next agent finds it, and ends it once more. */
+  /**
+   * Writes the ending of an attempt whose guard died. If the disk is full, the next agent finds the attempt unfinished
+   * and ends it again.
+   */
   keepEnding(key: string, ending: AttemptEnding): void {
     const files = attemptDirectory(this.directory, key);
     try {
@@ -35,7 +38,7 @@ export class AttemptFiles {
     return (readJsonFile(attemptDirectory(this.directory, key).startedFile) as AttemptProcess | undefined) ?? null;
   }
 
-  /** Attempts that were started and of which no end is written: they run, or their guard died. */
+  /** Attempts that have a start file but no end file: they are still running, or their guard died. */
   unfinished(): AttemptProcess[] {
     return this.keys().flatMap((key) => {
       const started = this.process(key);

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { errnoOf } from '../platform/platform.js';
 
-/** A unix socket's path has 108 bytes at most on Linux and 104 elsewhere, one of them the closing zero. */
+/** A unix socket's path is limited to 108 bytes on Linux and 104 elsewhere, including the terminating zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
 
-/** Where things lie in an agent's data directory. */
+/** The paths in an agent's data directory. */
 export interface DataDirectory {
   readonly root: string;
   readonly attempts: string;
@@ -29,7 +29,10 @@ export function dataDirectory(path: string): DataDirectory {
   };
 }
 
-/** Makes what is missing. All of it is the agent's alone: attempts of other users work elsewhere (`work-directory.ts`). */
+/**
+ * Creates any missing directories, private to the agent. Attempts that run as other users work elsewhere (see
+ * `execution/work-directory.ts`).
+ */
 export function makeDataDirectory(directory: DataDirectory): void {
   mkdirSync(directory.root, { recursive: true, mode: 0o700 });
   mkdirSync(directory.attempts, { recursive: true, mode: 0o700 });
@@ -38,8 +41,9 @@ export function makeDataDirectory(directory: DataDirectory): void {
 }
 
 /**
- * Path of the guard's socket: in the data directory, or where that is too deep for a socket, in a directory of the user's
- * own under the system's temporary one. Both sides compute it; the fallback is noted in `guard/socket` for people.
+ * Returns the path of the guard's socket. It is in the data directory, or in a private temporary directory if that path
+ * would be too long. Agent and guard both compute it; the fallback path is also written to `guard/socket` for
+ * operators.
  */
 export function guardSocketPath(directory: DataDirectory, temporary: string = tmpdir()): string {
   const preferred = join(directory.guard, 'guard.sock');
@@ -65,7 +69,7 @@ export function attemptKey(jobId: string, attempt: number): string {
 }
 
 export function attemptDirectory(directory: DataDirectory, key: string): AttemptDirectory {
-  // A job id is made of letters and digits; whatever else came, it stays one path element below `attempts`.
+  // Job ids are alphanumeric, but encode the key anyway, so that it can never escape `attempts`.
   const root = join(directory.attempts, encodeURIComponent(key));
   return {
     root,
@@ -75,14 +79,14 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
   };
 }
 
-/** Whole or not at all, also when the process dies in between. Not flushed: a lost host means a lost attempt anyway. */
+/** Writes a JSON file atomically, even if the process dies. It doesn't flush: a host crash loses the attempt anyway. */
 export function writeJsonFile(path: string, value: unknown): void {
   const temporary = join(dirname(path), `.${process.pid}.tmp`);
   writeFileSync(temporary, JSON.stringify(value), { mode: 0o600 });
   renameSync(temporary, path);
 }
 
-/** Undefined when it is missing or not JSON (written by a host that lost power). */
+/** Returns undefined if the file is missing or isn't valid JSON, as can happen after a power loss. */
 export function readJsonFile(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

@@ -8,9 +8,9 @@ import { outsideDirectory } from '../execution/work-directory.js';
 import type { AttemptFiles } from './attempt-files.js';
 
 export interface PrunerOptions {
-  /** Directories of ended attempts that are kept. */
+  /** How many directories of finished attempts are kept. */
   readonly maxCount: number;
-  /** What they may hold together. */
+  /** The maximum total size of the kept directories. */
   readonly maxBytes: number;
 }
 
@@ -19,16 +19,16 @@ export interface PrunerModules {
   readonly log: Logger;
   readonly directory: DataDirectory;
   readonly files: AttemptFiles;
-  /** Attempts that run, or whose end is not acknowledged, stay. */
+  /** Whether the attempt is running or its end is unacknowledged. Such attempts are never pruned. */
   isHeld(key: string): boolean;
 }
 
 const INTERVAL_MS = 60_000;
 
-/** With many short jobs a minute is long: after so many endings it doesn't wait for it. */
+/** Prune early after this many attempts have ended, since short jobs can pile up within one interval. */
 const ENDINGS = 500;
 
-/** Removes the directories of attempts that ended longest ago. */
+/** Removes the directories of finished attempts, oldest first, to stay within the limits. */
 export class Pruner {
   #running: Promise<void> | undefined;
   #ticks: CancelTimer | undefined;
@@ -53,7 +53,7 @@ export class Pruner {
     if (this.#endings >= ENDINGS) void this.prune();
   }
 
-  /** One at a time; never rejects. */
+  /** Runs a pruning pass, or joins the pass in progress. Never rejects. */
   prune(): Promise<void> {
     this.#endings = 0;
     this.#running ??= this.#prune()
@@ -69,7 +69,7 @@ export class Pruner {
     for (const key of this.modules.files.keys()) {
       if (this.modules.isHeld(key)) continue;
       const files = attemptDirectory(this.modules.directory, key);
-      // One that never started has no file of its end; its directory's age counts.
+      // An attempt that never started may have no end file. Use the age of its directory instead.
       const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
       const outside = outsideDirectory(files);
       const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);
@@ -90,8 +90,9 @@ export class Pruner {
 }
 
 /**
- * Renames it first, so that no reader takes half an output for all of it. What a crash leaves under the new name is pruned like an
- * attempt. A disk that has no room for a new name has the directory removed where it is.
+ * Renames the directory before removing it, so that no reader mistakes half-deleted output for complete output.
+ * Leftovers from a crash are pruned like any attempt. If the rename fails on a full disk, the directory is removed in
+ * place.
  */
 async function removeAtOnce(directory: string): Promise<void> {
   const aside = `${directory}.removed`;

@@ -3,39 +3,45 @@ import type { Spool } from '@synod/storage';
 import type { Logger } from '@synod/base';
 import { messageOf } from '../platform/platform.js';
 
-/** What the spool holds of an attempt: that it was given to a guard, then how it ended. Keys are the attempts'. */
+/**
+ * The spool's record of an attempt. It is written when the attempt goes to the guard, and again with the report when
+ * the attempt ends.
+ */
 export interface SpoolRecord {
   readonly ref: AttemptRef;
   readonly leaseMs: number;
-  /** There, and true, for one that may run at most once. */
+  /** Present, and true, only for an at-most-once attempt. */
   readonly atMostOnce?: boolean;
   readonly report: AttemptReport | undefined;
 }
 
 const KEY_PREFIX = 'attempt/';
 
-/** Pages for the records of thousands of attempts. */
+/** Space to preallocate: enough for the records of thousands of attempts. */
 const RESERVED_BYTES = 512 * 1024;
 
-/** Attempts on disk until a coordinator has acknowledged their end. */
+/** Keeps attempts on disk until a coordinator has acknowledged their end. */
 export class AttemptSpool {
   constructor(
     readonly spool: Spool,
     readonly modules: { readonly log: Logger },
   ) {}
 
-  /** Makes room within the store's file: a store that can't write ends its process, and a disk may become full while jobs run. */
+  /**
+   * Preallocates space in the store's file. The disk may fill up while jobs run, and a store that can't write
+   * terminates the process.
+   */
   async reserve(): Promise<void> {
-    // One that holds so much has a file that is larger still.
+    // A store with this much data already has a large enough file.
     if (this.spool.stats().bytes > RESERVED_BYTES) return;
-    // Pages can be used again from the next but one transaction on: until then the file grows.
+    // Freed pages become reusable only two transactions later, so a second, empty write follows the large write.
     for (const bytes of [RESERVED_BYTES, 0]) {
       await this.spool.put('reserve', new Uint8Array(bytes));
       await this.spool.delete('reserve');
     }
   }
 
-  /** Damaged records are left out: the guard, or its files, know of the attempt. */
+  /** Reads all records. Damaged records are skipped, since the guard or its files still know those attempts. */
   recover(): Map<string, SpoolRecord> {
     const records = new Map<string, SpoolRecord>();
     for (const { key, value } of this.spool.entries()) {
@@ -46,7 +52,7 @@ export class AttemptSpool {
     return records;
   }
 
-  /** Resolves when it is flushed; false when it could not be kept (the spool is full), which is logged. */
+  /** Resolves to true when the record is flushed. If the write fails (the spool is full), logs it and gives false. */
   async put(key: string, record: SpoolRecord): Promise<boolean> {
     try {
       await this.spool.put(KEY_PREFIX + key, Buffer.from(JSON.stringify(record)));

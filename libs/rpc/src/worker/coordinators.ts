@@ -1,6 +1,6 @@
 /**
- * Addresses of the coordinators as all sources together know them: options, and a registry or Consul that changes its mind.
- * A source that knows none (Consul is away) takes nothing from the others, and the last addresses stay until it knows some.
+ * The coordinators' addresses, merged from all sources: the options, and discovery, whose list changes over time. An
+ * empty list from a source (for example while Consul is unreachable) is ignored, so its last addresses stay in use.
  */
 export class CoordinatorAddresses {
   readonly #sources = new Map<string, readonly string[]>();
@@ -25,13 +25,13 @@ export class CoordinatorAddresses {
     return () => this.#listeners.delete(listener);
   }
 
-  /** The address behind this one, in a ring; undefined when there is none at all. */
+  /** The address after this one, wrapping around. Undefined if no addresses are known. */
   after(address: string | undefined): string | undefined {
     const at = address === undefined ? -1 : this.#addresses.indexOf(address);
     return this.#addresses[(at + 1) % this.#addresses.length];
   }
 
-  /** Where a worker begins: spread over all by its id. */
+  /** The address that a worker tries first. Hashing the worker's id spreads workers over the coordinators. */
   first(workerId: string): string | undefined {
     let hash = 0;
     for (const char of workerId) hash = (Math.imul(hash, 31) + (char.codePointAt(0) ?? 0)) >>> 0;

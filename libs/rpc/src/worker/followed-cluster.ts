@@ -3,13 +3,13 @@ import { unavailable } from '../rpc-error.js';
 /** What a worker remembers of the cluster that it serves. */
 export interface Followed {
   readonly clusterId: string;
-  /** From where the cluster counts: higher in each of its lives. */
+  /** The value that the cluster's counters start from. It rises with each restore or recovery. */
   readonly base: number;
-  /** The highest fencing token that it was given. */
+  /** The highest fencing token that the worker has received. */
   readonly token: number;
 }
 
-/** A worker and a coordinator say it alike: a coordinator of an earlier version leaves it to the worker. */
+/** The error for a superseded cluster. Both sides raise it, since older coordinators leave the check to the worker. */
 export function clusterOutdated(): Error {
   return unavailable(
     'CLUSTER_OUTDATED',
@@ -18,30 +18,30 @@ export function clusterOutdated(): Error {
 }
 
 const NONE: Followed = { clusterId: '', base: 0, token: 0 };
-/** Tokens are written down no more often than this. */
+/** The minimum time between two saves of the highest token. */
 const KEEP_INTERVAL_MS = 10_000;
 
 /**
- * Which cluster a worker follows, and how far it has seen it come. One that was restored or recovered counts from above all that it used before; should
- * the coordinators that it was before come back, they are not obeyed.
+ * Remembers which cluster a worker serves and the highest token it has seen. A restored or recovered cluster counts
+ * from a higher base than before, so if the old coordinators come back, the worker can recognize and refuse them.
  */
 export class FollowedCluster {
   private keptMs = -Infinity;
 
-  /** `keep` writes down what is to be known at the next start. */
+  /** `save` persists the record for the worker's next start. */
   constructor(
     private latest: Followed = NONE,
     private readonly keep: (followed: Followed) => void = () => undefined,
     private readonly monotonicMs: () => number = () => performance.now(),
   ) {}
 
-  /** What a coordinator is told, so that it finds out whether its cluster has gone back in time. */
+  /** The Hello fields that let a coordinator detect that its cluster has gone back in time. */
   get served(): { readonly servedClusterId: string; readonly servedToken: number; readonly servedBase: number } {
     const { clusterId, token, base } = this.latest;
     return { servedClusterId: clusterId, servedToken: token, servedBase: base };
   }
 
-  /** Throws for an earlier life than the one that was followed. */
+  /** Records the cluster of a new session. Throws if its base is lower than the base already seen. */
   follow(clusterId: string, base: number): void {
     if (base < this.latest.base) throw clusterOutdated();
     if (clusterId !== this.latest.clusterId || base !== this.latest.base) this.note({ clusterId, base, token: 0 });

@@ -8,7 +8,7 @@ import type {
 } from '@synod/wire';
 import type { CoordinatorAddresses } from './coordinators.js';
 
-/** The heartbeat call, as it is needed here. `status` is its last event, whether it failed or not. */
+/** The subset of the gRPC heartbeat stream used here. `status` is its last event, whether it failed or not. */
 export interface HeartbeatStream {
   on(event: 'data', listener: (response: WireHeartbeatResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -26,59 +26,67 @@ export interface HeartbeatModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly coordinators: CoordinatorAddresses;
-  /** A connection to the coordinator at this address that carries nothing else; throws when there can be none. */
+  /** Opens a dedicated connection to the coordinator at this address. Throws if that is impossible. */
   readonly connect: (address: string) => HeartbeatChannel;
-  /** What goes with each heartbeat, for people to see. */
+  /** Returns the load figures sent with each heartbeat, which are shown to users. */
   readonly load?: () => WireWorkerLoadInput;
-  /** Of what this worker holds: 0 when something has no lease, Infinity when nothing is held. */
+  /** The shortest lease among the worker's attempts: 0 if any has no lease, Infinity if there are no attempts. */
   readonly shortestLeaseMs: () => number;
-  /** A quorum confirmed the leader after the heartbeat that was sent at this time (CLOCK_MONOTONIC). */
+  /** Called when a quorum confirmed the leader after the heartbeat sent at this time (CLOCK_MONOTONIC). */
   onHeard(sentAtMs: number): void;
-  /** The coordinator of the session has twice left heartbeats unanswered, and another one answered them in between and since. */
+  /** Called when the session's coordinator failed to answer twice, while `answering` answered after each failure. */
   onStranded(home: string, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
 }
 
-/** What a coordinator says when a session stands. */
+/** The fields of a session's Welcome message that heartbeats need. */
 type Welcome = Pick<WireWelcome, 'clusterId' | 'heartbeatIntervalMs'>;
 
 const DEFAULT_INTERVAL_MS = 1_000;
 
-/** How often it looks whether a heartbeat is due, or too long unanswered. */
+/** How often to check whether a heartbeat is due or has timed out. */
 const CHECK_INTERVAL_MS = 100;
 
-/** From the opening of a stream that broke to that of the next one, at least. */
+/** The minimum time between opening a stream and opening its replacement, if it breaks. */
 const REOPEN_MS = 200;
 
-/** For how long a heartbeat may be unanswered before another coordinator is tried: so many intervals, unless a lease would end for it. */
+/** Another coordinator is tried when a heartbeat is unanswered for this many intervals, or sooner for a short lease. */
 const PATIENCE_INTERVALS = 3;
-/** A heartbeat may be due only a second after the last that was answered; within the rest of the lease another coordinator has to answer. */
+/**
+ * The timeout is at most this fraction of the shortest lease. A heartbeat may be sent a second into the lease, and
+ * another coordinator must still have time to answer before the lease ends.
+ */
 const PATIENCE_OF_LEASE = 0.25;
-/** A coordinator gets time to connect. */
+/** The shortest timeout, which leaves time to connect to a coordinator. */
 const MIN_PATIENCE_MS = 500;
 
-/** Heartbeats that fit into a lease: two may be late or lost, and nothing ends for it. */
+/** A lease must span this many heartbeats, so that two can be late or lost without ending any attempt. */
 const HEARTBEATS_PER_LEASE = 3;
 
 export interface HeartbeatNeeds {
-  /** How often a worker sends heartbeats that knows nothing better. */
+  /** The default interval between heartbeats. */
   readonly intervalMs: number;
-  /** How often the coordinators want them; 0: they didn't say. */
+  /** The interval that the coordinators ask for, or 0 if they have no preference. */
   readonly wantedMs: number;
   readonly shortestLeaseMs: number;
 }
 
-/** How long after a heartbeat the next one is due: as late as the coordinators want it if each lease has room for three such, else `intervalMs`. */
+/**
+ * The time until the next heartbeat: the longer interval that the coordinators ask for, if every lease spans three such
+ * intervals, and otherwise `intervalMs`.
+ */
 export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: HeartbeatNeeds): number {
   return shortestLeaseMs < HEARTBEATS_PER_LEASE * wantedMs ? intervalMs : Math.max(intervalMs, wantedMs);
 }
 
 /**
- * A worker's heartbeats, on a connection of their own. What counts is when the last confirmed one was SENT: the cluster counts from
- * its receipt, which is later, so the worker's lease always ends before the cluster gives the work to others.
+ * Sends a worker's heartbeats on a dedicated connection. The worker's lease counts from when the last confirmed
+ * heartbeat was SENT. The cluster counts from its receipt, which is later, so the lease always ends before the cluster
+ * reassigns the work.
  *
- * They also watch over the session, and so return to its coordinator as soon as another has answered. While there is no leader all are silent:
- * only if that second try fails too is it the coordinator's fault.
+ * Heartbeats also check the session's coordinator. After failing over, they return to it as soon as another coordinator
+ * has answered. Without a leader no coordinator answers, so only a second failure shows that the session's coordinator
+ * is at fault.
  */
 export class Heartbeats {
   #address: string | undefined;
@@ -86,18 +94,18 @@ export class Heartbeats {
   #stream: HeartbeatStream | undefined;
   #openedAtMs = 0;
   #intervalMs = DEFAULT_INTERVAL_MS;
-  /** How often the coordinators want heartbeats; 0: as often as they may come. */
+  /** The interval that the coordinators ask for, or 0 to use the default interval. */
   #wantedMs = 0;
   #lastSentAtMs = 0;
   #sequence = 0;
-  /** Of this stream's heartbeats that are unanswered, by sequence: an answer covers those before its own. */
+  /** Send times of this stream's unanswered heartbeats, by sequence. An answer also covers all earlier heartbeats. */
   readonly #sentAtMs = new Map<number, number>();
-  /** Where the session stands; undefined once it was told to leave. */
+  /** The address of the session's coordinator. Undefined once the session was asked to move elsewhere. */
   #home: string | undefined;
-  /** The second try at `#home`: who answered before it, and how far it has come. */
+  /** The state of the retry at `#home`. `from` is the coordinator that answered in the meantime. */
   #return: { readonly from: string; phase: 'due' | 'tried' | 'failed' } | undefined;
   #clusterId = '';
-  /** The highest leader of that cluster that has answered. */
+  /** The highest leader ballot seen in an answer from the current cluster. */
   #leader: WireBallot | undefined;
   #stopChecks: CancelTimer | undefined;
 
@@ -106,12 +114,12 @@ export class Heartbeats {
     readonly modules: HeartbeatModules,
   ) {}
 
-  /** A session stands at this address: heartbeats begin there, or go on where they are answered, with this interval. */
+  /** Call when a session opens at `address`. Heartbeats move there, unless their current stream is being answered. */
   start({ clusterId, heartbeatIntervalMs }: Welcome, address: string): void {
     this.#intervalMs = heartbeatIntervalMs > 0 ? heartbeatIntervalMs : DEFAULT_INTERVAL_MS;
     this.#stopChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
     const isAnother = clusterId !== this.#clusterId;
-    // A cluster that was restored counts its ballots anew.
+    // A restored cluster restarts its ballots.
     if (isAnother) this.#leader = undefined;
     this.#clusterId = clusterId;
     this.#home = address;
@@ -120,7 +128,7 @@ export class Heartbeats {
     else this.#beat();
   }
 
-  /** The worker was given something: with a shorter lease than before, a heartbeat may be due that wasn't. */
+  /** Call after new assignments. If they shorten the shortest lease, a heartbeat may now be due. */
   assigned(): void {
     if (this.#wantedMs > this.#intervalMs) this.#beatIfDue(0);
   }
@@ -146,17 +154,17 @@ export class Heartbeats {
       this.#return.phase = 'failed';
       return this.#open(this.#return.from);
     }
-    // Two in a row without an answer say nothing about either.
+    // Two coordinators in a row failed to answer, so there is no reason to blame the session's coordinator.
     this.#return = undefined;
     this.#open(this.modules.coordinators.after(this.#address));
   }
 
-  /** `earlyMs`: the check that is nearest to the due time sends it. */
+  /** Sends a heartbeat up to `earlyMs` before it is due, so that the check nearest to the due time sends it. */
   #beatIfDue(earlyMs: number): void {
     if (this.#nowMs() - this.#lastSentAtMs + earlyMs >= this.#paceMs()) this.#beat();
   }
 
-  /** While one is unanswered, they come at the interval. */
+  /** The current time between heartbeats. While a heartbeat is unanswered, the default interval applies. */
   #paceMs(): number {
     if (this.#sentAtMs.size > 0 || this.#wantedMs <= this.#intervalMs) return this.#intervalMs;
     const shortestLeaseMs = this.modules.shortestLeaseMs();
@@ -172,7 +180,7 @@ export class Heartbeats {
     return this.modules.clock.monotonicMs();
   }
 
-  /** For how long the oldest unanswered heartbeat has been on its way. */
+  /** The age of the oldest unanswered heartbeat, or 0 if all are answered. */
   #unansweredMs(): number {
     for (const sentAtMs of this.#sentAtMs.values()) return this.#nowMs() - sentAtMs;
     return 0;
@@ -201,7 +209,7 @@ export class Heartbeats {
     this.#beat();
   }
 
-  /** What is unanswered here will not be answered elsewhere. */
+  /** Closes the stream and forgets its unanswered heartbeats, since no other stream will answer them. */
   #close(): void {
     const stream = this.#stream;
     this.#stream = undefined;
@@ -226,7 +234,7 @@ export class Heartbeats {
   }
 
   #confirmed({ leader, wantedIntervalMs, sequence }: WireHeartbeatResponse, address: string): void {
-    // A leader of a lower ballot is deposed, though its answer may have been under way for long.
+    // Ignore a delayed answer from a deposed leader, which has a lower ballot.
     if (leader === null || (this.#leader !== undefined && compareBallots(leader, this.#leader) < 0)) return;
     this.#leader = leader;
     this.#wantedMs = wantedIntervalMs;

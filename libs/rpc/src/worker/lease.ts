@@ -1,19 +1,19 @@
-/** What ending an attempt may take once its lease has lapsed. */
+/** The time allowed for killing an attempt once its lease has lapsed. */
 const KILL_BUDGET_MS = 500;
 /**
- * Part of the wait that two clocks may drift apart in it: 2 in 1,000. A monotonic clock follows NTP's slewing, 500 millionths at most on each
- * side; the rest is for oscillators that are off.
+ * Two clocks are assumed to drift apart by at most 1/500 of the elapsed time. NTP slews each monotonic clock by up to
+ * 500 ppm; the remainder allows for inaccurate oscillators.
  */
 const DRIFT_DIVISOR = 500;
 const MIN_MARGIN_MS = 700;
 
-/** Before the first acknowledged heartbeat: long ago, and still a number in JSON. */
+/** The time of the last heartbeat before any was acknowledged: long ago, but finite, so that it survives JSON. */
 const NEVER_MS = -1e12;
 
 /**
- * For how long a worker may go on with an attempt after it SENT the last acknowledged heartbeat: `lostAfterMs` less a margin for the
- * drift of clocks and for killing, at least 0.7 s. The coordinators wait all of `lostAfterMs` from the receipt, which came later; so the old
- * attempt has ended before a new one starts.
+ * How long a worker may keep running an attempt after SENDING its last acknowledged heartbeat: `lostAfterMs` minus a
+ * margin of at least 0.7 s for clock drift and killing. The coordinators wait the full `lostAfterMs` from the later
+ * receipt, so the old attempt has ended before a new attempt starts.
  */
 export function workerLeaseMs(lostAfterMs: number): number {
   const marginMs = Math.max(MIN_MARGIN_MS, KILL_BUDGET_MS + Math.ceil(lostAfterMs / DRIFT_DIVISOR));
@@ -21,16 +21,18 @@ export function workerLeaseMs(lostAfterMs: number): number {
 }
 
 /**
- * When the cluster last heard this worker, and whether what it assigns still stands. Times are by CLOCK_MONOTONIC.
+ * Tracks the worker's last acknowledged heartbeat, and whether the session's assignments are still valid. Times are by
+ * CLOCK_MONOTONIC.
  *
- * An assignment may lie in a stalled connection until its attempt is long declared lost, while heartbeats, which have a connection
- * of their own, are acknowledged again. A lease counted from the last of those would let the attempt run beside its successor. But
- * no attempt is declared lost unless the leader heard nothing of its worker for `lostAfter`, and a Hello counts as heard. So while
- * since the Hello no heartbeat was missing for as long as the lease, whatever was assigned over that session still stands.
+ * An assignment can sit in a stalled connection until long after its attempt was declared lost, while heartbeats, on
+ * their own connection, are acknowledged again. A lease counted from those heartbeats would let the attempt run
+ * alongside its retry. However, an attempt is declared lost only after the leader received nothing from its worker for
+ * `lostAfter`, and a Hello counts as contact. So a session's assignments are valid as long as no gap in heartbeats
+ * since its Hello has lasted as long as the lease.
  */
 export class WorkerLease {
   #heardAtMs = NEVER_MS;
-  /** Of the session that stood last, and of the one that is being opened. */
+  /** Heartbeat gaps are tracked for the most recent open session, and for the session being opened. */
   #session = new Silence(NEVER_MS);
   #nextSession = this.#session;
 
@@ -39,17 +41,17 @@ export class WorkerLease {
     return this.#heardAtMs;
   }
 
-  /** A Hello goes out now. */
+  /** Call when a Hello is sent. */
   helloSent(nowMs: number): void {
     this.#nextSession = new Silence(nowMs);
   }
 
-  /** A session stands. */
+  /** Call when the session's Welcome arrives. */
   welcomed(): void {
     this.#session = this.#nextSession;
   }
 
-  /** A heartbeat that was sent at this time was acknowledged. True when that extends the lease. */
+  /** Records that the heartbeat sent at `sentAtMs` was acknowledged. Returns true if that extends the lease. */
   heard(sentAtMs: number, nowMs: number): boolean {
     this.#session.heard(sentAtMs, nowMs);
     this.#nextSession.heard(sentAtMs, nowMs);
@@ -64,8 +66,8 @@ export class WorkerLease {
   }
 
   /**
-   * False once a lease of this length could have lapsed since the Hello of this session, if only for a moment: what it assigns may be
-   * declared lost already, and only the Welcome of another session can tell.
+   * Whether this session's assignments are certainly still valid. False once a lease of this length could have lapsed
+   * since the Hello, even briefly: they may have been declared lost, and only a new session's Welcome can settle that.
    */
   isSure(leaseMs: number, nowMs: number): boolean {
     return this.#session.longestMs(nowMs) < leaseMs;

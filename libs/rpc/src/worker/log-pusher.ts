@@ -1,22 +1,25 @@
 import type { WireGetJobLogsResponseInput, WirePushLogsRequestInput, WireTailLogs } from '@synod/wire';
 
-/** In one message, of which one at a time is written: for a reader that is slow grpc-js holds 1 MiB, and as much is on its way. */
+/**
+ * The most output per message. Messages are written one at a time; for a slow reader, grpc-js buffers 1 MiB and another
+ * 1 MiB is in transit.
+ */
 const CHUNK_BYTES = 64 * 1024;
-/** More readers at a time are turned away: the coordinator gives up on those after some seconds. */
+/** The most concurrent readers. Further requests are ignored, and their coordinator times out after a few seconds. */
 const MAX_TAILS = 256;
 
-/** One reader's place in the log of an attempt. */
+/** One reader's position in the log of an attempt. */
 export interface LogReading {
-  /** Whether more may come. Asked before `next`: when it has ended, all that it wrote can be read. */
+  /** Whether more output may come. Check it before `next`: once it is false, all output is readable. */
   isActive(): boolean;
-  /** What follows, and moves the place behind it; undefined when there is nothing yet. */
+  /** Returns the next chunk and advances past it, or undefined if no data is available yet. */
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined;
-  /** Calls back when there may be more; the result ends that. */
+  /** Calls `wake` when more output may be available. Returns a function that unsubscribes. */
   onChange(wake: () => void): () => void;
   close?(): void;
 }
 
-/** The call that carries a log, as it is needed here. */
+/** The subset of the gRPC log stream used here. */
 export interface PushStream {
   write(message: WirePushLogsRequestInput, sent: () => void): unknown;
   end(): unknown;
@@ -25,15 +28,15 @@ export interface PushStream {
 }
 
 export interface LogPusherModules {
-  /** Undefined: this worker knows nothing of the attempt. */
+  /** Starts reading an attempt's log. Returns undefined if this worker doesn't know the attempt. */
   read(request: WireTailLogs): LogReading | undefined;
-  /** A stream to this coordinator, on a connection of its own; `over` is called at its end. */
+  /** Opens a stream to the coordinator on a dedicated connection. `over` is called when the stream ends. */
   open(address: string, over: () => void): PushStream;
-  /** Somebody does not get a log, and why. */
+  /** Called when a log could not be sent to a reader. */
   onFailure?(request: WireTailLogs, error: unknown): void;
 }
 
-/** Sends logs to whoever reads them, by way of the coordinator that asked: a slow reader slows nobody but itself. */
+/** Streams logs to readers through the coordinator that requested them. A slow reader doesn't affect other readers. */
 export class LogPusher {
   readonly #tails = new Set<LogTail>();
 
@@ -50,7 +53,7 @@ export class LogPusher {
       .finally(() => this.#tails.delete(tail));
   }
 
-  /** The session is gone: readers ask again through the next one. */
+  /** Cancels all streams when the session ends. Readers request them again through the next session. */
   stop(): void {
     for (const tail of this.#tails) tail.stop();
   }
@@ -60,7 +63,7 @@ export class LogPusher {
 class LogTail {
   readonly #stream: PushStream;
   #over = false;
-  /** Ends the present wait: for the network, or for more to read. */
+  /** Interrupts the current wait for the network or for more output. */
   #wake: () => void = () => undefined;
   #answer: () => void = () => undefined;
   readonly #answered = new Promise<void>((resolve) => (this.#answer = resolve));
@@ -80,7 +83,7 @@ class LogTail {
     this.#ended();
   }
 
-  /** Until it was read to its end, which is later than it was sent; or nobody reads any more. */
+  /** Sends the log. Resolves when the coordinator has read all of it, or when the reader has disconnected. */
   async run(): Promise<void> {
     const { tailId, attempt, follow } = this.request;
     const reading = this.modules.read(this.request);
@@ -103,14 +106,14 @@ class LogTail {
     await this.#answered;
   }
 
-  /** Answered or failed: either way nobody reads on. */
+  /** Handles the end of the call, whether it succeeded or failed. Either way the reader is gone. */
   #ended(): void {
     this.#over = true;
     this.#wake();
     this.#answer();
   }
 
-  /** Resolves when the message has left for the network. */
+  /** Resolves when the message has been handed to the network. */
   #send(message: WirePushLogsRequestInput): Promise<void> {
     return this.#wait((sent) => void this.#stream.write(message, sent));
   }
@@ -121,7 +124,7 @@ class LogTail {
     leave();
   }
 
-  /** Resolves when `begin` calls back, or there is no reader any more. */
+  /** Resolves when `begin` calls `done`, or when the reader is gone. */
   #wait(begin: (done: () => void) => void): Promise<void> {
     return new Promise((resolve) => {
       if (this.#over) return resolve();

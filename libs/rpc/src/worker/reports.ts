@@ -1,10 +1,10 @@
 import type { WireAttemptReportInput } from '@synod/wire';
 
-/** Of one message, which may have 8 MiB. */
+/** The limits of one batch, well below the 8 MiB that a message may have. */
 const MAX_BATCH_REPORTS = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
-/** Messages sent and not acknowledged; the rest waits. A coordinator that is slow gets larger batches, not more of them. */
+/** The most unacknowledged batches. Further reports wait, so a slow coordinator gets larger batches, not more. */
 const MAX_UNDER_WAY = 16;
 
 export interface ReportBatch {
@@ -15,19 +15,19 @@ export interface ReportBatch {
 type Reports = Map<string, WireAttemptReportInput>;
 
 /**
- * Reports until a coordinator has acknowledged them: one for each attempt. An end replaces the start and says both, so whatever was
- * lost on the way, the last word is enough. Sequences rise during the whole life of the worker; a new session repeats all that is not
- * acknowledged under new ones.
+ * Holds attempt reports until a coordinator acknowledges them. An end report includes the start, so only the latest
+ * report of each attempt is needed. Sequence numbers increase over the worker's whole life; a new session resends all
+ * unacknowledged reports under new numbers.
  */
 export class ReportOutbox {
-  /** To be sent, in order. */
+  /** Reports not yet sent, in order. */
   #waiting: Reports = new Map();
-  /** By the sequence of their message. */
+  /** Unacknowledged batches, by sequence number. */
   readonly #underWay = new Map<number, Reports>();
   #sequence = 0;
 
   constructor(
-    /** Called when the end of an attempt is known to the cluster, with the key under which it was added. */
+    /** Called with an attempt's key when the cluster has acknowledged its end report. */
     readonly onEndAcknowledged: (key: string) => void,
   ) {}
 
@@ -35,7 +35,7 @@ export class ReportOutbox {
     return this.#waiting.size === 0 && this.#underWay.size === 0;
   }
 
-  /** Messages sent and not acknowledged. */
+  /** The number of batches sent but not yet acknowledged. */
   get underWay(): number {
     return this.#underWay.size;
   }
@@ -44,13 +44,13 @@ export class ReportOutbox {
     this.#waiting.set(key, report);
   }
 
-  /** Nobody wants to hear of this attempt any more. */
+  /** Discards an attempt's reports, because the cluster no longer needs them. */
   drop(key: string): void {
     this.#waiting.delete(key);
     for (const reports of this.#underWay.values()) reports.delete(key);
   }
 
-  /** The next message to send; undefined when there is nothing, or enough is under way. */
+  /** Takes the next batch to send. Undefined if there are no reports, or too many batches are unacknowledged. */
   next(): ReportBatch | undefined {
     if (this.#waiting.size === 0 || this.#underWay.size >= MAX_UNDER_WAY) return undefined;
     const batch: Reports = new Map();
@@ -64,7 +64,9 @@ export class ReportOutbox {
     return { sequence: this.#send(batch), reports: [...batch.values()] };
   }
 
-  /** The sequence of a message without reports: its acknowledgement says that all that was sent before it has been dealt with. */
+  /**
+   * Allocates a sequence number for an empty batch. Its acknowledgement shows that all earlier messages were handled.
+   */
   barrier(): number {
     return this.#send(new Map());
   }
@@ -75,7 +77,7 @@ export class ReportOutbox {
     for (const [key, { end }] of reports ?? []) if (end) this.onEndAcknowledged(key);
   }
 
-  /** The session is gone, and with it what was under way. */
+  /** Requeues the unacknowledged reports after the session has ended. */
   sessionLost(): void {
     this.#waiting = new Map([...this.#underWay.values(), this.#waiting].flatMap((reports) => [...reports]));
     this.#underWay.clear();

@@ -13,7 +13,7 @@ import { toRpcError } from '../status-details.js';
 import type { CoordinatorAddresses } from './coordinators.js';
 import type { ReportOutbox } from './reports.js';
 
-/** The session call, as it is needed here. `status` is its last event, whether it failed or not. */
+/** The subset of the gRPC session stream used here. `status` is its last event, whether it failed or not. */
 export interface SessionStream {
   on(event: 'data', listener: (message: WireSessionResponse) => void): unknown;
   on(event: 'error', listener: (error: Error) => void): unknown;
@@ -34,41 +34,41 @@ export interface SessionModules {
   readonly coordinators: CoordinatorAddresses;
   readonly outbox: ReportOutbox;
   readonly followed: FollowedCluster;
-  /** A connection to the coordinator at this address; throws when there can be none. */
+  /** Opens a connection to the coordinator at this address. Throws if that is impossible. */
   readonly connect: (address: string) => SessionChannel;
 }
 
-/** The worker whose session it is. */
+/** The callbacks through which a session talks to its worker. */
 export interface SessionOwner {
-  /** Asked for each session anew, as it opens: what the worker is, and what it holds. */
+  /** Builds the Hello for each new session: the worker's description and the attempts that it holds. */
   hello(): WireHelloInput;
   welcomed(welcome: WireWelcome, address: string): void;
   /**
-   * Assignments, cancellations, evictions, readers of logs. What can't be understood is to be thrown: it is from a newer coordinator or
-   * a broken one, and another may do better.
+   * Handles assignments, cancellations, evictions and log requests. Throw if a message can't be understood: its
+   * coordinator is newer or broken, and the session then moves to another coordinator.
    */
   received(message: WireSessionResponse, address: string): void;
   /**
-   * The session is over, or none could be opened; `cause` is undefined after {@link WorkerSession.renew}. Another one follows, unless
-   * {@link WorkerSession.stop} is called here.
+   * Called when the session has ended or could not be opened. `cause` is undefined after {@link WorkerSession.renew}. A
+   * new session follows unless this callback calls {@link WorkerSession.stop}.
    */
   closed(cause: unknown, address: string): void;
 }
 
-/** From the call to Welcome: opening a session is a decision of the cluster, and there may be an election on the way. */
+/** How long to wait for the Welcome. Opening a session goes through the log, which may need an election first. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
-/** A coordinator that has acknowledged no report in this time is cut off from the others. */
+/** A coordinator that acknowledges no report for this long is assumed to be cut off from the others. */
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
 const GOODBYE_TIMEOUT_MS = 3_000;
 
-/** When a coordinator dies, its workers don't come to the next one in the same instant. */
+/** Spreads out reconnects, so that a dead coordinator's workers don't all reach the next coordinator at once. */
 const RECONNECT_JITTER_MS = 200;
 
 /**
- * A worker's session: at one coordinator at a time, opened again at the next whenever it breaks. It sends what the outbox has until that
- * is acknowledged. States: agent_service.proto.
+ * A worker's session with one coordinator at a time. When it breaks, it reopens at the next coordinator. It sends the
+ * outbox's reports until they are acknowledged. The session's states are described in agent_service.proto.
  */
 export class WorkerSession {
   #channel: SessionChannel | undefined;
@@ -76,19 +76,19 @@ export class WorkerSession {
   #open = false;
   #failures = 0;
   #address: string | undefined;
-  /** The coordinator that answers, while the session leaves a silent one for it. */
+  /** The coordinator to connect to next, set by {@link leave}. */
   #nextAddress: string | undefined;
   #stopped = false;
   #flushing = false;
-  /** Why this worker gave up the present stream; undefined while it hasn't. */
+  /** Set when this worker has cancelled the current stream itself, with the cause. */
   #givenUp: { readonly cause: unknown } | undefined;
   #draining: string | undefined;
-  /** Acknowledged once the word that the worker drains is in the log. */
+  /** The sequence number whose acknowledgement shows that the drain is in the log. */
   #drainSequence = 0;
   #drained: (() => void)[] = [];
-  /** Why the worker can't take work for a while; undefined: it can. */
+  /** Why the worker temporarily can't take work, or undefined if it can. */
   #hindrance: string | undefined;
-  /** The cluster may still believe in a hindrance. */
+  /** Whether the worker has ever reported itself unable to work, which the cluster may still have on record. */
   #saidHindered = false;
   #knowsReady = false;
   #retry: CancelTimer | undefined;
@@ -100,7 +100,7 @@ export class WorkerSession {
     readonly owner: SessionOwner,
   ) {}
 
-  /** Whether a coordinator has taken the worker in, and is still there. */
+  /** Whether a coordinator has welcomed the worker and is still connected. */
   get isOpen(): boolean {
     return this.#open;
   }
@@ -112,7 +112,7 @@ export class WorkerSession {
     this.#connectAfter(0);
   }
 
-  /** Sends what the outbox has, together with what is added in this turn of the event loop. */
+  /** Sends the outbox's reports, batched with any that are added in this turn of the event loop. */
   flush(): void {
     if (this.#flushing) return;
     this.#flushing = true;
@@ -122,7 +122,7 @@ export class WorkerSession {
     });
   }
 
-  /** Gives the session up for another, whose Hello says anew what the worker is and whose Welcome what is outdated. */
+  /** Replaces the session. The new Hello describes the worker again, and the new Welcome lists outdated attempts. */
   renew(): void {
     this.#giveUp(undefined);
   }
@@ -138,8 +138,8 @@ export class WorkerSession {
   }
 
   /**
-   * The worker is about to stop: no more work, also not in a later session of this incarnation. Resolves when that is decided and all
-   * that was assigned before has arrived; never while there is no session.
+   * Asks the cluster to assign no more work to this incarnation, in this or any later session. Resolves when the drain
+   * is in the log and all earlier assignments have arrived. It stays pending while there is no session.
    */
   drain(reason: string): Promise<void> {
     this.#draining = reason;
@@ -149,9 +149,9 @@ export class WorkerSession {
   }
 
   /**
-   * The worker can't take work, and why; undefined: it can again. Said at once, before any report that is sent later, and in each later
-   * session. What the worker then reports as lost doesn't count against its jobs. False: the coordinator is of the first releases, which
-   * could not take that back, and isn't told.
+   * Reports why the worker can't take work, or with undefined that it can again. The message precedes all later reports
+   * and is repeated in each new session. Attempts that the worker then reports as lost don't count against their jobs.
+   * Returns false, and sends nothing, if the coordinator is of an early release that can't undo a drain.
    */
   hinder(reason: string | undefined): boolean {
     this.#hindrance = reason;
@@ -159,7 +159,7 @@ export class WorkerSession {
     return this.#knowsReady;
   }
 
-  /** Resolves when the coordinator has ended the session, or doesn't in time. What it still assigns is not taken. */
+  /** Ends the session in an orderly way and ignores further assignments. Resolves when it has ended or on a timeout. */
   async goodbye(): Promise<void> {
     const stream = this.#stream;
     if (stream === undefined || !this.#open) return this.stop();
@@ -177,7 +177,7 @@ export class WorkerSession {
     this.stop();
   }
 
-  /** Leaves without a word: another incarnation goes on. */
+  /** Closes the session without a goodbye, so that another incarnation can take over. */
   stop(): void {
     this.#stopped = true;
     this.#open = false;
@@ -235,7 +235,7 @@ export class WorkerSession {
         let before: WireAssignment | undefined;
         for (const it of message.assignments?.assignments ?? []) {
           this.modules.followed.assigned(Number(it.fencingToken));
-          // Indexes of an array come with spec and results once for all.
+          // To save space, consecutive tasks of an array share the spec and results of the first task.
           if (it.part && !it.spec && before?.part) {
             it.spec = before.spec;
             const { parent, step, size, results } = before.part;
@@ -261,7 +261,10 @@ export class WorkerSession {
     this.flush();
   }
 
-  /** A coordinator deals with one message after the other, and what it has learned from the log by then it has sent. */
+  /**
+   * Announces the drain, followed by a barrier. A coordinator handles messages in order, so when it acknowledges the
+   * barrier, it has already sent every assignment that precedes the drain in the log.
+   */
   #sayDraining(reason: string): void {
     this.#stream?.write({ draining: { reason } });
     this.#drainSequence = this.modules.outbox.barrier();
@@ -316,7 +319,7 @@ export class WorkerSession {
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
     this.owner.closed(cause, address);
     const { coordinators, random } = this.modules;
-    // A session that is only renewed stays: its coordinator is known to answer, and the next one may be cut off.
+    // A renewed session keeps its coordinator, which is known to answer. The next coordinator may be cut off.
     this.#address = this.#nextAddress ?? (cause === undefined ? address : coordinators.after(address));
     this.#nextAddress = undefined;
     if (cause === undefined) return this.#connectAfter(0);
