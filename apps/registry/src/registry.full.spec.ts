@@ -10,7 +10,7 @@ if ('missing' in consul) {
   it.skip(`registry with Consul: skipped, because ${consul.missing}`, () => undefined);
 } else {
   describe('registry with a real Consul', () => {
-    it('merges Consul and the coordinators, and serves while Consul is away', async () => {
+    it('merges Consul and the coordinators, and serves while Consul is unreachable', async () => {
       const agent = await ConsulAgent.start(consul.path);
       const store = createEmbeddedNodeStore(new SingleReplica().leader(), modules);
       const server = createRpcServer({ security, reflection: false });

@@ -25,7 +25,7 @@ export const worker = (nodeId: string, changes: Partial<NodeRecord> = {}): NodeR
   ...changes,
 });
 
-/** Resolves when the nodes of a store are these. */
+/** Resolves when the store lists exactly the wanted nodes. */
 export function membersAre(store: NodeStore, wanted: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     let last: readonly string[] = [];
@@ -43,7 +43,7 @@ export function membersAre(store: NodeStore, wanted: readonly string[]): Promise
 /** The longest deadline that a remote node store accepts. */
 const LONGEST_DEADLINE_MS = 60_000;
 
-/** A client of these registries that does not give up on a slow one. */
+/** A client of these registries, with a deadline long enough for a slow machine. */
 export function remoteStoreOf(apps: readonly RunningApp[]): NodeStore {
   const addresses = apps.map(({ address }) => address ?? '');
   return createRemoteNodeStore(

@@ -16,7 +16,7 @@ describe('registry', () => {
     for (const end of ends.splice(0).reverse()) await end();
   });
 
-  /** What a coordinator serves of its embedded store. */
+  /** Starts a stand-in for a coordinator, which serves only its embedded node store. */
   async function coordinator(listen = '127.0.0.1:0'): Promise<string> {
     const store = createEmbeddedNodeStore(new SingleReplica().leader(), modules);
     const server = createRpcServer({ security, reflection: false });
@@ -60,7 +60,7 @@ describe('registry', () => {
     await membersAre(atSecond, ['r1', 'r2', 'w1']);
     expect(atSecond.nodes('worker')).toMatchObject([{ nodeId: 'w1', labels: { zone: 'a' }, capacity: 4 }]);
     await first.stop();
-    // It said goodbye, and the worker's registration goes on at nobody else: it ends by its ttl.
+    // The stopped registry deregistered itself. Nothing renews the worker's registration, so it expires.
     await membersAre(atSecond, ['r2']);
   });
 
@@ -76,7 +76,7 @@ describe('registry', () => {
     await second.stop();
   });
 
-  it('serves while its coordinators are away: says so, and goes on by itself when they come', async () => {
+  it('serves while its coordinators are unreachable, reports that, and recovers when they return', async () => {
     const probe = createRpcServer({ security, reflection: false });
     const later = await probe.listen('127.0.0.1:0');
     await probe.stop(0);
@@ -87,7 +87,7 @@ describe('registry', () => {
     await expect(listAt(app)).resolves.toMatchObject({ nodes: [{ nodeId: 'r1', kind: 'NODE_KIND_REGISTRY' }] });
   });
 
-  it('a second one with its id takes over; the older one has to end', async () => {
+  it('a second registry with the same id takes over, and the older registry stops', async () => {
     // The older registry learns of the newer one at its next renewal, which a short ttl brings soon.
     const coordinators = ['--id', 'r1', '--ttl', '1s', '--coordinators', await coordinator()];
     const failed = new Promise((resolve) => {

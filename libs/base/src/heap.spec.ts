@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { Heap } from './heap.js';
 
 describe('heap', () => {
-  it('gives the least of what it holds, whatever came, went and changed', () => {
+  it('returns its smallest item after any sequence of pushes, pops and changes', () => {
     const step = fc.oneof(
       fc.record({ do: fc.constant('push' as const), value: fc.integer() }),
       fc.record({ do: fc.constant('replace' as const), value: fc.integer() }),

@@ -1,6 +1,6 @@
 import { identityIn, identityUri, isIdentityName, mayBe, NOBODY } from './identity.js';
 
-describe('who a certificate is for', () => {
+describe('the identity in a certificate', () => {
   it.each([
     ['URI:synod://agent/w1', { role: 'agent', name: 'w1' }],
     ['DNS:a.example.org, IP Address:10.0.0.1, URI:synod://coordinator/c1', { role: 'coordinator', name: 'c1' }],
@@ -41,7 +41,7 @@ describe('who a certificate is for', () => {
     expect(isIdentityName(identity)).toBe(true);
   });
 
-  it('speaks for its own name; an agent’s star for all that begin so', () => {
+  it('matches its own name; an agent’s wildcard matches all names with that prefix', () => {
     expect(['w1', 'w10', 'w', ''].map((name) => mayBe({ role: 'agent', name: 'w1' }, name))).toEqual([
       true,
       false,

@@ -47,7 +47,7 @@ describe('sliding window', () => {
     expect(pages.size).toBeLessThanOrEqual(3);
   });
 
-  it.each([-1, 0.5, NaN, 2 ** 53])('%d is no number of a place', (number) => {
+  it.each([-1, 0.5, NaN, 2 ** 53])('%d is not a valid key', (number) => {
     expect(() => new SlidingWindow().set(number, {})).toThrow('safe integer');
   });
 });

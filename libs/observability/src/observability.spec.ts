@@ -64,7 +64,7 @@ describe('metrics', () => {
     expect(text).toContain('synod_demo_wait_seconds_bucket{le="2"} 1');
   });
 
-  it('has the metrics of the process unless told otherwise', async () => {
+  it('includes process metrics unless they are turned off', async () => {
     const text = await createMetrics().exposition();
     expect(text).toContain('process_cpu_seconds_total');
     const [, lag] = /^nodejs_eventloop_lag_mean_seconds (\S+)$/m.exec(text) ?? [];
@@ -78,7 +78,7 @@ describe('metrics', () => {
     expect(await metrics.exposition()).toContain('synod_demo_jobs_total{queue="other"} 2');
   });
 
-  it('an observed gauge shows what there is when it is asked, and nothing of what is gone', async () => {
+  it('an observed gauge shows the current values on each scrape, and drops series that are gone', async () => {
     const metrics = createMetrics({ processMetrics: false, maxSeries: 2 });
     let queues = ['a', 'b', 'c'];
     metrics.observed('synod_demo_depth_jobs', 'Depth', ['queue'], () =>

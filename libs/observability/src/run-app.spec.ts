@@ -91,7 +91,7 @@ describe('an app as a process', () => {
     expect(ended.status).toBe(0);
   });
 
-  it('SIGHUP, and a stderr that takes no more, end nothing', async () => {
+  it('survives SIGHUP and a stderr that accepts no more output', async () => {
     const full = openSync('/dev/full', 'w');
     const child = spawn(process.execPath, [program, 'serve'], { stdio: ['ignore', 'pipe', full] });
     children.add(child);
@@ -99,12 +99,12 @@ describe('an app as a process', () => {
     const ended = once(child, 'exit');
     await once(child.stdout as Readable, 'data');
     child.kill('SIGHUP');
-    // Handled in this order; the second one logs a line that can't be written.
+    // Signals are handled in order. SIGTERM logs a line, which can't be written.
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);
   });
 
-  it('with a channel to the process that started it, it is killed when that ends, after what would outlive it', async () => {
+  it('with an IPC channel, it dies with its parent, after ending what would outlive it', async () => {
     const child = spawn(process.execPath, [program, 'serve'], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     children.add(child);
     const ended = once(child, 'exit');
@@ -148,7 +148,7 @@ describe('an app as a process', () => {
     expect(bug.stderr).toContain('"stack"');
   });
 
-  it('an app that can not go on says why, stops gracefully and ends with 1', async () => {
+  it('an app with a fatal error reports it, stops gracefully and exits with 1', async () => {
     const ended = await run('fails');
     expect(ended.status).toBe(1);
     expect(ended.stderr).toContain('demo: a newer one is here\ngraceful\n');

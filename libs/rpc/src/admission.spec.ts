@@ -12,7 +12,7 @@ jest.useFakeTimers(STEPPED_TIME);
 const bench = new Bench();
 afterEach(() => bench.close());
 
-/** A server whose GetJob is for coordinators, and gives back who calls; CancelJob is for the worker that it names. */
+/** A server whose GetJob admits only coordinators and returns the caller. CancelJob admits only the named worker. */
 function serve(security: RpcSecurity): Promise<string> {
   const guard = onlyFor(['coordinator'], security);
   return bench.serve(
@@ -44,7 +44,7 @@ describe('a method for coordinators', () => {
   });
   afterAll(() => authority.remove());
 
-  it('is refused to certificates of other roles, and its handler knows who calls', async () => {
+  it('is refused to certificates of other roles, and its handler knows the caller', async () => {
     const address = await serve(c1 as MutualTls);
     const called = await callUnary(bench.client(address, c1), 'getJob', {});
     expect(called.job?.jobId).toBe('c1');
@@ -54,7 +54,7 @@ describe('a method for coordinators', () => {
     });
   });
 
-  it('nobody speaks as another', async () => {
+  it('a caller cannot use another caller’s name', async () => {
     const client = bench.client(await serve(c1 as MutualTls), w1);
     await expect(callUnary(client, 'cancelJob', { jobId: 'w1' })).resolves.toBeDefined();
     expect((await failure(callUnary(client, 'cancelJob', { jobId: 'w2' }))).reason).toBe('OTHER_NAME');
@@ -84,14 +84,14 @@ describe('a method for coordinators', () => {
       expect(await outcome(old, unnamed)).toBe('taken');
       expect(await outcome(old, w2)).toBe('UNREACHABLE');
       expect(await outcome(old, { ...w2, allowUnidentified: true })).toBe('WRONG_ROLE');
-      // Its new certificate has a role, and counts for what it asks of others from its next start on.
+      // The server's new certificate has a role, but it requires roles of its callers only after a restart.
       const other = authority.foreign('other', 'IP:127.0.0.1');
       copyFileSync(c2.tlsCertFile, unnamed.tlsCertFile);
       copyFileSync(c2.tlsKeyFile, unnamed.tlsKeyFile);
       refreshTlsFiles();
       expect(await outcome(old, other)).toBe('taken');
       expect(await outcome(await serve(unnamed), other)).toBe('UNIDENTIFIED');
-      // A worker whose certificate would do for a server is still none.
+      // A worker is refused as a server, even if its certificate is otherwise valid for serving.
       expect(await outcome(await serve(w2), c2)).toBe('UNREACHABLE');
     },
   );
@@ -109,7 +109,7 @@ describe('a cluster key', () => {
   const one = '1'.repeat(32);
   const two = '2'.repeat(32);
 
-  it('lets in who has it, and is replaced with a second line', async () => {
+  it('admits callers that have it, and is rotated by adding a second line', async () => {
     const address = await serve(keyFile('both', `${one}\n${two}\n`));
     expect(await outcome(address, keyFile('one', one))).toBe('taken');
     expect(await outcome(address, keyFile('two', two))).toBe('taken');

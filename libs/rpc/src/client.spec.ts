@@ -19,7 +19,7 @@ afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
 });
 
-/** A host that accepts connections and never says a word. */
+/** A host that accepts connections and never responds. */
 async function silentHost(): Promise<string> {
   const server = createServer((socket) => sockets.push(socket));
   listeners.push(server);
@@ -41,7 +41,7 @@ describe('connect', () => {
     bench.keep(connect(services.JobService, 'example.org:7401', { insecure: true }));
   });
 
-  it('refuses what is no address', () => {
+  it('refuses an invalid address', () => {
     expect(() => connect(services.JobService, 'example.org', PLAIN)).toThrow(withCode('addressInvalid'));
   });
 
@@ -55,7 +55,7 @@ describe('connect', () => {
     expect(peers[2]).not.toBe(peers[0]);
   });
 
-  it('asks the server for signs of life, except where the caller has better ones', () => {
+  it('sends keepalive pings unless the caller turns them off', () => {
     const options: ClientOptions[] = [];
     class Recorded extends Client {
       static readonly service = services.JobService.service;
@@ -68,7 +68,7 @@ describe('connect', () => {
     bench.keep(connect(Recorded, '127.0.0.1:1', PLAIN, { ownConnection: true, keepalive: false }));
     const [usual, none] = options.map((given) => given['grpc.keepalive_time_ms']);
     expect(usual).toBe(CLIENT_KEEPALIVE_TIME_MS);
-    // grpc-js sends none when it is not above 0.
+    // grpc-js sends no pings unless the interval is positive.
     expect(none).toBe(-1);
   });
 
@@ -91,7 +91,7 @@ describe('callUnary', () => {
     expect(error.facts).toMatchObject({ code: 'UNAVAILABLE', reason: 'UNREACHABLE' });
   });
 
-  it('fails as CONNECT_TIMEOUT, long before its deadline, at a host that says nothing', async () => {
+  it('fails as CONNECT_TIMEOUT, long before its deadline, at a host that never responds', async () => {
     const options = { deadlineMs: 60_000, connectTimeoutMs: 50 };
     const error = await failure(callUnary(bench.client(await silentHost()), 'getJob', {}, options));
     expect(error.facts).toMatchObject({ code: 'UNAVAILABLE', reason: 'CONNECT_TIMEOUT' });
@@ -141,7 +141,7 @@ async function stopAll(servers: Bench, spared: JobClient): Promise<void> {
   close.mockRestore();
 }
 
-/** The channel tries again within its back-off of 1 s. */
+/** Waits for the channel to reconnect, which its backoff delays by at most 1 s, and then makes a call. */
 async function callUnaryWhenBack(client: JobClient): Promise<void> {
   await new Promise<void>((resolve, reject) =>
     client.waitForReady(Date.now() + HANG_LIMIT_MS, (error) => (error ? reject(error) : resolve())),

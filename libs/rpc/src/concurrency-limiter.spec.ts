@@ -1,11 +1,11 @@
 import { VirtualClock } from '@synod/testkit';
 import { ConcurrencyLimiter } from './concurrency-limiter.js';
 
-describe('a turnstile of two places', () => {
+describe('a concurrency limiter with two permits', () => {
   const time = new VirtualClock();
   const turnstile = new ConcurrencyLimiter(2);
 
-  it('lets two through, and the next in their order as places are given back; who waited in vain takes none', async () => {
+  it('admits two callers, then the others in order as permits are released; a caller that gave up takes no permit', async () => {
     const passed: string[] = [];
     const enter = async (name: string, atMostMs = 1_000, signal?: AbortSignal) => {
       const leave = await turnstile.enter({ timers: time, atMostMs, signal });

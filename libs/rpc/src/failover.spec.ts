@@ -15,7 +15,7 @@ import { services } from '@synod/wire';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-/** Time that passes only while somebody waits. */
+/** A fake clock that advances only through `wait` and `pass`. */
 function virtualTime(): FailoverTime & { readonly waits: number[]; pass(ms: number): void } {
   let nowMs = 0;
   const waits: number[] = [];

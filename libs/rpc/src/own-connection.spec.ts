@@ -14,10 +14,10 @@ afterEach(async () => {
   await bench.close();
 });
 
-/** Stands before a server, takes connections, and passes on what they say when it is opened. */
+/** A proxy in front of a server. It accepts connections at once, but forwards data only after `open`. */
 class Door {
   address = '';
-  /** Connections that stand. */
+  /** The open connections. */
   readonly inside = new Set<Socket>();
   private readonly waiting: (() => void)[] = [];
   private opened = false;
@@ -56,7 +56,7 @@ class Door {
     for (const pass of this.waiting.splice(0)) pass();
   }
 
-  /** Resolves when so many connections stand. */
+  /** Resolves when exactly `count` connections are open. */
   async stands(count: number): Promise<void> {
     while (this.inside.size !== count) await new Promise<void>((resolve) => this.watchers.push(resolve));
   }

@@ -14,7 +14,7 @@ export const PLAIN: RpcSecurity = { insecure: false };
 
 export type JobHandlers = Handlers<typeof services.JobService>;
 
-/** Handlers of JobService of which only those given are there. */
+/** Handlers for JobService. Methods that aren't given are unimplemented. */
 export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
   const none = unimplemented;
   return {
@@ -42,7 +42,7 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
   };
 }
 
-/** The RpcError with which a call ends; one that succeeds fails the test. */
+/** Returns the RpcError that a call rejects with. Fails the test if the call succeeds. */
 export async function failure(promise: Promise<unknown>): Promise<RpcError> {
   return promise.then(
     () => Promise.reject(new Error('it succeeded')),
@@ -125,7 +125,7 @@ export class TestAuthority {
     return join(this.folder, 'ca.pem');
   }
 
-  /** The files of a process, made anew each time. */
+  /** Issues a new certificate for a process and writes its files. */
   async issue(role: ProcessRole, name: string, validForMs = DAY_MS): Promise<MutualTls> {
     const request = { role, name, hosts: ['127.0.0.1', 'localhost'], validForMs };
     const { cert, key } = await issueCertificate(this.authority, request);
@@ -135,7 +135,7 @@ export class TestAuthority {
     return { insecure: false, ...files, tlsCaFile: this.caFile };
   }
 
-  /** As another tool makes it, with these subject alternative names and every usage. Needs the openssl command. */
+  /** Issues a certificate with the openssl command, with these subject alternative names and every key usage. */
   foreign(name: string, subjectAltName: string): MutualTls {
     const file = (ending: string) => join(this.folder, `${name}.${ending}`);
     const openssl = (...args: string[]) => execFileSync('openssl', args, { stdio: 'ignore', cwd: this.folder });

@@ -35,7 +35,7 @@ describe('parseAddress', () => {
   });
 });
 
-describe('credentials that can not be made', () => {
+describe('credentials that cannot be created', () => {
   const address = '127.0.0.1:0';
   const security = (files: Omit<RpcSecurity, 'insecure'>): RpcSecurity => ({ insecure: false, ...files });
 
@@ -94,7 +94,7 @@ describe('TLS', () => {
     expect(httpsCredentials('0.0.0.0:1', mutual)).toMatchObject({ requestCert: true, rejectUnauthorized: true });
   });
 
-  it('says so when key and certificate do not belong together, are no PEM, or the authority is missing', async () => {
+  it('reports a mismatched key and certificate, invalid PEM, or a missing authority', async () => {
     const { tlsKeyFile } = await stranger.issue('coordinator', 'c1');
     const garbage = join(authority.folder, 'garbage.pem');
     writeFileSync(garbage, 'hello');
@@ -111,7 +111,7 @@ describe('TLS', () => {
     );
   });
 
-  it('an expired certificate is called that', async () => {
+  it('an expired certificate is reported as expired', async () => {
     const old = await authority.issue('coordinator', 'old', -60_000);
     expect(() => channelCredentials('127.0.0.1:1', old)).toThrow(
       withFacts({ code: 'tlsExpired', path: old.tlsCertFile }),
@@ -137,12 +137,12 @@ describe('TLS', () => {
     copyFileSync(successor.caFile, replaced.caFile);
     refreshTlsFiles();
     await expect(callUnary(running, 'getJob', {})).resolves.toEqual({ job: null });
-    // One that knows the new authority alone, and a connection that an old client makes anew.
+    // Both work: a client that trusts only the new authority, and a new connection from an old client.
     await expect(call(address, await successor.issue('client', 'bob'))).resolves.toEqual({ job: null });
     await expect(callUnary(bench.client(address, client, { ownConnection: true }), 'getJob', {})).resolves.toEqual({
       job: null,
     });
-    // Half of a pair is no certificate: what was there stays.
+    // An invalid key file is ignored, and the previous certificate stays in use.
     writeFileSync(server.tlsKeyFile, 'hello');
     refreshTlsFiles();
     await expect(callUnary(bench.client(address, client, { ownConnection: true }), 'getJob', {})).resolves.toEqual({

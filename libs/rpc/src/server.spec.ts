@@ -29,7 +29,7 @@ describe('listening', () => {
     },
   );
 
-  it('serves other addresses when insecure is said', async () => {
+  it('serves other addresses when insecure is set', async () => {
     const server = bench.server({ security: { insecure: true } });
     expect(await server.listen('0.0.0.0:0')).toMatch(/^0\.0\.0\.0:\d+$/);
   });
@@ -46,7 +46,7 @@ describe('listening', () => {
     }
   });
 
-  it('refuses an address of another host, and what is no address', async () => {
+  it('refuses an address of another host, and an invalid address', async () => {
     const server = bench.server({ security: { insecure: true } });
     await expect(server.listen('192.0.2.1:0')).rejects.toMatchObject({ code: 'addressUnavailable' });
     for (const address of ['localhost', ':7401', 'host:99999', '::1:7401', 'http://host:1', 'a b:1'])
@@ -102,7 +102,7 @@ describe('failures of handlers', () => {
     });
   });
 
-  it('that nobody knows become INTERNAL without their text, and are logged under the id that the client got', async () => {
+  it('that are unknown become INTERNAL without their text, and are logged under the id that the client got', async () => {
     const logger = recordingLogger();
     const address = await bench.serve({ getJob: unary(() => Promise.reject(new Error('password=1234'))) }, { logger });
     const error = await failure(callUnary(bench.client(address), 'getJob', {}));
@@ -116,7 +116,7 @@ describe('failures of handlers', () => {
     expect(String(logger.lines[0]?.fields['cause'])).toContain('password=1234');
   });
 
-  it('of calls that it makes itself, and that nobody answers, are not taken for its own absence', async () => {
+  it('from an unanswered call to a peer are not mistaken for this server being unreachable', async () => {
     const gone = bench.client('127.0.0.1:1');
     const address = await bench.serve({ getJob: unary((request) => callUnary(gone, 'getJob', request)) });
     expect((await failure(callUnary(bench.client(address), 'getJob', {}))).facts).toMatchObject({
@@ -153,7 +153,7 @@ describe('failures of handlers', () => {
     expect(seen).toEqual(['a', 'b']);
   });
 
-  it('of a bidirectional stream that lives on are told by call.fail', async () => {
+  it('of a bidirectional stream that outlives its handler are reported by call.fail', async () => {
     const address = await bench.serve({
       submitStream: bidi((stream, call) => {
         stream.on('data', () => call.fail(rpcError('FAILED_PRECONDITION', 'NOT_LEADER', 'ask another')));
@@ -173,7 +173,7 @@ describe('failures of handlers', () => {
 });
 
 describe('calls', () => {
-  it('tell the handler their deadline, and that it has passed', async () => {
+  it('give the handler their deadline, and abort when it has passed', async () => {
     let remainingMs = 0;
     let aborted: () => void;
     const abortion = new Promise<void>((resolve) => (aborted = resolve));
@@ -191,7 +191,7 @@ describe('calls', () => {
     await abortion;
   });
 
-  it('without a deadline have all the time there is', async () => {
+  it('without a deadline have unlimited time', async () => {
     let deadlineMs = 0;
     const address = await bench.serve({
       watchEvents: serverStream(async (_request, _stream, call) => void (deadlineMs = call.deadlineMs)),

@@ -35,7 +35,7 @@ describe('writeWithBackpressure', () => {
     const address = await bench.serve({ getJobLogs: handler });
     const call = bench.client(address).getJobLogs({});
     call.on('error', () => {});
-    // Before its first read a grpc-js client takes everything; from then on it takes what it is asked for, and some ahead.
+    // Before its first read, a grpc-js client buffers everything. After it, the client reads only a little ahead.
     const messages = messagesOf(call);
     await messages.next();
     await stuck.promise;
@@ -137,7 +137,7 @@ describe('messagesOf', () => {
     expect(received).toEqual(sent);
   });
 
-  it('tells a broken connection as UNAVAILABLE or CANCELLED', async () => {
+  it('reports a broken connection as UNAVAILABLE or CANCELLED', async () => {
     const opened = signal();
     const server = new Bench();
     const address = await server.serve({ watchEvents: serverStream(() => opened.resolve()) });

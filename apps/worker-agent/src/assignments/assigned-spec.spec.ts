@@ -4,7 +4,7 @@ import type { WireJobSpec } from '@synod/wire';
 import { assignedSpec } from './assigned-spec.js';
 import { hostResources } from '../resources/host-resources.js';
 
-it('an agent offers what it finds unless told, hands out its own GPUs, and limits what was reserved where it can', () => {
+it('an agent offers detected resources unless overridden, assigns its own GPUs, and limits reservations if it can', () => {
   const host = hostResources({ resources: { memory: '1Gi' }, cgroup: 'auto' }, { CUDA_VISIBLE_DEVICES: '4,6' });
   expect(host.resources).toEqual({ cpu: availableParallelism(), memory: 2 ** 30, gpu: 2 });
   const spec = jobSpecFromWire({
@@ -19,6 +19,6 @@ it('an agent offers what it finds unless told, hands out its own GPUs, and limit
   expect(assignedSpec(spec, given, { ...host, canLimit: false }).task).not.toHaveProperty('limits');
 });
 
-it('an amount that is none stops the agent at its start', () => {
+it('an invalid amount stops the agent at startup', () => {
   expect(() => hostResources({ resources: { gpu: 'two' }, cgroup: undefined }, {})).toThrow('--resources: gpu must be');
 });

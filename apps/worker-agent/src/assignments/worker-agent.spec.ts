@@ -52,7 +52,7 @@ const ENDED: AttemptEnding = {
   finishedAtMs: 60,
 };
 
-/** A worker agent whose guard, clock and disk are in this test. */
+/** A worker agent with a fake guard, clock and disk. */
 class Bench {
   nowMs = 100_000;
   connected = true;
@@ -60,9 +60,9 @@ class Bench {
   readonly spooled = new Map<string, SpoolRecord>();
   readonly orphans: string[] = [];
   doubts = 0;
-  /** Why the host can't run jobs; undefined: it can. */
+  /** Why the host can't run jobs, or undefined if it can. */
   problem: string | undefined;
-  /** The cluster can be told. */
+  /** Whether the coordinator supports a worker reporting that it can't run jobs. */
   canBeHindered = true;
   readonly agent: WorkerAgent;
 
@@ -109,7 +109,7 @@ class Bench {
 }
 
 describe('the worker agent', () => {
-  test('starts nothing whose lease would lapse at once, and what has none without being heard', () => {
+  test('holds back an attempt whose lease would lapse at once, and starts one without a lease before any heartbeat', () => {
     const bench = new Bench();
     bench.agent.assigned([
       { ref: ref('leased', 1), spec: spec() },
@@ -124,7 +124,7 @@ describe('the worker agent', () => {
     expect(order).toMatchObject({ heardAtMs: bench.nowMs - 100, order: { leaseMs: 9_300 } });
   });
 
-  test('the shortest lease is of what has not ended; what has none counts as 0, nothing as endless', () => {
+  test('the shortest lease covers unfinished attempts: 0 if any has no lease, Infinity if there are none', () => {
     const { agent } = new Bench();
     expect(agent.shortestLeaseMs).toBe(Infinity);
     agent.assigned([{ ref: ref('longer', 1), spec: spec({ lostAfterMs: 60_000 }) }]);
@@ -136,11 +136,11 @@ describe('the worker agent', () => {
     expect(agent.shortestLeaseMs).toBe(9_300);
   });
 
-  test('what was assigned over a session in which its lease had lapsed starts only after the next Welcome', () => {
+  test('an assignment from a session in which its lease had lapsed starts only after the next Welcome', () => {
     const bench = new Bench();
     bench.agent.heard(bench.nowMs);
     bench.nowMs += 9_300;
-    // The attempts were declared lost while their assignment lay in the session; heartbeats pass again.
+    // The attempts were declared lost while their assignment was stuck in the session. Heartbeats now work again.
     bench.agent.heard(bench.nowMs);
     bench.agent.assigned([
       { ref: ref('outdated', 1), spec: spec() },
@@ -156,7 +156,7 @@ describe('the worker agent', () => {
     expect(bench.agent.held().map((it) => it.jobId)).toEqual(['current', 'longer', 'alone']);
   });
 
-  test('ends what is evicted with its grace and gives back what waits, both as drained', () => {
+  test('stops evicted attempts with their grace period and gives back waiting attempts, both as drained', () => {
     const bench = new Bench(1);
     const alone = spec({ mode: 'atLeastOnce' });
     bench.agent.assigned([
@@ -170,7 +170,7 @@ describe('the worker agent', () => {
     expect(bench.ordered).toEqual(['runs.1']);
   });
 
-  test('gives back what it has not begun when its host can run nothing, and lets go on what runs', () => {
+  test('gives back waiting attempts when its host is unhealthy, and lets running attempts continue', () => {
     const bench = new Bench(2);
     const assign = (jobId: string, counter: number): void =>
       bench.agent.assigned([{ ref: ref(jobId, counter), spec: spec({ mode: 'atLeastOnce' }) }]);
@@ -187,7 +187,7 @@ describe('the worker agent', () => {
     expect(bench.ordered).toEqual(['runs.1', 'fails.1', 'next.1']);
   });
 
-  test('goes on trying where the cluster could not be told that it can again', () => {
+  test('keeps starting attempts if the coordinator is too old to undo a drain', () => {
     const bench = new Bench();
     bench.problem = 'no space left';
     bench.canBeHindered = false;
@@ -195,7 +195,7 @@ describe('the worker agent', () => {
     expect(bench.ordered).toEqual(['job.1']);
   });
 
-  test('what is to end without grace is told so, and nothing gentler before', () => {
+  test('a cancellation without grace sends only the immediate stop order', () => {
     const bench = new Bench();
     const alone = spec({ mode: 'atLeastOnce' });
     const refs = [ref('cancelled', 1), ref('terminated', 2)] as const;
@@ -206,7 +206,7 @@ describe('the worker agent', () => {
     expect(Object.fromEntries(stops)).toEqual({ 'cancelled.1': false, 'terminated.1': true });
   });
 
-  test('a lapse before the Hello puts nothing in doubt, one between Hello and Welcome does', () => {
+  test('a lapse before the Hello leaves assignments valid; a lapse between Hello and Welcome does not', () => {
     const bench = new Bench();
     bench.agent.heard(bench.nowMs);
     bench.nowMs += 20_000;
@@ -224,7 +224,7 @@ describe('the worker agent', () => {
     expect(bench.doubts).toBe(1);
   });
 
-  test('a place is free again when an attempt has ended, not when its report is acknowledged', () => {
+  test('capacity is free again when an attempt has ended, not when its report is acknowledged', () => {
     const bench = new Bench(1);
     bench.agent.heard(bench.nowMs);
     bench.agent.assigned([1, 2].map((counter) => ({ ref: ref(`job${counter}`, counter), spec: spec() })));
@@ -234,7 +234,7 @@ describe('the worker agent', () => {
     expect(bench.agent.held().map((it) => it.jobId)).toEqual(['job1', 'job2']);
   });
 
-  test('in another cluster tokens start anew, and in the same one they do not', () => {
+  test('fencing tokens restart in another cluster, but not in the same cluster', () => {
     const bench = new Bench();
     bench.agent.heard(bench.nowMs);
     bench.agent.welcomed('cluster-1', []);
@@ -264,7 +264,7 @@ describe('the worker agent', () => {
     expect(bench.agent.held()).toEqual([]);
   });
 
-  test('what an earlier incarnation spooled is held: its results are reported again, what lost its guard as lost', async () => {
+  test('recovers spooled attempts: results are reported again, and attempts whose guard died are reported as lost', async () => {
     const over = { ref: ref('over', 1), leaseMs: 9_300, report: endReport(ref('over', 1), ENDED, NO_TAILS) };
     const running = { ref: ref('running', 2), leaseMs: 9_300, report: undefined };
     const adopted = { ref: ref('adopted', 3), leaseMs: 9_300, report: undefined };
@@ -297,7 +297,7 @@ describe('the worker agent', () => {
     expect(stops()[1]).toEqual(stops()[0]);
   });
 
-  test('what it cannot run is answered, and what was cancelled before its start never starts', () => {
+  test('reports jobs that it cannot run, and never starts an attempt that was cancelled first', () => {
     const bench = new Bench();
     bench.agent.assigned([
       { ref: ref('handler', 1), spec: spec({ task: { kind: 'handler', handler: 'h', payload: '' } }) },
@@ -311,7 +311,7 @@ describe('the worker agent', () => {
     expect(outcomes).toEqual(['ATTEMPT_STATE_FAILED', 'ATTEMPT_STATE_LOST', 'ATTEMPT_STATE_CANCELLED']);
   });
 
-  test('while it stops it starts nothing, and what never started is no reason to wait', async () => {
+  test('starts nothing during shutdown, and does not wait for attempts that never started', async () => {
     const bench = new Bench(1);
     bench.agent.heard(bench.nowMs);
     bench.agent.assigned([1, 2].map((counter) => ({ ref: ref(`job${counter}`, counter), spec: spec() })));

@@ -32,7 +32,7 @@ interface Sleeper {
   lives(): boolean;
 }
 
-/** What {@link SLEEP} started; it is there until somebody ends it. */
+/** Finds the process that {@link sleep} started. It runs until it is killed. */
 async function sleeper(pidFile: string): Promise<Sleeper> {
   const pid = Number(await eventually('it sleeps', () => /^\d+\n/.exec(fileText(pidFile))?.[0]));
   const identity = processIdentity(pid);
@@ -59,10 +59,10 @@ async function startSleepers(
   return isLate() ? TOO_SLOW : sleepers;
 }
 
-/** Says its pid, deaf to all but SIGKILL. */
+/** A command that writes its pid to a file and ignores SIGTERM and SIGHUP. */
 const sleep = (pidFile: string): string => `sh -c 'trap "" TERM HUP; echo $$ > ${pidFile}; while :; do sleep 1; done'`;
 
-/** Ways in which a script puts a process out of its own group, though not out of the attempt. */
+/** Ways for a script to move a process out of its process group, while it still belongs to the attempt. */
 const ESCAPES: readonly (readonly [string, (command: string) => string])[] = [
   ['a group of its own, by timeout(1)', (it) => `timeout 600 ${it}`],
   ['a group of its own, by job control', (it) => `set -m; ${it} & wait`],
@@ -81,7 +81,7 @@ const STOPS: readonly StopOrder[] = [
 ];
 
 describe('an attempt that is ordered to end', () => {
-  test.each(ESCAPES)('takes along what is in %s', async (name, escape) => {
+  test.each(ESCAPES)('also kills a process in %s', async (name, escape) => {
     await Promise.all(
       STOPS.map(async (stop) => {
         const pidFile = join(temporaryFolder(), 'pid');
@@ -96,7 +96,7 @@ describe('an attempt that is ordered to end', () => {
     );
   });
 
-  test('leaves those alone that another attempt started, also one whose name begins like its own', async () => {
+  test('spares the processes of another attempt, even if its key has the same prefix', async () => {
     const [one, other] = ['one', 'other'].map((name) => join(temporaryFolder(), name)) as [string, string];
     const stopped = shellOrder('job1', `setsid ${sleep(one)} & wait`, { killGraceMs: 0 });
     const kept = { ...shellOrder('job1', `setsid ${sleep(other)} & wait`), key: 'job1.10', attempt: 10 };
@@ -111,7 +111,7 @@ describe('an attempt that is ordered to end', () => {
     expect(lives.lives()).toBe(false);
   });
 
-  test('takes along a daemon when its time is over', async () => {
+  test('also kills a daemon when it times out', async () => {
     const { key, sleepers } = await withEnoughTime(1_000, async (timeoutMs, round) => {
       const pidFile = join(temporaryFolder(), 'pid');
       const order = shellOrder(`timed-out-${round}`, `setsid ${sleep(pidFile)} & wait`, { timeoutMs, killGraceMs: 0 });
@@ -133,7 +133,7 @@ describe('an attempt whose command ended', () => {
     expect(daemon.lives()).toBe(true);
   });
 
-  test('leaves nobody in its own session, whatever the group', async () => {
+  test('leaves no process in its own session, in any process group', async () => {
     const pidFile = join(temporaryFolder(), 'pid');
     const script = `set -m; ${sleep(pidFile)} & until [ -s ${pidFile} ]; do sleep 0.01; done; exit 3`;
     const order = shellOrder('job-control', script, { killGraceMs: 100 });
@@ -146,7 +146,7 @@ describe('an attempt whose command ended', () => {
   test.each([
     ['now and then', 'echo tick; sleep 0.02'],
     ['without a pause', 'echo tick'],
-  ])('doesn’t wait for a daemon that writes %s, nor end it by that', async (name, step) => {
+  ])('neither waits for nor kills a daemon that writes %s', async (name, step) => {
     const [pidFile, go, done] = ['pid', 'go', 'done'].map((it) => join(temporaryFolder(), it)) as [
       string,
       string,
@@ -165,7 +165,7 @@ describe('an attempt whose command ended', () => {
   });
 });
 
-describe('a lease that lapses while nobody can keep it', () => {
+describe('a lease that lapses while the guard can’t enforce it', () => {
   const leased = (own: TestAgent, jobId: string): Promise<{ key: string; sleepers: readonly Sleeper[] }> =>
     withEnoughTime(2_000, async (leaseMs, round) => {
       const files = ['in-group', 'timeout', 'daemon'].map((name) => join(temporaryFolder(), name));
@@ -176,7 +176,7 @@ describe('a lease that lapses while nobody can keep it', () => {
       return sleepers === TOO_SLOW ? TOO_SLOW : { key: order.key, sleepers };
     });
 
-  test('ends the attempt while its guard is frozen, and the guard says so when it goes on', async () => {
+  test('ends the attempt while its guard is frozen, and the guard reports that when it resumes', async () => {
     const unleased = join(temporaryFolder(), 'pid');
     const left = shellOrder('unleased', `setsid ${sleep(unleased)} & wait`);
     agent.start(left);
@@ -210,7 +210,7 @@ describe('a lease that lapses while nobody can keep it', () => {
   });
 });
 
-test('a command can tell its attempt’s directory', async () => {
+test('a command can find its attempt’s directory', async () => {
   const order = shellOrder('directory', 'pwd; echo $SYNOD_ATTEMPT_DIR');
   agent.start(order);
   await agent.ended(order.key);

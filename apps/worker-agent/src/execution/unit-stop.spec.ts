@@ -7,7 +7,7 @@ async function running(): Promise<Bench> {
 }
 
 describe('a command that ends by SIGTERM', () => {
-  test('ended as its agent orders, though the order comes while its output is still being read', async () => {
+  test('gets the outcome of a stop order that arrives while its output is still being read', async () => {
     const bench = await running();
     bench.exit(null, 'SIGTERM');
     bench.stop({ outcome: 'lost', message: 'its agent stops', immediate: false });
@@ -15,7 +15,7 @@ describe('a command that ends by SIGTERM', () => {
     expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its agent stops' });
   });
 
-  test('is lost when the guard has its own SIGTERM, however long before', async () => {
+  test('is lost if the guard also received SIGTERM, however much earlier', async () => {
     const bench = await running();
     bench.guard.unitStops('SIGTERM');
     bench.nowMs += 60_000;
@@ -25,7 +25,7 @@ describe('a command that ends by SIGTERM', () => {
   });
 });
 
-describe('after a SIGHUP to the guard, which goes on', () => {
+describe('after a SIGHUP, which the guard survives', () => {
   test.each([
     ['at once by SIGHUP', 100, null, 'SIGHUP', 'lost'],
     ['at once with status 1', 100, 1, null, 'lost'],

@@ -19,7 +19,7 @@ describe('the user of a job', () => {
     await expect(findUser(user, 4_321)).rejects.toThrow(GuardError);
   });
 
-  it('has the home that the host’s directory service says, and where that can’t be asked none', async () => {
+  it('gets its home from the host’s directory service, and none if that is unavailable', async () => {
     const line = 'ann@example.org:*:70001:70002:Ann:/net/home/ann:/bin/sh\n';
     const known = { uid: 70_001, gid: 70_002 };
     const ask = async (tool: string, args: readonly string[]): Promise<string> => {
@@ -34,7 +34,7 @@ describe('the user of a job', () => {
     expect(await findUser('ann', 0, askId)).toEqual({ ...known, name: 'ann', home: '/' });
   });
 
-  it.each(['getent', 'id'])('is not called unknown when the host can’t start %s', async (short) => {
+  it.each(['getent', 'id'])('is not reported as unknown when the host can’t start %s', async (short) => {
     const ask = (tool: string): Promise<string> =>
       Promise.reject(Object.assign(new Error(tool), { code: tool === short ? 'EAGAIN' : 'ENOENT' }));
     await expect(findUser('ann', 0, ask)).rejects.toMatchObject({ code: 'EAGAIN' });

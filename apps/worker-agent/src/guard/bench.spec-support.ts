@@ -13,7 +13,7 @@ const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: (
 
 function noop(): void {}
 
-/** Lets all run that waits for promises only. */
+/** Lets all pending promise callbacks run. */
 export const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export const order: StartOrder = {
@@ -33,7 +33,7 @@ export const order: StartOrder = {
   killGraceMs: 0,
 };
 
-/** A guard on a host without processes, whose time is in this test. A frozen process has timers that come too late. */
+/** A guard with a fake host and a manual clock. Firing its timers late simulates a frozen process. */
 export class Bench {
   nowMs = 10_000;
   launched = 0;
@@ -41,7 +41,7 @@ export class Bench {
   readonly signals: string[] = [];
   readonly messages: GuardMessage[] = [];
   readonly guard: Guard;
-  /** The command ends by itself. */
+  /** Makes the command exit by itself. */
   exit: (code: number | null, signal: NodeJS.Signals | null) => void = noop;
   private readonly link: AgentLink = { send: (message) => void this.messages.push(message), close: noop };
 

@@ -106,7 +106,7 @@ export async function startGuard(
   let closed = false;
   child.once('close', () => (closed = true));
   await eventually('the guard is ready', () => {
-    // A guard with a short grace may have started and stopped between two looks.
+    // A guard with a short grace period may have started and exited between two polls.
     if (out.includes('ready') || child.exitCode === 0) return true;
     if (closed) throw new Error(`the guard ended with ${child.exitCode}: ${log}`);
     return false;
@@ -114,7 +114,7 @@ export async function startGuard(
   return { process: child, data, log: () => log };
 }
 
-/** Starts a guard that gives up soon after its agent has gone, and connects an agent before the guard gives up on the first one. */
+/** Starts a guard with a short orphan grace period, and connects an agent before that period runs out. */
 export function startImpatientGuard(file: string): Promise<{ guard: RunningGuard; agent: TestAgent }> {
   return withEnoughTime(300, async (orphanGraceMs) => {
     const guard = await startGuard(file, temporaryFolder(), { orphanGraceMs });
@@ -146,7 +146,7 @@ export function shellOrder(jobId: string, script: string, rest: Partial<StartOrd
   };
 }
 
-/** All that is there of an output stream. */
+/** Reads everything that is on disk of an output stream. */
 export function outputOf(data: string, order: StartOrder, stream: 'stdout' | 'stderr'): string {
   const base = `${attemptDirectory(dataDirectory(data), order.key).root}/${stream}`;
   let text = '';

@@ -52,7 +52,7 @@ describe('an exec attempt under the guard', () => {
     expect(await agent.ended(bad.key)).toMatchObject({ outcome: 'failed', exitCode: 7, signal: '' });
   });
 
-  test('an ending is on disk before it is told', async () => {
+  test('an ending is on disk before it is reported', async () => {
     const order = shellOrder('kept', 'exit 3');
     agent.start(order);
     const ending = await agent.ended(order.key);
@@ -65,7 +65,7 @@ describe('an exec attempt under the guard', () => {
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'failed', exitCode: null, signal: 'SIGSEGV' });
   });
 
-  test('so has one that somebody else ended by SIGTERM, while the guard itself was sent none', async () => {
+  test('a command killed by SIGTERM has failed if the guard received no SIGTERM itself', async () => {
     const order = shellOrder('terminated', 'kill -TERM $$');
     agent.start(order);
     const ending = await agent.ended(order.key);
@@ -122,7 +122,7 @@ describe('an exec attempt under the guard', () => {
     },
   );
 
-  test('what cannot be started fails as a shell would tell it', async () => {
+  test('a command that cannot be started fails with the status that a shell would give', async () => {
     const folder = temporaryFolder();
     const plain = join(folder, 'plain');
     writeFileSync(plain, 'text', { mode: 0o644 });
@@ -157,7 +157,7 @@ describe('an exec attempt under the guard', () => {
     expect([outcome, exitCode, message]).toEqual(['failed', 127, expect.stringContaining(expected)]);
   });
 
-  test('a script without a first line for the kernel is run by the shell', async () => {
+  test('a script without a #! line is run by the shell', async () => {
     const command = join(temporaryFolder(), 'script');
     writeFileSync(command, 'echo hello\n', { mode: 0o755 });
     const order = shellOrder('plain-script', '', { command, args: [] });
@@ -227,7 +227,7 @@ describe('ending an attempt', () => {
     process.kill(Number(escaped), 'SIGKILL');
   });
 
-  test('a lapsed lease kills the attempt at once and counts it as lost; being heard in time keeps it', async () => {
+  test('a lapsed lease kills the attempt at once as lost; a timely heartbeat keeps it running', async () => {
     const kept = shellOrder('lease-kept', TRAP, { leaseMs: 3_600_000 });
     const alone = shellOrder('lease-none', TRAP);
     for (const order of [kept, alone]) agent.start(order);
@@ -251,7 +251,7 @@ describe('ending an attempt', () => {
 });
 
 describe('a lease that lapsed', () => {
-  test('is not revived by a heartbeat that was sent later, however late the guard looks', async () => {
+  test('is not revived by a later heartbeat, however late the guard checks', async () => {
     const lapsing = shellOrder('revived', 'sleep 600', { leaseMs: 3_600_000 });
     const kept = shellOrder('continuous', 'sleep 600', { leaseMs: 7_200_000 });
     agent.start(lapsing);
@@ -266,7 +266,7 @@ describe('a lease that lapsed', () => {
 });
 
 describe('output beyond its bound', () => {
-  test('only the last part is kept, and its positions stay true', async () => {
+  test('only the newest output is kept, and its positions stay correct', async () => {
     const bounded = await startGuard(file, temporaryFolder(), { streamBytes: 1024 * 1024 });
     const writer = await TestAgent.connect(bounded.data);
     const order = shellOrder('chatty', 'head -c 30000000 /dev/zero | tr "\\0" x; printf END');
@@ -275,7 +275,7 @@ describe('output beyond its bound', () => {
     const base = join(attemptDirectory(dataDirectory(bounded.data), order.key).root, 'stdout');
     const segments = listSegments(base);
     const bytes = segments.reduce((sum, it) => sum + statSync(it.path).size, 0);
-    // A segment is closed behind the batch that fills it, so each may exceed its eighth by one batch.
+    // A segment is closed after the batch that fills it, so each may exceed its size limit by one batch.
     expect(bytes).toBeLessThan(1024 * 1024 + 8 * 512 * 1024);
     expect((segments.at(-1)?.position ?? 0) + statSync(segments.at(-1)?.path ?? '').size).toBe(30_000_003);
     expect(outputOf(bounded.data, order, 'stdout').endsWith('xEND')).toBe(true);
@@ -285,7 +285,7 @@ describe('output beyond its bound', () => {
 });
 
 describe('times of output', () => {
-  test('each part has the time at which it came, and segments take theirs with them when they are dropped', async () => {
+  test('each chunk has its arrival time, and a dropped segment takes its times with it', async () => {
     const bounded = await startGuard(file, temporaryFolder(), { streamBytes: 256 * 1024 });
     const writer = await TestAgent.connect(bounded.data);
     const go = join(bounded.data, 'go');
@@ -322,7 +322,7 @@ describe('times of output', () => {
 });
 
 describe('the guard without its agent', () => {
-  test('an agent that comes back in time finds what runs and what ended, and results stay until they are forgotten', async () => {
+  test('an agent that returns in time finds running and ended attempts, and results stay until they are forgotten', async () => {
     const own = await startGuard(file, temporaryFolder(), { orphanGraceMs: 600_000 });
     const first = await TestAgent.connect(own.data, 1);
     const running = shellOrder('running', 'sleep 600');
@@ -349,7 +349,7 @@ describe('the guard without its agent', () => {
     expect(await exitOf(own.process)).toMatchObject({ code: 0 });
   });
 
-  test('when nobody comes back it kills what runs, keeps the endings and exits', async () => {
+  test('if no agent returns, it kills the attempts, keeps their endings and exits', async () => {
     const { guard: own, agent: only } = await startImpatientGuard(file);
     const order = shellOrder('orphan', 'trap "" TERM; sleep 600', { killGraceMs: 600_000 });
     only.start(order);
@@ -361,7 +361,7 @@ describe('the guard without its agent', () => {
     expect(readJsonFile(endedFile)).toMatchObject({ outcome: 'lost', signal: 'SIGKILL' });
   });
 
-  test('a second guard for a directory is refused, and a killed one’s place is free', async () => {
+  test('a second guard for a directory is refused, but a killed guard can be replaced', async () => {
     const own = await startGuard(file, temporaryFolder(), { orphanGraceMs: 600_000 });
     const second = startEntry(file, [`--data=${own.data}`]);
     expect(await exitOf(second)).toMatchObject({ code: 75 });

@@ -15,7 +15,7 @@ describe('a worker lease under a guard that was frozen', () => {
     expect(bench.ending).toBeUndefined();
   });
 
-  test('a heartbeat that was sent in time, and is told of too late, revives nothing', async () => {
+  test('a heartbeat that was sent in time but reaches the guard too late does not revive the lease', async () => {
     const bench = new Bench();
     const startedMs = bench.nowMs;
     await bench.start(startedMs);
@@ -25,7 +25,7 @@ describe('a worker lease under a guard that was frozen', () => {
     expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its worker lease lapsed' });
   });
 
-  test('being heard in time keeps it, counted from when the heartbeat was sent', async () => {
+  test('a timely heartbeat extends the lease, counted from when the heartbeat was sent', async () => {
     const bench = new Bench();
     const startedMs = bench.nowMs;
     await bench.start(startedMs);

@@ -8,7 +8,7 @@ import type { FakeSession } from '../session/fake-coordinator.spec-support.js';
 
 afterAll(endAll);
 
-/** Soft limit of open files; what is open stays so. */
+/** Sets a process's soft limit of open files. Files that are already open stay open. */
 function limitFiles(pid: number, most: number): void {
   execFileSync('prlimit', ['--pid', String(pid), `--nofile=${most}:`]);
 }
@@ -16,7 +16,7 @@ function limitFiles(pid: number, most: number): void {
 const said = (session: FakeSession, what: RegExp): Promise<string> =>
   eventually(`the agent says ${String(what)}`, () => session.story.find((it) => what.test(it)));
 
-describe('an agent whose host can run nothing', () => {
+describe('an agent whose host can’t run jobs', () => {
   test.each(['guard', 'agent'] as const)(
     'for want of files in the %s says so before it gives the job back, and comes back by itself',
     async (who) => {
@@ -26,7 +26,7 @@ describe('an agent whose host can run nothing', () => {
       session.assign('first', 1, 'exit 3');
       expect((await only.ended('first')).end?.exitCode).toBe(3);
       limitFiles(pid, 5);
-      // The agent trusts its last look at the host for 50 ms. Waiting longer than that does no harm.
+      // The agent reuses its last disk check for 50 ms. Waiting longer than that does no harm.
       await delay(100);
       session.assign('second', 2, 'exit 4');
       await said(session, /^second is lost/);
@@ -40,7 +40,7 @@ describe('an agent whose host can run nothing', () => {
     },
   );
 
-  test('as no guard can be started says so, and is back with the next guard', async () => {
+  test('reports that no guard can be started, and recovers with the next guard', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only]);
     const guard = join(dirname(agentFile()), 'guard.cjs');

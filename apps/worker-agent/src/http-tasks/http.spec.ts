@@ -49,7 +49,7 @@ afterAll(() => {
 
 let count = 0;
 
-/** An order for a request to this path, which is answered so. */
+/** An order for a request to a new path, which the test server answers with `answer`. */
 function requestOrder(answer: Answer, changes: Partial<RequestOrder> = {}, rest: Partial<StartOrder> = {}): StartOrder {
   count += 1;
   const path = `/${count}`;
@@ -86,7 +86,7 @@ function received(order: StartOrder): (typeof seen)[number] | undefined {
 const ok: Answer = (response) => response.end('fine');
 
 describe('an http attempt under the guard', () => {
-  test('sends method, headers and body, and who it is; the answer is its result', async () => {
+  test('sends method, headers, body and the attempt’s identity; the response is its result', async () => {
     const order = requestOrder(
       (response) =>
         response.writeHead(201, { 'content-type': 'text/plain', etag: 'x', 'set-cookie': 'no' }).end('made'),
@@ -110,7 +110,7 @@ describe('an http attempt under the guard', () => {
     expect(Object.keys(resultOf(ending).headers as object)).not.toContain('set-cookie');
   });
 
-  test('fails by a status that is not expected, with the answer all the same', async () => {
+  test('fails on an unexpected status, and still keeps the response', async () => {
     const ending = await run(requestOrder((response) => response.writeHead(503).end('later')));
     expect(ending).toMatchObject({ outcome: 'failed', message: 'HTTP status 503; expected: 200 to 299' });
     expect(resultOf(ending)).toMatchObject({ status: 503, body: 'later' });
@@ -119,7 +119,7 @@ describe('an http attempt under the guard', () => {
     expect(found.outcome).toBe('succeeded');
   });
 
-  test('keeps of a long answer what a result can hold, and reads no further', async () => {
+  test('keeps as much of a long response as a result can hold, and reads no further', async () => {
     const endless: Answer = (response) => {
       const more = (): void => {
         while (!response.destroyed && response.write('x'.repeat(64 * 1024)));
@@ -136,8 +136,8 @@ describe('an http attempt under the guard', () => {
     expect(resultOf(other)).toMatchObject({ bodyBase64: binary.toString('base64'), truncated: false });
   });
 
-  test('fails when nobody answers, and is timed out when nobody answers in time', async () => {
-    // The port of a client's own end is taken, and nobody listens there.
+  test('fails when the connection is refused, and times out when the response is late', async () => {
+    // Use a client socket's local port: it is reserved, but nothing listens on it.
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
     await new Promise((resolve) => client.once('connect', resolve));
     const refused = await run(requestOrder(ok, { url: `http://127.0.0.1:${client.localPort}/` }));
@@ -170,7 +170,7 @@ describe('an http attempt under the guard', () => {
     expect(received(order)).toBeUndefined();
   });
 
-  test('outlives its agent no longer than any attempt', async () => {
+  test('is stopped when its agent dies, like any other attempt', async () => {
     const { guard: own, agent: connected } = await startImpatientGuard(file);
     const order = requestOrder(() => undefined);
     connected.start(order);

@@ -18,7 +18,7 @@ interface Seen {
 
 type Answer = (response: ServerResponse, seen: Seen) => void;
 
-/** A service that answers each path in its own way, and remembers what it was asked. */
+/** A test server with a configurable response for each path. It records the requests that it receives. */
 class Service {
   readonly seen: Seen[] = [];
   readonly answers = new Map<string, Answer>();
@@ -32,7 +32,7 @@ class Service {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** The same service by another name, and so another origin. */
+  /** The same server under another host name, which makes it a different origin. */
   get otherOrigin(): string {
     return this.origin.replace('127.0.0.1', 'localhost');
   }
@@ -138,7 +138,7 @@ describe('a redirect', () => {
     expect(resultOf(await send(`${service.origin}/away`, privately))).toMatchObject({ url: `${other.origin}/` });
   });
 
-  test('by another service back to the first one is none of that service to itself', async () => {
+  test('from another service back to the first service does not count as a self-redirect', async () => {
     service.answers.set('/out', redirect(302, `${other.origin}/back`));
     other.answers.set('/back', redirect(302, `${service.origin}/admin`));
     await send(`${service.origin}/out`);
@@ -196,7 +196,7 @@ describe('a redirect', () => {
     });
   });
 
-  test('that leads nowhere says where', async () => {
+  test('that fails names its target in the error', async () => {
     const says = async (location: string) => {
       service.answers.set('/to', redirect(302, location));
       return (await send(`${service.origin}/to`)).message;
@@ -215,7 +215,7 @@ test('an agent that forbids private networks sends no request there at all', asy
 
 const END = Buffer.from('\r\nContent-Length: 0\r\n\r\n');
 
-describe('an answer', () => {
+describe('a response', () => {
   let server: TcpServer;
   let text: string;
   beforeAll(async () => {
@@ -267,7 +267,7 @@ describe('an answer', () => {
     ['with a length', 'HTTP/1.1 200 OK\nContent-Length: 400', 'half'],
     ['in chunks', 'HTTP/1.1 200 OK\nTransfer-Encoding: chunked', '4\r\nhalf\r\n'],
     ['before it began', '', ''],
-  ])('%s that breaks off is none', async (_kind, head, body) => {
+  ])('%s that is cut off is an error', async (_kind, head, body) => {
     const message = 'the connection was closed before the answer was complete';
     expect(await answered(head, body)).toMatchObject({ outcome: 'failed', message, result: '' });
   });

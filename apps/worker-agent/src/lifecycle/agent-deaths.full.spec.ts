@@ -45,13 +45,13 @@ describe('deaths', () => {
       next.reports.some((it) => it.jobId === 'running' && it.end?.exitCode === 8),
     );
     await again.ready();
-    // The repeated result is still under way on that session; a new one sends it once more.
+    // The resent result is still unacknowledged on that session, so a new session sends it again.
     next.break();
     await only.session(2);
     await stop(again);
   });
 
-  test('when an agent stays dead its guard ends what runs and tells a coordinator', async () => {
+  test('when an agent stays dead, its guard kills the attempts and reports to a coordinator', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only]);
     session.assign('job', 1, FOREVER);
@@ -73,7 +73,7 @@ describe('deaths', () => {
     session.assign('job', 1, FOREVER);
     session.assign('result', 2, `until [ -e ${go} ]; do sleep 0.05; done; echo done; exit 5`);
     await Promise.all([processOf(data, 'job'), processOf(data, 'result')]);
-    // Frozen, it can't tell; killed, it never will.
+    // Freeze the agent so that it can't report the result before it is killed.
     agent.process.kill('SIGSTOP');
     writeFileSync(go, '');
     await eventually('it has ended', () => fileText(join(data, 'attempts/result.1/ended.json')) !== '');
@@ -124,7 +124,7 @@ describe('deaths', () => {
   });
 });
 
-test('the leases of a frozen agent lapse; when it goes on, it tells what its guard ended and takes new work', async () => {
+test('the leases of a frozen agent lapse; when it resumes, it reports the killed attempts and takes new work', async () => {
   const only = await startCoordinator();
   only.heartbeatIntervalMs = 200;
   const { agent, data } = await startUsable([only]);
@@ -139,7 +139,7 @@ test('the leases of a frozen agent lapse; when it goes on, it tells what its gua
 });
 
 describe('SIGTERM', () => {
-  test('by default what runs is ended with its grace and reported as lost before the goodbye', async () => {
+  test('by default, running attempts are stopped with their grace period and reported as lost before the goodbye', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], [`--stop-timeout=${HANG_LIMIT_MS}ms`]);
     session.assign('polite', 1, 'trap "echo bye; exit 0" TERM; echo up; while :; do sleep 0.05; done', {
@@ -162,7 +162,7 @@ describe('SIGTERM', () => {
     await eventually('the guard is gone', () => !isSameProcess(guard, identity));
   });
 
-  test('with --on-stop drain it says so first, gives back what waits, and lets what runs end', async () => {
+  test('with --on-stop drain it announces the drain, gives back waiting attempts, and lets running attempts finish', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], ['--on-stop=drain', '--capacity=1']);
     const go = join(data, 'go');
@@ -182,7 +182,7 @@ describe('SIGTERM', () => {
     expect(session.goodbye).toBe(true);
   });
 
-  test('with --on-stop drain what may run at most once is begun although it comes late: given back it would be lost for good', async () => {
+  test('with --on-stop drain a late at-most-once assignment is started, because giving it back would lose it', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], ['--on-stop=drain']);
     const go = join(data, 'go');
@@ -196,14 +196,14 @@ describe('SIGTERM', () => {
     await stopped;
   });
 
-  test('with --on-stop keep it leaves only when no more is assigned, and what came meanwhile is begun', async () => {
+  test('with --on-stop keep it exits only after assignments have stopped and the last ones have started', async () => {
     const only = await startCoordinator();
     only.acknowledges = false;
     const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=60s']);
     const stopped = stop(agent);
     await eventually('it says that it drains', () => session.draining === 'its agent is replaced');
     session.assign('late', 1, FOREVER);
-    // The coordinator has dealt with the word only now.
+    // Acknowledge the drain only now.
     session.send({ reportsAcknowledged: { sequences: session.sequences } });
     await stopped;
     await processOf(data, 'late');
@@ -215,7 +215,7 @@ describe('SIGTERM', () => {
     await stop(again);
   });
 
-  test('with --on-stop drain what has not ended in time is given back', async () => {
+  test('with --on-stop drain attempts that do not finish in time are given back', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], ['--on-stop=drain', '--stop-timeout=100ms']);
     session.assign('job', 1, FOREVER, { killGraceMs: 0 });
@@ -225,7 +225,7 @@ describe('SIGTERM', () => {
     expect(isGroupAlive(pid, true)).toBe(false);
   });
 
-  test('with --on-stop drain what may run at most once is left to finish, whatever the time-out, as when the cluster evicts', async () => {
+  test('with --on-stop drain at-most-once attempts may finish regardless of the timeout, as in an eviction', async () => {
     const only = await startCoordinator();
     const flags = ['--on-stop=drain', '--stop-timeout=100ms', '--capacity=2'];
     const { agent, session, data } = await startUsable([only], flags);
@@ -243,7 +243,7 @@ describe('SIGTERM', () => {
     expect(session.goodbye).toBe(true);
   });
 
-  test('with --on-stop keep an agent that is started in its place goes on with what runs', async () => {
+  test('with --on-stop keep the replacing agent takes over the running attempts', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], ['--on-stop=keep', '--restart-grace=60s']);
     const go = join(data, 'go');

@@ -67,7 +67,7 @@ describe('an agent and its coordinator', () => {
     await stop(agent);
   });
 
-  test('what runs outlives the session, and reports are repeated at the next coordinator until they are acknowledged', async () => {
+  test('attempts outlive the session, and reports are resent to the next coordinator until they are acknowledged', async () => {
     const both = [await startCoordinator(), await startCoordinator()];
     for (const it of both) it.acknowledges = false;
     const { agent, session, data } = await startUsable(both);
@@ -96,7 +96,7 @@ describe('an agent and its coordinator', () => {
     await stop(agent);
   });
 
-  test('above its capacity assignments wait for a place', async () => {
+  test('assignments above its capacity wait', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only], ['--capacity=1']);
     const go = join(data, 'go');
@@ -109,7 +109,7 @@ describe('an agent and its coordinator', () => {
     await stop(agent);
   });
 
-  test('a cancelled attempt is ended with its grace, and one that is no longer current is ended without a word', async () => {
+  test('a cancelled attempt is stopped with its grace period, and an outdated attempt is stopped without a report', async () => {
     const only = await startCoordinator();
     const { agent, session, data } = await startUsable([only]);
     session.assign('cancelled', 1, FOREVER, { killGraceMs: 100 });
@@ -141,7 +141,7 @@ describe('an agent and its coordinator', () => {
     expect(isGroupAlive(pid, true)).toBe(false);
   });
 
-  test('a data directory is one agent’s only, and one worker’s', async () => {
+  test('a data directory serves only one agent at a time, and only one worker id', async () => {
     const only = await startCoordinator();
     const { agent, data } = await startUsable([only]);
     const second = startAgent(data, [only.address]);
@@ -222,7 +222,7 @@ describe('logs', () => {
     await stop(agent);
   });
 
-  test('what the disk refuses: the reader is told, and the report has the cause and the last words', async () => {
+  test('when output cannot be written, the reader sees the gap, and the report has the cause and the tail', async () => {
     const only = await startCoordinator();
     const { agent, session } = await startUsable([only]);
     session.assign('unheard', 1, 'ln -s /dev/full ../stderr.0; echo fine; echo last words >&2; exit 3');
@@ -241,7 +241,7 @@ describe('logs', () => {
     await stop(agent);
   });
 
-  test('a job that prints 1 GB harms nobody: memory and disk stay bounded, other logs flow, positions stay true', async () => {
+  test('a job that prints 1 GB does no harm: memory and disk stay bounded, other logs flow, positions stay correct', async () => {
     const only = await startCoordinator();
     const outputBytes = 8 * 2 ** 20;
     const { agent, session, data } = await startUsable([only], [`--output-bytes=${outputBytes}`, '--capacity=4']);
@@ -268,13 +268,13 @@ describe('logs', () => {
     const { end } = await only.ended('gusher');
     expect(end?.stdoutTail.toString().endsWith('xEND')).toBe(true);
     await eventually('the tail ends', () => only.logsOver === 2);
-    // The other log is shorter than this.
+    // Select the large job's chunks by position: the other job's log is shorter than 1,000 bytes.
     const chunks = only.logs.flatMap((it) => (Number(it.chunk?.position) > 1_000 ? [it.chunk!] : []));
     expect(chunks[0]?.truncated).toBe(true);
     const last = chunks.at(-1);
     expect(Number(last?.position) + (last?.data.length ?? 0)).toBe(total + 3);
     expect(chunks.every((it) => it.times.length > 0)).toBe(true);
-    // One batch beyond the bound for each of the segments, and an eighth for the times.
+    // Each segment may exceed its limit by one batch, and the arrival indexes add an eighth.
     expect(bytesBelow(join(data, 'attempts/gusher.1'))).toBeLessThan(1.25 * outputBytes + 8 * 512 * 1024);
     for (const pid of [agentPid, guard]) expect(peakMemoryBytes(pid)).toBeLessThan(300 * 2 ** 20);
     await stop(agent);
@@ -284,7 +284,7 @@ describe('logs', () => {
     const only = await startCoordinator();
     only.readsLogs = false;
     const { agent, session } = await startUsable([only]);
-    // In pieces: each is news of more output while the reader stands still.
+    // Print in pieces, so that new output keeps arriving while the reader is stalled.
     const pieces = 'for i in $(seq 40); do head -c 1000000 /dev/zero | tr "\\0" x; sleep 0.02; done';
     session.assign('gusher', 1, `sleep 0.2; ${pieces}; printf END`);
     const pid = agent.process.pid ?? 0;

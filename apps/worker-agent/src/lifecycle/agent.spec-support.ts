@@ -16,7 +16,7 @@ import {
 
 let file: string | undefined;
 
-/** Agent and guard, side by side as the build puts them; made once for each file of tests. */
+/** Bundles agent and guard side by side, as the build does, once per spec file. Returns the agent's path. */
 export function agentFile(): string {
   if (file !== undefined) return file;
   const folder = temporaryFolder();
@@ -30,7 +30,7 @@ export interface RunningAgent {
   readonly data: string;
   log(): string;
   ready(): Promise<void>;
-  /** SIGKILL; resolves when it is gone. */
+  /** Sends SIGKILL and resolves when the agent has exited. */
   kill(): Promise<void>;
 }
 
@@ -81,7 +81,7 @@ export async function startCoordinator(): Promise<FakeCoordinator> {
   return made;
 }
 
-/** Ends all that the tests of a file have started. */
+/** Stops everything that the tests of a spec file have started. */
 export function endAll(): void {
   for (const coordinator of coordinators) coordinator.kill();
   cleanUp();

@@ -14,7 +14,7 @@ import type { UsableAgent } from './agent.spec-support.js';
 
 afterAll(endAll);
 
-/** What SIGTERM does to commands: each line is another way to end by it. */
+/** Commands that each die of SIGTERM in a different way. */
 const BY_SIGTERM = [
   'echo up; exec sleep 600',
   'echo up; sleep 600; echo never',
@@ -22,7 +22,7 @@ const BY_SIGTERM = [
   'set -e; (echo up; exec sleep 600); echo never',
   'trap "exit 143" TERM; echo up; while :; do sleep 0.05; done',
 ];
-/** Of these the guard can tell only when it has had its own SIGTERM. */
+/** Commands that handle SIGTERM and exit with 1. The guard recognizes that only if it received SIGTERM too. */
 const BY_CHOICE = ['trap "exit 1" TERM; echo up; while :; do sleep 0.05; done'];
 
 interface Unit extends UsableAgent {
@@ -33,7 +33,7 @@ interface Unit extends UsableAgent {
   readonly groups: readonly number[];
 }
 
-/** An agent with jobs that run, as a service manager has them in one control group. */
+/** Starts an agent with running jobs, like a service manager's unit. */
 async function unit(mode: string, scripts: readonly string[], jobs: number): Promise<Unit> {
   const only = await startCoordinator();
   const usable = await startUsable([only], [`--on-stop=${mode}`, `--capacity=${jobs}`, '--restart-grace=500ms']);
@@ -51,7 +51,7 @@ function signalJobs({ groups }: Unit, signal: NodeJS.Signals): void {
   for (const group of groups) if (isGroupAlive(group, false)) process.kill(-group, signal);
 }
 
-/** All kinds of ends of these jobs, as the cluster was told by the agent or, after its end, by the guard. */
+/** The distinct outcomes of these jobs, as reported by the agent or, after its exit, by the guard. */
 async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
   const outcome = (id: string): string | undefined => {
     const told = only.reportsOf(id).find((it) => it.end !== null)?.end?.outcome;
@@ -79,7 +79,7 @@ async function outcomesWhenJobsGoFirst(mode: string): Promise<string[]> {
   return wasLate && reported.includes('ATTEMPT_STATE_FAILED') ? outcomesWhenJobsGoFirst(mode) : reported;
 }
 
-/** In each mode at the same time, as most of it is waiting. */
+/** Runs the check for all `--on-stop` modes concurrently, since each run mostly waits. */
 function inEachMode(check: (mode: string) => Promise<void>): Promise<unknown> {
   return Promise.all(['end', 'drain', 'keep'].map(check));
 }

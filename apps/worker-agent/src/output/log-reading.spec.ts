@@ -15,7 +15,7 @@ const SECURITY = { insecure: false };
 let coordinator: FakeCoordinator;
 let door: Door;
 
-/** Before the coordinator: takes connections at once, and passes on what they say once it is opened. */
+/** A proxy in front of the coordinator. It accepts connections at once, but forwards data only after `open`. */
 class Door {
   address = '';
   readonly standing = new Set<Socket>();
@@ -58,7 +58,7 @@ afterEach(() => {
   cleanUp();
 });
 
-/** A pusher of a job that has printed `text` and ended. `looks`: how often it has looked whether more may come. */
+/** A log pusher for a finished job that printed `text`. `activeChecks` counts its calls of `isActive`. */
 function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; looks: number } {
   const directory = dataDirectory(temporaryFolder());
   const path = segmentPath(`${attemptDirectory(directory, attemptKey(jobId, 1)).root}/stdout`, 0);
@@ -85,7 +85,7 @@ describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
     const made = pusherOf('short', 'all of it\n');
     made.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, door.address);
-    // Pusher and reading look once each for what there is, and once each to find that nothing is left.
+    // Pusher and reader each check once to read the output, and once to find that nothing is left.
     await eventually('all was read and written', () => made.looks === 4 && door.standing.size === 1);
     expect(coordinator.logs).toEqual([]);
     door.open();
@@ -94,7 +94,7 @@ describe('a pushed log', () => {
     await eventually('its connection is closed', () => door.standing.size === 0);
   });
 
-  test('is given up when the session ends before it was read, and leaves no connection', async () => {
+  test('is cancelled when the session ends before it was read, and leaves no connection', async () => {
     coordinator.readsLogs = false;
     const made = pusherOf('long', 'x'.repeat(3_000_000));
     made.pusher.push({ tailId: 't1', jobId: 'long', ...ALL }, door.address);
@@ -106,7 +106,7 @@ describe('a pushed log', () => {
     expect(coordinator.logsOver).toBe(0);
   });
 
-  test('that nobody reads holds up no other one to the same coordinator', async () => {
+  test('that is not read does not block other logs to the same coordinator', async () => {
     coordinator.readsLogs = false;
     const made = pusherOf('long', 'x'.repeat(3_000_000));
     made.pusher.push({ tailId: 'stands', jobId: 'long', ...ALL }, coordinator.address);

@@ -37,12 +37,12 @@ describe('times of output', () => {
     expect(positions(155, 5)).toEqual([[150], undefined]);
   });
 
-  test('more than are asked for end the piece where the next one begins', () => {
+  test('beyond the requested number cut the range where the next record starts', () => {
     expect(positions(100, 50, 2)).toEqual([[100, 110], 120]);
     expect(positions(120, 30, 2)).toEqual([[120, 149], undefined]);
   });
 
-  test('are none where none were written, and a record that is not whole is none', () => {
+  test('are empty if none were written, and an incomplete record is ignored', () => {
     expect(positions(7, 10)).toEqual([[], undefined]);
     expect(readTimes(join(folder, 'stderr'), 0, 10, 10)).toEqual({ times: [], endPosition: undefined });
     writeFileSync(timesPath(base, 150), '');
@@ -51,7 +51,7 @@ describe('times of output', () => {
     expect(positions(140, 10)).toEqual([[120, 149], undefined]);
   });
 
-  test('those that a guard of the first release wrote are read, though they tell no order', () => {
+  test('written by a guard of the first release are read, though they lack the order of the streams', () => {
     writeFileSync(segmentPath(base, 160), 'old log');
     const records = Buffer.alloc(2 * 16);
     for (const [index, value] of [160, 1_700_000_000_160, 163, 1_700_000_000_163].entries())

@@ -5,9 +5,9 @@ import { cleanUp, temporaryFolder } from '../platform/process.spec-support.js';
 
 afterEach(cleanUp);
 
-describe('output is held for readers who want all of it', () => {
+describe('output is held for lossless readers', () => {
   let root: string;
-  /** A second goes by for each reader. */
+  /** Fires each reader's renewal timer, as if a second had passed. */
   let tick: () => void;
   const timers = {
     after: () => () => undefined,
@@ -27,21 +27,21 @@ describe('output is held for readers who want all of it', () => {
     tick = () => undefined;
   });
 
-  test('from where the slowest of them is', () => {
+  test('from the position of the slowest reader', () => {
     expect(heldFrom(root, Date.now())).toBeUndefined();
     new OutputHold(root, 'c1/1', timers).readsOn({ stdout: 5_000_000, stderr: 0 });
     new OutputHold(root, 'c2/1', timers).readsOn({ stdout: 4_000_000, stderr: 90 });
     expect(heldFrom(root, Date.now())).toEqual({ stdout: 4_000_000, stderr: 0 });
   });
 
-  test('and no longer than 10 s for one who has gone', () => {
+  test('for at most 10 s after a reader has disconnected', () => {
     const beforeMs = Date.now();
     new OutputHold(root, 'gone', timers).readsOn({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, beforeMs + 9_000)).toEqual({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, Date.now() + 11_000)).toBeUndefined();
   });
 
-  test('nor than 10 minutes for one who takes nothing, until that one goes on', () => {
+  test('for at most 10 minutes for a stalled reader, until that reader continues', () => {
     const hold = new OutputHold(root, 'paused', timers);
     hold.readsOn({ stdout: 0, stderr: 0 });
     const isRenewed = (): boolean => {

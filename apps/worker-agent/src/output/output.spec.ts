@@ -15,9 +15,9 @@ type Name = 'stdout' | 'stderr';
 
 afterEach(cleanUp);
 
-/** An attempt's output: written as a guard does, read as an agent does. */
+/** An attempt's output, written by the guard's code and read by the agent's code. */
 class TestOutput {
-  /** Calls back all that waits for time to pass. */
+  /** Fires all pending timers. */
   passTime = (): void => undefined;
   readonly directory = dataDirectory(temporaryFolder());
   readonly root = attemptDirectory(this.directory, attemptKey('j', 1)).root;
@@ -25,7 +25,7 @@ class TestOutput {
   readonly sources = { stdout: new PassThrough(), stderr: new PassThrough() };
   readonly files;
   isActive = true;
-  /** Since the host has started. */
+  /** The fake monotonic time. */
   uptimeMs = 0;
 
   constructor(streamBytes = 1 << 20) {
@@ -64,7 +64,7 @@ class TestOutput {
   }
 }
 
-/** All that a reading gives at the moment: each part behind the name of its stream. */
+/** Reads all available chunks, each prefixed with the name of its stream. */
 function partsOf(reading: FileLogReading, maxBytes = 64 * 1024): string[] {
   const parts: string[] = [];
   for (let part = reading.next(maxBytes); part !== undefined; part = reading.next(maxBytes)) {
@@ -80,7 +80,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     for (const line of lines) await output.write(line.startsWith('err') ? 'stderr' : 'stdout', line.slice(4));
   }
 
-  test('many small parts, while they come and when the attempt has ended', async () => {
+  test('many small chunks, both while they arrive and after the attempt has ended', async () => {
     const output = new TestOutput();
     const live = output.reading();
     const came: string[] = [];
@@ -91,13 +91,13 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     await output.end();
     came.push(...partsOf(live));
     for (const text of [came, partsOf(output.reading()), partsOf(output.reading({ follow: false }), 7)]) {
-      // Parts of one stream that follow each other may come together, and long ones in pieces.
+      // Consecutive chunks of one stream may be merged, and long chunks may be split.
       const turns = text.flatMap((part) => part.slice(4).split('')).join('');
       expect(turns).toBe(lines.map((line) => line.slice(4)).join(''));
     }
   });
 
-  test('from any place on, across segments, with bytes of any kind and no newline at the end', async () => {
+  test('from any position, across segments, with arbitrary bytes and no final newline', async () => {
     const output = new TestOutput(8 * 512);
     await write(output);
     await output.write('stderr', Buffer.from([0, 255, 10, 0]));
@@ -117,7 +117,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     );
   });
 
-  test('a part waits for what came before it and is being written; if that never comes, not for long', () => {
+  test('a chunk waits for earlier bytes that are still being written, but only briefly', () => {
     const output = new TestOutput();
     const write = (name: Name, text: string, otherPosition: number): void => {
       const base = `${output.root}/${name}`;
@@ -162,7 +162,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     expect(partsOf(output.reading())).toEqual(['out a', 'err b', 'out cd', 'err e']);
   });
 
-  test('files that are removed in the middle are no end', async () => {
+  test('files removed during reading are an error, not the end of the output', async () => {
     const output = new TestOutput();
     await output.write('stdout', 'all of it');
     await output.end();
@@ -174,7 +174,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     expect(output.reading().next(3)).toBeUndefined();
   });
 
-  test('a reader may pass over bytes that are not printed yet, also before the attempt has a directory', async () => {
+  test('a reader may skip bytes that are not printed yet, even before the attempt has a directory', async () => {
     const output = new TestOutput();
     const reading = output.reading({ stdoutPosition: '4' });
     rmdirSync(output.root);
@@ -186,7 +186,7 @@ describe('the output of an attempt is read in the order in which it arrived', ()
     expect(partsOf(reading)).toEqual(['out 456789']);
   });
 
-  test('a reader may pass over bytes that were never printed, and gets the other stream', async () => {
+  test('a reader may skip bytes that were never printed, and gets the other stream', async () => {
     const output = new TestOutput();
     await output.write('stderr', 'only this');
     await output.end();
@@ -194,11 +194,11 @@ describe('the output of an attempt is read in the order in which it arrived', ()
   });
 });
 
-describe('output above what is kept', () => {
+describe('output above the size limit', () => {
   const KEPT_BYTES = 64 * 1024;
   const WRITTEN = Buffer.from(Array.from({ length: 500_000 }, (_, at) => `line ${at}\n`).join(''));
 
-  /** Writes all of it, as fast as it is taken. */
+  /** Writes all of `WRITTEN` to stdout in 64 KiB chunks. */
   function write(output: TestOutput): void {
     for (let at = 0; at < WRITTEN.length; at += 65_536) output.sources.stdout.write(WRITTEN.subarray(at, at + 65_536));
   }
@@ -212,7 +212,7 @@ describe('output above what is kept', () => {
     return Buffer.concat(parts);
   };
 
-  test('waits for a reader who wants all of it, who may come a little later than the attempt', async () => {
+  test('waits for a lossless reader, which may connect shortly after the attempt starts', async () => {
     const output = new TestOutput(KEPT_BYTES);
     write(output);
     await eventually('the writer has to wait', () => output.sources.stdout.isPaused());
@@ -228,7 +228,7 @@ describe('output above what is kept', () => {
     await output.end();
   });
 
-  test('is dropped when nobody wants all of it; and the end of an attempt waits for no reader', async () => {
+  test('is dropped if there is no lossless reader, and a finishing attempt waits for no reader', async () => {
     const output = new TestOutput(KEPT_BYTES);
     output.uptimeMs = 5_000;
     write(output);
@@ -247,11 +247,11 @@ describe('output above what is kept', () => {
   });
 });
 
-describe('output that the disk refuses', () => {
-  /** A segment has 8 bytes. */
+describe('output that cannot be written to disk', () => {
+  /** The size limit, which gives segments of 8 bytes. */
   const KEPT_BYTES = 64;
 
-  /** Writes to stdout where a segment begins, and has the disk refuse it. */
+  /** Writes to stdout at the start of a segment, and makes that write fail with a full disk. */
   async function lose(output: TestOutput, position: number, text: string): Promise<void> {
     symlinkSync('/dev/full', segmentPath(output.stdout, position));
     await output.write('stdout', text);
@@ -273,7 +273,7 @@ describe('output that the disk refuses', () => {
     return parts;
   }
 
-  test('leaves a gap that readers are told of; what comes later is kept at its true position', async () => {
+  test('leaves a gap that readers see; later output is kept at its correct position', async () => {
     const output = new TestOutput(KEPT_BYTES);
     const live = output.reading();
     await keep(output, 0, '01234567');
@@ -290,7 +290,7 @@ describe('output that the disk refuses', () => {
     expect([String(stdout?.tail), stderr]).toEqual(['01234567lostmore', undefined]);
   });
 
-  test('at the end is a part without data, once the attempt has ended; who wants only the ends gets the last that is kept', async () => {
+  test('at the end is an empty chunk once the attempt has ended; a reader of the tail gets the last bytes kept', async () => {
     const output = new TestOutput(KEPT_BYTES);
     const live = output.reading();
     await keep(output, 0, '01234567');
@@ -303,7 +303,7 @@ describe('output that the disk refuses', () => {
     expect(output.files[0]?.loss?.tail).toEqual(Buffer.alloc(4_096, 'x'));
   });
 
-  test('is marked at the end when no file could be made before', async () => {
+  test('is marked on close if no file could be created earlier', async () => {
     const output = new TestOutput(KEPT_BYTES);
     const inTheWay = [0, 4].map((position) => timesPath(output.stdout, position));
     for (const path of inTheWay) mkdirSync(path);
@@ -315,7 +315,7 @@ describe('output that the disk refuses', () => {
     expect(placedParts(output.reading())).toEqual(['gap, 4:']);
   });
 
-  test('again and again makes many short segments, which count by their bytes against what is kept', async () => {
+  test('repeatedly creates many short segments, which count against the limit by their size', async () => {
     const writer = new SegmentWriter(`${temporaryFolder()}/stdout`, 1_024);
     const arrived = [{ data: Buffer.alloc(64), atMs: 1, otherPosition: 0 }];
     for (let round = 0; round < 16; round += 1) {

@@ -3,7 +3,10 @@ import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import { VirtualClock } from '@synod/testkit';
 import { drainPipe } from './pipe-drain.js';
 
-/** A pipe that a daemon holds open. It has no descriptor, so nobody can take it over, as on a host without memory: it is only closed. */
+/**
+ * A fake pipe that a daemon holds open. It has no descriptor for `cat` to take over, so draining just closes it, as on
+ * a host that is out of memory.
+ */
 class HeldPipe {
   readonly source = new PassThrough();
   readonly time = new VirtualClock();
@@ -13,7 +16,7 @@ class HeldPipe {
     this.source.on('data', (chunk: Buffer) => (this.read += chunk.toString()));
   }
 
-  /** So many times: `act`, then 200 ms. */
+  /** Calls `act` and then advances the clock by 200 ms, `checks` times. */
   async pass(looks: number, act: () => unknown = () => undefined): Promise<void> {
     for (let look = 0; look < looks; look += 1) {
       act();
@@ -32,14 +35,14 @@ describe('a pipe whose attempt has ended', () => {
     expect([pipe.source.destroyed, pipe.time.step()]).toEqual([true, false]);
   });
 
-  test('is read for a second while a daemon talks', async () => {
+  test('is read for a second while a daemon keeps writing', async () => {
     const pipe = new HeldPipe();
     drainPipe(pipe.source, pipe.time);
     await pipe.pass(5, () => pipe.source.write('x'));
     expect([pipe.source.destroyed, pipe.read]).toEqual([true, 'xxxxx']);
   });
 
-  test('is read to its end behind a disk that takes a minute for each part', async () => {
+  test('is read to its end even if the disk takes a minute for each chunk', async () => {
     const pipe = new HeldPipe();
     pipe.source.on('data', () => pipe.source.pause());
     pipe.source.write('a');
@@ -57,7 +60,7 @@ describe('a pipe whose attempt has ended', () => {
     expect(pipe.source.destroyed).toBe(true);
   });
 
-  test('is not taken for silent by a guard that stood still before it could read', async () => {
+  test('is not mistaken for empty by a guard that was frozen before it could read', async () => {
     const pipe = new HeldPipe();
     drainPipe(pipe.source, pipe.time);
     pipe.time.advance(200);

@@ -40,7 +40,7 @@ describe('a stream in segments', () => {
     expect(readStream(join(folder, 'stderr'), 7, 10)).toEqual({ position: 7, data: Buffer.alloc(0) });
   });
 
-  test('a gap is passed over, in the middle and at the end', () => {
+  test('a gap is skipped, in the middle and at the end', () => {
     writeFileSync(segmentPath(base, 1500), '');
     writeFileSync(segmentPath(base, 2000), 'later');
     writeFileSync(segmentPath(base, 3000), '');

@@ -1,7 +1,7 @@
 import { sleeplessClock } from './platform.js';
 
 describe('the clock that leases count by', () => {
-  test('goes on while the host sleeps, and never back', () => {
+  test('keeps counting while the host is suspended, and never goes back', () => {
     let awakeMs = 1_000.4;
     let sleptMs = 0;
     const clock = sleeplessClock(
@@ -19,7 +19,7 @@ describe('the clock that leases count by', () => {
     expect(clock()).toBeGreaterThanOrEqual(woken + 1);
   });
 
-  test('takes a pause of the process for none of the host', () => {
+  test('does not mistake a pause of the process for a suspend of the host', () => {
     let awakeMs = 1_000;
     const clock = sleeplessClock(
       () => awakeMs,
@@ -32,7 +32,7 @@ describe('the clock that leases count by', () => {
     expect([clock(), clock()]).toEqual([8_000, 15_000]);
   });
 
-  test('is the plain one where nothing tells of sleep', () => {
+  test('is the plain clock if the uptime is unavailable', () => {
     expect(
       sleeplessClock(
         () => 42,

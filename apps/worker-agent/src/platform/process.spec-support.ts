@@ -9,7 +9,7 @@ const ROOT = join(__dirname, '../../../..');
 
 const folders: string[] = [];
 
-/** A directory of this test's own; {@link cleanUp} removes it. */
+/** Creates a temporary directory, which {@link cleanUp} removes. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'synod-agent-'));
   folders.push(folder);
@@ -18,7 +18,7 @@ export function temporaryFolder(): string {
 
 const processes: { readonly pid: number; readonly identity: string; readonly group: boolean }[] = [];
 
-/** Ends a process that the code under test started, when the test is over. `group`: with its process group. */
+/** Registers a process to be killed after the test. With `group`, its whole process group is killed. */
 export function endLater(pid: number, group = false): void {
   processes.push({ pid, identity: processIdentity(pid), group });
 }
@@ -52,7 +52,7 @@ export function bundleEntry(entry: string, folder: string, name: string): string
   return file;
 }
 
-/** Starts a bundled entry, or has the command `by` start it; packages are found where the workspace has them. */
+/** Starts a bundled entry, through the command `by` if given. Packages are resolved from the workspace. */
 export function startEntry(
   file: string,
   args: readonly string[],
@@ -69,8 +69,8 @@ export function startEntry(
 }
 
 /**
- * Whether a member of the group lives. `thorough` also asks whether they are more than zombies: those of processes whose
- * parent has died stay for ever on a host whose first process doesn't reap them.
+ * Whether the process group has members. With `thorough`, zombies don't count: orphaned zombies stay forever on a host
+ * whose init process doesn't reap them.
  */
 export function isGroupAlive(group: number, thorough: boolean): boolean {
   if (!signalGroup(group, 0)) return false;
@@ -78,7 +78,7 @@ export function isGroupAlive(group: number, thorough: boolean): boolean {
   return pids.length === 0 || livingProcesses(pids).some((it) => it.group === group);
 }
 
-/** Looks again and again until there is something to see; the caller says what it waits for. */
+/** Polls until the callback returns a value. `what` describes the awaited condition for the timeout error. */
 export async function eventually<Value>(what: string, look: () => Value | undefined | false): Promise<Value> {
   const giveUpAt = Date.now() + HANG_LIMIT_MS;
   for (;;) {

@@ -1,6 +1,6 @@
 import { givenFileLimit, type LimitSources } from './file-limit.js';
 
-/** A host on which each process was started by the next: soft and hard limit of each, this one first. */
+/** A fake host with a chain of processes: the soft and hard limit of this process, then of each ancestor. */
 function host(limits: readonly (readonly [number, number])[], ofService = ''): LimitSources {
   return {
     limitOf: (pid) => {

@@ -22,7 +22,7 @@ import { guardArguments } from '../guard/options.js';
 import { outputOf, shellOrder, startGuard, TestAgent, type RunningGuard } from '../guard/guard.spec-support.js';
 
 const isRoot = process.getuid?.() === 0;
-/** A hierarchy in which this test may make groups, as an agent with a delegated one may. */
+/** A control group hierarchy in which the test may create groups, like an agent with a delegated group. */
 const cgroupRoot = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].find(
   (path) => isRoot && existsSync(join(path, 'cgroup.procs')) && existsSync(join(path, 'cgroup.controllers')),
 );
@@ -62,7 +62,7 @@ describe('limits of a command', () => {
     expect(await agent.ended(order.key)).toMatchObject({ outcome: 'failed', signal: 'SIGXFSZ' });
   });
 
-  test('what is not found or not executable is said as without limits', async () => {
+  test('a missing or non-executable command is reported the same as without limits', async () => {
     const ulimits = [{ name: 'core', soft: 0, hard: 0 } as const];
     const none = { ...shellOrder('none', '', limits({ ulimits })), command: 'no-such-command', args: [] };
     const file = join(temporaryFolder(), 'plain');
@@ -74,7 +74,7 @@ describe('limits of a command', () => {
     expect(await agent.ended(plain.key)).toMatchObject({ exitCode: 126, outcome: 'failed' });
   });
 
-  test('a limit that the host has no control group for fails the attempt, or is done without, as asked', async () => {
+  test('a limit that the host has no control group for fails the attempt or is skipped, as its policy says', async () => {
     const required = shellOrder('required', 'true', limits({ memoryMaxBytes: 2 ** 26, pidsMax: 5 }));
     const preferred = shellOrder('preferred', 'true', limits({ memoryMaxBytes: 2 ** 26, policy: 'prefer' }));
     agent.start(required);
@@ -82,7 +82,7 @@ describe('limits of a command', () => {
     expect(await agent.ended(required.key)).toMatchObject({ outcome: 'failed', exitCode: 126 });
     expect((await agent.ended(required.key)).message).toContain("can't limit memory and pids");
     expect(await agent.ended(preferred.key)).toMatchObject({ outcome: 'succeeded' });
-    // Its log comes by a pipe of its own.
+    // The guard's log arrives on a separate pipe, so it may lag.
     await eventually('the guard logs it', () => guard.log().includes('without limits that it would rather have'));
   });
 
@@ -93,7 +93,7 @@ describe('limits of a command', () => {
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     };
     const open = (): Cgroups => Cgroups.open(base, '/data', { timers: hostTimers, log: jsonLogger(() => undefined) });
-    // The kernel fills a group when it is made. Here the test does, for which the first try makes the outer one.
+    // The kernel populates a new group's files; here the test does. The first, failing `open` creates the root.
     fill(base, { 'cgroup.procs': '', 'cgroup.controllers': 'memory' });
     expect(open).toThrow();
     const root = join(base, readdirSync(base).find((it) => it.startsWith('synod-')) ?? '');
@@ -110,11 +110,11 @@ describe('limits of a command', () => {
     expect(readdirSync(swapless)).toEqual(['memory.max']);
   });
 
-  test('files may be open as many as the host gave the agent, not as many as Node takes for itself', async () => {
+  test('the open file limit is the one that the agent was started with, not the one that Node raised it to', async () => {
     const data = temporaryFolder();
     makeDataDirectory(dataDirectory(data));
     const args = guardArguments({ data, streamBytes: 2 ** 20, orphanGraceMs: HANG_LIMIT_MS });
-    // As from a shell through npx: in between is another Node, which has raised its limit as well.
+    // Simulate a shell that runs npx: a second Node process in between has raised its limit as well.
     const npx = 'child_process.spawn(process.execPath, process.argv.slice(1), { stdio: "inherit" })';
     const by = ['sh', '-c', `ulimit -Sn 256; node=$1; shift; "$node" -e '${npx}' "$@"; exit`, 'sh'];
     const shell = startEntry(file, args, { by });
@@ -132,7 +132,7 @@ describe('limits of a command', () => {
     await exitOf(shell);
   });
 
-  test('BusyBox’s setpriv can’t change the user, so it isn’t asked to', () => {
+  test('BusyBox’s setpriv can’t change the user, so it isn’t used', () => {
     const path = temporaryFolder();
     writeFileSync(join(path, 'setpriv'), '#!/bin/sh\necho "Usage: setpriv [OPTIONS] PROG ARGS"\n', { mode: 0o755 });
     const user = { uid: 1, gid: 1, name: 'daemon', home: '/' };
@@ -140,7 +140,7 @@ describe('limits of a command', () => {
     expect(commandLine('id', [], { ...setting, path })).toEqual({ command: 'id', args: [], becomesUser: false });
   });
 
-  test('a setpriv that can’t be started now isn’t taken for one that can’t change the user', () => {
+  test('a setpriv that fails to start is not mistaken for BusyBox’s', () => {
     const path = temporaryFolder();
     const interpreter = join(path, 'sh');
     const setpriv = join(path, 'setpriv');
@@ -203,7 +203,7 @@ describe('a host that allows some commands only', () => {
 });
 
 (cgroupRoot === undefined ? describe.skip : describe)('a control group for each attempt', () => {
-  /** A shell that leaves its group and session, and lives on. */
+  /** A script that starts a daemon outside its process group and session. */
   const escape =
     'setsid sh -c "echo \\$\\$ > escaped; exec sleep 1000" & while [ ! -s escaped ]; do sleep 0.01; done; cat escaped';
 
@@ -253,7 +253,7 @@ describe('a host that allows some commands only', () => {
     next.send({ type: 'retire' });
   });
 
-  test('what a guard left that was killed is ended by the next one', async () => {
+  test('the next guard kills what a killed guard left behind', async () => {
     const { guard: first, agent: own, data } = await guarded();
     const order = shellOrder('orphan', `${escape}; exec sleep 1000`);
     own.start(order);
@@ -267,7 +267,7 @@ describe('a host that allows some commands only', () => {
     next.send({ type: 'retire' });
   });
 
-  test('limits are set where there is a controller, and missed where there is none', async () => {
+  test('limits are set if their controller is available, and reported as missing otherwise', async () => {
     const { agent: own, guard: limited } = await guarded();
     const order = shellOrder('pids', 'cat /proc/self/cgroup', limits({ pidsMax: 7, policy: 'prefer' }));
     own.start(order);
@@ -279,7 +279,7 @@ describe('a host that allows some commands only', () => {
     expect(fileText('/proc/self/cgroup')).not.toBe('');
   });
 
-  test('a group that is none is said at once', async () => {
+  test('a path that is not a control group is refused at startup', async () => {
     await expect(startGuard(file, temporaryFolder(), { cgroup: '/nowhere' })).rejects.toThrow('is no control group');
   });
 });

@@ -3,7 +3,7 @@ import { masked, Masker } from './masker.js';
 
 const bytes = (...texts: string[]) => texts.map((text) => Buffer.from(text));
 
-/** By looking at every place. */
+/** The reference implementation, which tests every position for every value. */
 function naivelyMasked(text: string, values: readonly string[]): string {
   const letters = text.split('');
   for (let at = 0; at < text.length; at += 1) {

@@ -55,7 +55,7 @@ async function serve(listener: RequestListener): Promise<string> {
 }
 
 describe('secrets of an attempt', () => {
-  test('are read anew each time, without the last line end, and masked in both streams', async () => {
+  test('are read again for each attempt, without the final newline, and masked in both streams', async () => {
     for (const value of ['first value', 'second\nvalue']) {
       const script = 'printf %s "$PW" > got; echo "<$PW>"; printf "marked mark" >&2';
       const ended = await run(script, { secretFiles: { PW: secret(`${value}\n`) }, hidden: [btoa('marked')] });
@@ -135,7 +135,7 @@ describe('secrets of an attempt', () => {
   });
 
   test('has none of them in the processes before its command', async () => {
-    // The loader of glibc names each program that it starts.
+    // With LD_DEBUG, glibc's loader prints the name of each program that it starts.
     const { stderr, outcome } = await run('', { ...nobody, env: { LD_DEBUG: 'libs' }, command: 'true', args: [] });
     expect(outcome).toBe('succeeded');
     expect(stderr).not.toMatch(/setpriv|\/bin\/sh/);

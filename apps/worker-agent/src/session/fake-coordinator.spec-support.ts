@@ -35,9 +35,9 @@ export class FakeSession {
   readonly reports: WireAttemptReport[] = [];
   readonly sequences: string[] = [];
   goodbye = false;
-  /** Why it drains; undefined while it doesn't. */
+  /** The reason that the agent gave for draining, or undefined if it isn't draining. */
   draining: string | undefined;
-  /** What it said of its host, and which attempts it gave up, in this order. */
+  /** The agent's drain and ready messages and its lost attempts, in order of arrival. */
   readonly story: string[] = [];
   over = false;
 
@@ -60,7 +60,7 @@ export class FakeSession {
     this.send({ assignments: { assignments: [assignment] } });
   }
 
-  /** Ends the session as a coordinator does that goes away. */
+  /** Ends the session the way a coordinator does when it shuts down. */
   break(): void {
     this.call.emit('error', { code: status.UNAVAILABLE, details: 'going away' });
     this.over = true;
@@ -112,16 +112,16 @@ export function token(counter: number): string {
   return (2n ** 48n + BigInt(counter)).toString();
 }
 
-/** A coordinator's AgentService on loopback whose decisions are a test's. */
+/** A fake AgentService on loopback, controlled by the test. */
 export class FakeCoordinator {
   clusterId = 'cluster-1';
   coordinatorId = 'c1';
   acknowledges = true;
-  /** False: as the first releases. */
+  /** Set to false to act like the first releases, which can't undo a drain. */
   knowsReady = true;
   outdated: { jobId: string; attempt: number; fencingToken: string }[] = [];
   newestIncarnation = 0;
-  /** Ballot that confirms heartbeats; undefined: none are confirmed. */
+  /** The ballot that confirms heartbeats. If undefined, no heartbeat is confirmed. */
   leader: { round: number; priority: number; nodeId: string } | undefined = { round: 5, priority: 1, nodeId: 'c1' };
   /**
    * An agent sends its first heartbeat at once, and leaves a coordinator that has not answered for three intervals. The default is
@@ -138,7 +138,7 @@ export class FakeCoordinator {
   logCalls: ServerReadableStream<WirePushLogsRequest, unknown>[] = [];
   logsOver = 0;
   address = '';
-  /** Coordinators that its registry knows. */
+  /** The coordinators that the fake registry service lists. */
   nodes: { nodeId: string; kind: 'NODE_KIND_COORDINATOR'; address: string }[] = [];
   readonly registered: WireNode[] = [];
   readonly deregistered: string[] = [];
@@ -199,7 +199,7 @@ export class FakeCoordinator {
     });
   }
 
-  /** As a coordinator does that is killed: connections break, nobody listens. */
+  /** Simulates a killed coordinator: connections break and the port closes. */
   kill(): void {
     this.#server.forceShutdown();
   }
@@ -219,7 +219,7 @@ export class FakeCoordinator {
     });
   }
 
-  /** The end of a job's attempt, from whichever session. */
+  /** Waits for the end report of a job's attempt, from any session. */
   ended(jobId: string): Promise<WireAttemptReport> {
     return eventually(`${jobId} is reported as ended`, () => this.reportsOf(jobId).find((it) => it.end !== null));
   }
@@ -228,7 +228,7 @@ export class FakeCoordinator {
     return this.sessions.flatMap((session) => session.reports).filter((it) => it.jobId === jobId);
   }
 
-  /** What came of a stream, in order. */
+  /** The text received so far for one output stream. */
   text(stream: 'LOG_STREAM_STDOUT' | 'LOG_STREAM_STDERR'): string {
     const chunks = this.logs.flatMap((it) => (it.chunk?.stream === stream ? [it.chunk.data] : []));
     return Buffer.concat(chunks).toString();

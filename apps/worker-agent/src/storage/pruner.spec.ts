@@ -28,7 +28,7 @@ describe('pruning attempts', () => {
 
   afterEach(() => rmSync(root, { recursive: true }));
 
-  /** Makes an attempt that ended at this second, with so many bytes of output. */
+  /** Creates the directory of an attempt that ended at `endedAtS`, with `bytes` bytes of output. */
   function attempt(key: string, endedAtS: number | undefined, bytes: number): void {
     const files = attemptDirectory(dataDirectory(root), key);
     mkdirSync(files.work, { recursive: true });
@@ -57,14 +57,14 @@ describe('pruning attempts', () => {
     expect(existsSync(work)).toBe(false);
   });
 
-  test('those that ended first go first, by count', async () => {
+  test('the oldest attempts are removed first when there are too many', async () => {
     attempt('c.1', 30, 0);
     attempt('a.1', 10, 0);
     attempt('b.1', 20, 0);
     expect(await left(2, 1_000_000)).toEqual(['b.1', 'c.1']);
   });
 
-  test('they go by what they hold together, their working directories included', async () => {
+  test('attempts are removed by total size, including their working directories', async () => {
     attempt('a.1', 10, 100);
     attempt('b.1', 20, 5_000);
     attempt('c.1', 30, 100);
@@ -86,7 +86,7 @@ describe('pruning attempts', () => {
     expect([...seen]).not.toContain('in part');
   });
 
-  test('one that is held stays, whatever its age', async () => {
+  test('a held attempt stays, whatever its age', async () => {
     attempt('a.1', 10, 9_000);
     attempt('running.1', undefined, 9_000);
     expect(await left(0, 0, ['a.1', 'running.1'])).toEqual(['a.1', 'running.1']);

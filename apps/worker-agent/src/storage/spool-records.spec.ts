@@ -11,7 +11,7 @@ const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: (
 
 function noop(): void {}
 
-test('a spool with a reserve needs no more of the disk, whatever comes and goes', async () => {
+test('a spool with preallocated space does not grow as records come and go', async () => {
   const directory = temporaryFolder();
   const store = await openSpool({ directory });
   const spool = new AttemptSpool(store, { log });

@@ -1,7 +1,7 @@
 import { FollowedCluster } from './followed-cluster.js';
 import type { Followed } from './followed-cluster.js';
 
-it('a worker follows later lives of its cluster, writes them down, and obeys no earlier one', () => {
+it('a worker follows and saves later restores of its cluster, and refuses earlier ones', () => {
   const kept: Followed[] = [];
   const followed = new FollowedCluster({ clusterId: 'a', base: 5, token: 6 }, (it) => kept.push(it));
   followed.follow('a', 5);
@@ -12,7 +12,7 @@ it('a worker follows later lives of its cluster, writes them down, and obeys no 
   expect(() => followed.follow('a', 5)).toThrow('restored or recovered elsewhere');
 });
 
-it('it knows the highest token that it was given, and writes it down now and then', () => {
+it('it tracks the highest token that it has received, and saves it periodically', () => {
   const kept: number[] = [];
   let nowMs = 0;
   const keep = ({ token }: Followed) => kept.push(token);

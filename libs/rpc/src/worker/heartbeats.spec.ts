@@ -6,16 +6,16 @@ import { workerLeaseMs } from './lease.js';
 
 const LEADER = { round: '5', priority: 1, nodeId: 'c1' };
 
-/** Coordinators that answer at once, or not. */
+/** Fake coordinators that either answer immediately or stay silent. */
 class Coordinators {
   readonly clock = new VirtualClock();
   readonly sentAtMs: number[] = [];
   readonly opened: string[] = [];
-  /** For whom the last heartbeat was. */
+  /** The cluster id in the last heartbeat. */
   clusterId: string | undefined;
   readonly heardAtMs: number[] = [];
   readonly stranded: string[] = [];
-  /** The one that answers nothing. */
+  /** The address of the coordinator that doesn't answer. */
   silent = '';
   shortestLeaseMs = Infinity;
   answers = true;
@@ -41,7 +41,7 @@ class Coordinators {
     this.heartbeats.start({ clusterId: 'k', heartbeatIntervalMs: 1_000 }, 'one');
   }
 
-  /** Times of the heartbeats sent while this time passed. */
+  /** Advances the clock and returns the times of the heartbeats sent meanwhile. */
   sentWithin(durationMs: number): number[] {
     const before = this.sentAtMs.length;
     this.clock.advance(durationMs);
@@ -68,14 +68,14 @@ class Coordinators {
 }
 
 describe('heartbeats of a worker', () => {
-  it('are for the cluster whose session stands', () => {
+  it('carry the id of the session’s cluster', () => {
     const coordinators = new Coordinators();
     expect(coordinators.clusterId).toBe('k');
     coordinators.heartbeats.start({ clusterId: 'later', heartbeatIntervalMs: 1_000 }, 'two');
     expect([coordinators.clusterId, coordinators.opened]).toEqual(['later', ['one', 'two']]);
   });
 
-  it('come as seldom as the coordinators want, and at the interval of old when they say nothing', () => {
+  it('come as seldom as the coordinators want, and at the default interval if they have no preference', () => {
     const test = new Coordinators();
     expect(test.sentWithin(6_000)).toEqual([2_000, 4_000, 6_000]);
     test.wantedIntervalMs = 0;
@@ -121,7 +121,7 @@ describe('heartbeats of a worker', () => {
     expect(test.clock.nowMs).toBeLessThan(workerLeaseMs(3_000));
   });
 
-  it('say once that the session is stranded, when its coordinator stays silent and another answers; no lease lapses for it', () => {
+  it('report a stranded session once, when its coordinator stays silent and another answers; no lease lapses', () => {
     const test = new Coordinators(0);
     test.shortestLeaseMs = workerLeaseMs(3_000);
     test.silent = 'one';
@@ -184,7 +184,7 @@ describe('heartbeats of a worker', () => {
     expect(test.heardAtMs).toEqual([0]);
   });
 
-  it('a cluster that was restored is heard, though its ballots begin anew; within it, a lower one is ignored', () => {
+  it('accept a restored cluster although its ballots restart, and ignore lower ballots within it', () => {
     const test = new Coordinators(0);
     test.clock.advance(1_000);
     test.answers = false;

@@ -18,13 +18,13 @@ describe('the length of a worker lease', () => {
     }
   });
 
-  it('of a wait that is shorter than its margin is a moment, never nothing', () => {
+  it('is at least 1 ms, even if lostAfter is shorter than the margin', () => {
     expect(workerLeaseMs(100)).toBe(1);
   });
 });
 
 describe('a worker lease', () => {
-  /** A session whose Hello was sent at this time stands. */
+  /** A lease with an open session whose Hello was sent at this time. */
   function leaseSince(helloSentAtMs: number): WorkerLease {
     const lease = new WorkerLease();
     lease.helloSent(helloSentAtMs);
@@ -50,7 +50,7 @@ describe('a worker lease', () => {
     expect(lease.isSure(2_300, 5_300)).toBe(false);
   });
 
-  test('once in doubt it stays so, whatever is heard afterwards, until another session stands', () => {
+  test('stays in doubt, despite later acknowledgements, until another session opens', () => {
     const lease = leaseSince(1_000);
     lease.heard(3_400, 3_500);
     lease.heard(4_000, 4_000);
@@ -68,7 +68,7 @@ describe('a worker lease', () => {
     expect(lease.isSure(2_300, 3_300)).toBe(false);
   });
 
-  test('an acknowledgement that comes out of order takes nothing back', () => {
+  test('an acknowledgement that arrives out of order does not shorten it', () => {
     const lease = leaseSince(1_000);
     lease.heard(3_000, 3_100);
     lease.heard(2_000, 3_200);

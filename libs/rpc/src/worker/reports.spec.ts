@@ -43,7 +43,7 @@ describe('the outbox of reports', () => {
     expect(known).toEqual(['a']);
   });
 
-  test('of an attempt whose start and end were both under way a new session is told the end alone', () => {
+  test('if start and end were both unacknowledged, a new session gets only the end', () => {
     outbox.add('a', started('a'));
     outbox.next();
     outbox.add('b', started('b'));
@@ -62,7 +62,7 @@ describe('the outbox of reports', () => {
     expect(outbox.next()?.reports).toHaveLength(1);
   });
 
-  test('what nobody wants to hear of is not repeated', () => {
+  test('a dropped report is not resent', () => {
     outbox.add('a', ended('a'));
     outbox.next();
     outbox.add('b', ended('b'));

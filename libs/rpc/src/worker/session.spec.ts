@@ -4,7 +4,7 @@ import { FollowedCluster } from './followed-cluster.js';
 import { ReportOutbox } from './reports.js';
 import { WorkerSession, type SessionStream } from './session.js';
 
-/** A session that begins at `one`, of three coordinators. */
+/** A session with three coordinators, which connects to `one` first. */
 class Scene {
   readonly clock = new VirtualClock();
   readonly opened: string[] = [];
