@@ -1,5 +1,7 @@
-// npm run codegen: TypeScript for proto/**/*.proto into libs/wire/src/generated/, committed to git.
-//   --out DIR   write there instead (tools/src/codegen.spec.ts compares a fresh copy with the committed one)
+// npm run codegen: generates TypeScript from proto/**/*.proto. The output is committed to git.
+//   libs/wire/src/generated/     wire types, converters and the schema
+//   libs/client/src/generated/   the client's public API types
+//   --out DIR                    write these folders under DIR instead of the repository (for tools/src/codegen.spec.ts)
 // `descriptor.ts` holds the same schema as data, so that at run time no .proto file is read: give it to proto-loader's
 // `fromJSON` together with `loaderOptions`, which are the options that the types were generated for.
 import { execFileSync } from 'node:child_process';
@@ -8,14 +10,18 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import protobuf from 'protobufjs';
+import { clientTypesModule } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
+import { formatted } from './lib/formatted.mjs';
 import { ROOT, filesUnder } from './lib/workspace.mjs';
 
 const PROTO_DIR = join(ROOT, 'proto');
 const require = createRequire(import.meta.url);
 
 const { values } = parseArgs({ options: { out: { type: 'string' } } });
-const out = values.out ?? join(ROOT, 'libs/wire/src/generated');
+const outRoot = values.out ?? ROOT;
+const wireDir = join(outRoot, 'libs/wire/src/generated');
+const clientTypesFile = join(outRoot, 'libs/client/src/generated/api-types.ts');
 
 const protoFiles = filesUnder(PROTO_DIR, (path) => path.endsWith('.proto')).map((path) => relative(PROTO_DIR, path));
 if (protoFiles.length === 0) throw new Error('no .proto file under proto/');
@@ -116,8 +122,8 @@ function withoutHaste(types) {
 }
 
 // Written aside first, so that a schema that does not parse leaves the old output in place.
-mkdirSync(dirname(out), { recursive: true });
-const fresh = mkdtempSync(join(dirname(out), '.codegen-'));
+mkdirSync(dirname(wireDir), { recursive: true });
+const fresh = mkdtempSync(join(dirname(wireDir), '.codegen-'));
 try {
   generateTypes(fresh);
   const root = schema();
@@ -133,9 +139,15 @@ try {
   writeFileSync(join(fresh, 'convert.ts'), convertersModule(root));
   writeFileSync(join(fresh, 'comments.ts'), commentsModule());
   writeFileSync(join(fresh, 'file_descriptors.ts'), fileDescriptorsModule());
-  rmSync(out, { recursive: true, force: true });
-  renameSync(fresh, out);
+  rmSync(wireDir, { recursive: true, force: true });
+  renameSync(fresh, wireDir);
 } finally {
   rmSync(fresh, { recursive: true, force: true });
 }
-process.stdout.write(`${protoFiles.length} .proto files -> ${relative(ROOT, out) || out}\n`);
+
+const clientTypes = clientTypesModule(schema({ alternateCommentMode: true }));
+mkdirSync(dirname(clientTypesFile), { recursive: true });
+writeFileSync(clientTypesFile, await formatted(clientTypesFile, clientTypes));
+
+const outputs = [wireDir, clientTypesFile].map((path) => relative(ROOT, path));
+process.stdout.write(`${protoFiles.length} .proto files -> ${outputs.join(', ')}\n`);

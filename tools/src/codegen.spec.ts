@@ -11,17 +11,18 @@ function contents(folder: string): ReadonlyMap<string, string> {
   return new Map(paths.sort().map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
 }
 
-describe('generated wire types', () => {
+describe('generated wire and client types', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-codegen-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('are what `npm run codegen` makes of proto/ today', () => {
-    const out = join(folder, 'generated');
-    execFileSync(process.execPath, [join(ROOT, 'tools/codegen.mjs'), '--out', out], { stdio: 'pipe' });
+    execFileSync(process.execPath, [join(ROOT, 'tools/codegen.mjs'), '--out', folder], { stdio: 'pipe' });
 
-    const fresh = contents(out);
-    const committed = contents(join(ROOT, 'libs/wire/src/generated'));
-    expect([...committed.keys()]).toEqual([...fresh.keys()]);
-    expect([...fresh].filter(([path, text]) => committed.get(path) !== text).map(([path]) => path)).toEqual([]);
+    for (const generated of ['libs/wire/src/generated', 'libs/client/src/generated']) {
+      const fresh = contents(join(folder, generated));
+      const committed = contents(join(ROOT, generated));
+      expect([...committed.keys()]).toEqual([...fresh.keys()]);
+      expect([...fresh].filter(([path, text]) => committed.get(path) !== text).map(([path]) => path)).toEqual([]);
+    }
   });
 });

@@ -10,6 +10,10 @@ import {
   writeListAuditRequest,
   writeSetAccessRequest,
 } from '@synod/wire';
+import type { CallOptions, Calls } from './calls.js';
+import { checked } from './convert/checks.js';
+import { scheduleSpecOf } from './convert/schedule.js';
+import { clientError } from './errors.js';
 import type {
   AccessMode,
   AccessReport,
@@ -19,11 +23,7 @@ import type {
   Caller,
   NewToken,
   TokenRequest,
-} from './access-types.js';
-import type { CallOptions, Calls } from './calls.js';
-import { checked } from './convert/checks.js';
-import { scheduleSpecOf } from './convert/schedule.js';
-import { clientError } from './errors.js';
+} from './generated/api-types.js';
 
 /** A try that is given up too soon leaves a token whose secret nobody has. */
 const PATIENT = { enoughMs: 5_000 };

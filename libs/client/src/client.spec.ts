@@ -5,7 +5,8 @@ import type { UnavailableNotice } from './calls.js';
 import { SynodClient } from './client.js';
 import { SynodClientError } from './errors.js';
 import { FakeCoordinator, Signal, wireJob, type FakeBehaviour, type Writer } from './fake-coordinator.spec-support.js';
-import type { JobSpec, LogChunk } from './types.js';
+import type { LogChunk } from './generated/api-types.js';
+import type { JobSpec } from './types.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 

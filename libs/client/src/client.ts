@@ -19,30 +19,37 @@ import { AccessClient } from './access.js';
 import { addressesOr, tokenOr } from './addresses.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
-import type {
-  CertificateGrant,
-  ClusterRelease,
-  ClusterStatus,
-  Invitation,
-  LeadershipTransfer,
-  MemberRemoval,
-} from './cluster-types.js';
 import { checked } from './convert/checks.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
+import type {
+  ClusterRelease,
+  ClusterStatus,
+  Explanation,
+  FenceCheck,
+  Invitation,
+  Job,
+  JobEvent,
+  JobFilter,
+  JobLines,
+  KeyPlacement,
+  LeadershipTransfer,
+  LinesQuery,
+  LogChunk,
+  MemberRemoval,
+  PlacementSimulation,
+  PlannedJob,
+  ShowPlacementQuery,
+  SimulatePlacementQuery,
+  Worker,
+} from './generated/api-types.js';
 import { JobSets } from './job-sets.js';
 import { checkFence, getJob, listJobs } from './jobs.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
-import { getLines, type JobLines, type LinesQuery } from './lines.js';
+import { getLines } from './lines.js';
 import { readLogs } from './logs.js';
 import { Notifications } from './notifications.js';
-import type {
-  KeyPlacement,
-  PlacementSimulation,
-  ShowPlacementQuery,
-  SimulatePlacementQuery,
-} from './placement-types.js';
 import { resultOf } from './job-result.js';
 import { readStream } from './read-stream.js';
 import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
@@ -50,23 +57,10 @@ import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
 import { systemTime } from './system-time.js';
-import type {
-  Explanation,
-  FenceCheck,
-  HandlerJob,
-  Job,
-  JobEvent,
-  JobFilter,
-  JobSpec,
-  LogChunk,
-  LogOptions,
-  WatchOptions,
-  Worker,
-} from './types.js';
+import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } from './types.js';
 import { JobWaits, type WaitOptions } from './wait.js';
 import { watch } from './watch.js';
 import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './workers.js';
-import type { PlannedJob } from './workflow-types.js';
 
 export interface SynodClientOptions {
   /**

@@ -2,55 +2,117 @@ export type { CallOptions, UnavailableNotice } from './calls.js';
 export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
 export type { SubmitOptions, SubmitResult, SynodClientOptions } from './client.js';
+export type {
+  AccessMode,
+  AccessReport,
+  AccessToken,
+  ArraySpec,
+  Attempt,
+  AttemptState,
+  AuditFilter,
+  AuditRecord,
+  AuditSubject,
+  Backoff,
+  BackupStatus,
+  Ballot,
+  BulkResult,
+  CalendarQuery,
+  Caller,
+  CatchUpPolicy,
+  ClusterMember,
+  ClusterRelease,
+  ClusterStatus,
+  DiskState,
+  DstRule,
+  Durations,
+  ExecLimits,
+  ExecTaskSpec,
+  ExecutionMode,
+  Explanation,
+  FenceCheck,
+  FiringDecision,
+  FiringOutcome,
+  Hindrance,
+  Hold,
+  HttpTaskSpec,
+  Incident,
+  Invitation,
+  Job,
+  JobCounts,
+  JobEvent,
+  JobFilter,
+  JobGrouping,
+  JobLines,
+  JobOptions,
+  JobState,
+  JobStats,
+  KeyMove,
+  KeyPlacement,
+  LeadershipTransfer,
+  LimitsPolicy,
+  LinesQuery,
+  LogChunk,
+  LogLine,
+  LogSpan,
+  LogStreamName,
+  LogTime,
+  MemberRemoval,
+  MemberRole,
+  NewToken,
+  NotificationChange,
+  OverlapPolicy,
+  PartState,
+  Parts,
+  PlacementOptions,
+  PlacementPolicy,
+  PlacementSimulation,
+  PlacementVerdict,
+  PlannedJob,
+  PreferredWorker,
+  Queue,
+  QueueSettings,
+  RateLimit,
+  RefusedCaller,
+  RetryPolicy,
+  ShowPlacementQuery,
+  SimulatePlacementQuery,
+  SnapshotProgress,
+  StatsPoint,
+  StatsQuery,
+  StatusRange,
+  StepSpec,
+  StepStatus,
+  StoreStatus,
+  TestedReceiver,
+  TokenRequest,
+  TokenRole,
+  Ulimit,
+  UnsentMessage,
+  Worker,
+  WorkerChoice,
+  WorkerEffect,
+  WorkerLoad,
+  WorkerScheduling,
+  WorkerSearch,
+  WorkerState,
+  WorkflowTaskSpec,
+} from './generated/api-types.js';
+export type {
+  CertificateGrant,
+  HandlerJob,
+  HandlerTaskSpec,
+  JobSpec,
+  LogOptions,
+  NeededEnd,
+  Resources,
+  WatchOptions,
+} from './types.js';
 export type { WorkerSchedulingChange } from './workers.js';
 export { SynodClientError } from './errors.js';
 export type { FieldViolation, SynodClientErrorCode, SynodClientErrorFacts } from './errors.js';
-export type {
-  KeyMove,
-  KeyPlacement,
-  PlacementSimulation,
-  PlacementVerdict,
-  PreferredWorker,
-  ShowPlacementQuery,
-  SimulatePlacementQuery,
-  WorkerEffect,
-} from './placement-types.js';
-export type {
-  CalendarQuery,
-  CalendarRow,
-  CatchUpPolicy,
-  DstRule,
-  FiringDecision,
-  FiringOutcome,
-  OverlapPolicy,
-  Schedule,
-  ScheduleDefinition,
-  ScheduleSpec,
-  ScheduleTiming,
-} from './schedule-types.js';
-export type {
-  BulkResult,
-  Durations,
-  JobCounts,
-  JobGrouping,
-  JobSelection,
-  JobSetFilter,
-  JobSets,
-  JobStats,
-  StatsPoint,
-  StatsQuery,
-} from './job-sets.js';
-export type { JobLines, LinesQuery, LogLine, LogSpan } from './lines.js';
-export type {
-  Incident,
-  Notification,
-  NotificationChange,
-  Notifications,
-  NotificationSpec,
-  TestedReceiver,
-  Trouble,
-  UnsentMessage,
-} from './notifications.js';
+export type { CalendarRow, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from './schedule-types.js';
+export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
+export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';
 export type { JobProgress, ProgressOptions } from './progress.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions } from './schedules.js';
@@ -60,53 +122,6 @@ export { readJsonResult } from './json-result.js';
 export type { HttpResult } from './http-result.js';
 export type { Submitter, SubmitterOptions } from './submitter.js';
 export { isFinal } from './types.js';
-export type {
-  Ballot,
-  BackupStatus,
-  CertificateGrant,
-  ClusterMember,
-  ClusterStatus,
-  DiskState,
-  ClusterRelease,
-  Hold,
-  Invitation,
-  LeadershipTransfer,
-  MemberRemoval,
-  SnapshotProgress,
-  StoreStatus,
-  MemberRole,
-} from './cluster-types.js';
-export type {
-  Attempt,
-  AttemptState,
-  ExecLimits,
-  ExecTaskSpec,
-  ExecutionMode,
-  FenceCheck,
-  HandlerJob,
-  HandlerTaskSpec,
-  HttpTaskSpec,
-  Job,
-  JobEvent,
-  JobFilter,
-  JobOptions,
-  JobSpec,
-  JobState,
-  LimitsPolicy,
-  LogChunk,
-  LogOptions,
-  LogStreamName,
-  LogTime,
-  PlacementOptions,
-  PlacementPolicy,
-  StatusRange,
-  Ulimit,
-  WatchOptions,
-  Worker,
-  WorkerLoad,
-  WorkerScheduling,
-  WorkerState,
-} from './types.js';
 export type { WaitOptions } from './wait.js';
 export type { HandlerContext } from './worker/attempt.js';
 export type { HandlerResult } from './worker/outcome.js';
@@ -119,35 +134,8 @@ export { INVALID_PAYLOAD, typedHandler } from './worker/typed-handler.js';
 export type { TypedContext } from './worker/typed-handler.js';
 export { SynodWorker } from './worker/worker.js';
 export type { SynodWorkerOptions } from './worker/worker.js';
-export type { Queue, QueuesClient, QueueSettings, RateLimit } from './queues.js';
+export type { QueuesClient } from './queues.js';
 export type { JobChange } from './client.js';
-export type { Backoff, Explanation, Hindrance, RetryPolicy } from './types.js';
 export type { AccessClient } from './access.js';
-export type {
-  AccessMode,
-  AccessReport,
-  AccessToken,
-  AuditFilter,
-  AuditRecord,
-  AuditSubject,
-  Caller,
-  NewToken,
-  RefusedCaller,
-  TokenRequest,
-  TokenRole,
-} from './access-types.js';
 export { workflow } from './workflow.js';
 export type { StepOptions, Workflow } from './workflow.js';
-export type {
-  ArraySpec,
-  NeededEnd,
-  Parts,
-  PartState,
-  PlannedJob,
-  Resources,
-  StepSpec,
-  StepStatus,
-  WorkerChoice,
-  WorkerSearch,
-  WorkflowTaskSpec,
-} from './workflow-types.js';

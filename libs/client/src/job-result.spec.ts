@@ -1,5 +1,5 @@
+import type { Attempt, Job, JobState } from './generated/api-types.js';
 import { JobFailedError, resultOf } from './job-result.js';
-import type { Attempt, Job, JobState } from './types.js';
 
 function job(state: JobState, attempts: readonly Partial<Attempt>[] = [], more: Partial<Job> = {}): Job {
   const empty = { state, errorType: '', message: '', signal: '', result: Buffer.alloc(0), stderrTail: Buffer.alloc(0) };

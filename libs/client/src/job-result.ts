@@ -1,5 +1,5 @@
 import { SynodClientError } from './errors.js';
-import type { Attempt, Job } from './types.js';
+import type { Attempt, Job } from './generated/api-types.js';
 
 /**
  * A job ended otherwise than by success: `job.state` says how. `cause` is what its last attempt failed with, as the worker saw it: name,

@@ -3,7 +3,7 @@ import { readCheckFenceResponse, writeListJobsRequest, type GivenListJobsRequest
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { jobFromWire } from './convert/job.js';
-import type { FenceCheck, Job, JobFilter } from './types.js';
+import type { FenceCheck, Job, JobFilter } from './generated/api-types.js';
 
 /** The job as a quorum knows it. With `waitMs` a coordinator answers when the job has ended, or after so long. */
 export async function getJob(

@@ -2,10 +2,11 @@ import type { WireGetJobLogsResponse } from '@synod/wire';
 import type { Calls } from './calls.js';
 import { abortedError } from './errors.js';
 import { toClientError } from './faults.js';
+import type { LogChunk } from './generated/api-types.js';
 import { getJob } from './jobs.js';
 import { readStream } from './read-stream.js';
 import { ReachedOutput } from './reached-output.js';
-import { isFinal, type LogChunk, type LogOptions } from './types.js';
+import { isFinal, type LogOptions } from './types.js';
 
 /** How long the end of an output is asked for that can't be had, while nothing comes: its worker may be on its way back. */
 const COMPLETION_MS = 10_000;

@@ -2,6 +2,7 @@ import { callUnary } from '@synod/rpc';
 import { readNotification } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
+import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from './generated/api-types.js';
 
 export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster';
 
@@ -19,28 +20,6 @@ export interface NotificationSpec {
   readonly signingKey?: string;
 }
 
-/** A trouble that is not over. */
-export interface Incident {
-  readonly incidentKey: string;
-  readonly trouble: string;
-  /** For people. */
-  readonly subject: string;
-  readonly sinceMs: number;
-  /** How often it has happened. */
-  readonly count: number;
-}
-
-export interface UnsentMessage {
-  readonly id: string;
-  readonly to: string;
-  readonly title: string;
-  readonly timeMs: number;
-  readonly failedTries: number;
-  readonly error: string;
-  /** Undefined for a dead letter. */
-  readonly nextTryMs: number | undefined;
-}
-
 export interface Notification {
   readonly name: string;
   /** Without its key, and without the paths of URLs: they are secret. */
@@ -50,21 +29,6 @@ export interface Notification {
   readonly unsent: readonly UnsentMessage[];
   /** Messages that had to make room: the cluster keeps 5,000. */
   readonly dropped: number;
-}
-
-export interface NotificationChange {
-  /** `created`, `updated` or `unchanged`. */
-  readonly change: string;
-  /** The key that was made for its webhooks, which is told this once; else empty. */
-  readonly signingKey: string;
-  /** For people: what will keep its messages from arriving. */
-  readonly warnings: readonly string[];
-}
-
-export interface TestedReceiver {
-  readonly to: string;
-  /** Empty: it took the message. */
-  readonly error: string;
 }
 
 /** Word to people and programs when something is wrong. */

@@ -1,5 +1,5 @@
+import type { LogChunk } from './generated/api-types.js';
 import { readProgressLine, type ProgressMark } from './progress-line.js';
-import type { LogChunk } from './types.js';
 
 /** How far an attempt of a job was at a time. */
 export interface JobProgress extends ProgressMark {

@@ -3,49 +3,7 @@ import { readQueue, writeSetQueueRequest, type WireQueue } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
-import type { PlacementOptions, PlacementPolicy } from './types.js';
-
-/** A token bucket: so many starts in so much time, and up to `burst` at once after a pause. */
-export interface RateLimit {
-  readonly tokens: number;
-  readonly perMs: number;
-  /** Default: as many as `tokens`. */
-  readonly burst?: number;
-}
-
-export interface QueueSettings {
-  /** Attempts at the same time; 0 or left out: no limit. */
-  readonly maxRunning?: number;
-  /** The same for jobs with equal `limitKey`. */
-  readonly maxRunningPerKey?: number;
-  readonly rate?: RateLimit | undefined;
-  /** For jobs that leave open how they are placed, also those that wait already. */
-  readonly placement?: PlacementPolicy | undefined;
-  readonly placementOptions?: PlacementOptions | undefined;
-  /** For jobs submitted from then on that don't say their own. */
-  readonly lostAfterMs?: number;
-}
-
-export interface Queue {
-  readonly queue: string;
-  readonly settings: QueueSettings;
-  readonly paused: boolean;
-  readonly pauseReason: string;
-  /** Rises with each change; 0: nothing is set of it. */
-  readonly revision: number;
-  readonly waiting: number;
-  readonly ready: number;
-  readonly running: number;
-  /** Failed or expired, and still there to be run again. */
-  readonly deadLetters: number;
-  /** Of those ready: waiting for another job of their key. */
-  readonly waitingForKey: number;
-  /** Starts that the rate allows now; undefined without a rate. */
-  readonly tokens: number | undefined;
-  readonly nextTokenMs: number | undefined;
-  /** For how long the oldest ready job has been due; undefined when none is ready. */
-  readonly oldestReadyMs: number | undefined;
-}
+import type { Queue, QueueSettings } from './generated/api-types.js';
 
 /** What is set of queues, and what is in them. Calls are repeated until a coordinator has answered, as all of the client's. */
 export class QueuesClient {

@@ -1,6 +1,6 @@
 import type { WireGetJobLogsResponse } from '@synod/wire';
+import type { Attempt, Job } from './generated/api-types.js';
 import { ReachedOutput } from './reached-output.js';
-import type { Attempt, Job } from './types.js';
 
 function message(position: number, data: string, attempt = 1): WireGetJobLogsResponse {
   return {

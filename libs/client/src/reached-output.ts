@@ -1,6 +1,7 @@
 import { readGetJobLogsResponse, type WireGetJobLogsResponse } from '@synod/wire';
 import { clientError } from './errors.js';
-import type { Job, LogChunk, LogOptions, LogStreamName, LogTime } from './types.js';
+import type { Job, LogChunk, LogStreamName, LogTime } from './generated/api-types.js';
+import type { LogOptions } from './types.js';
 
 /** What is kept of each stream to compare with the tail in the job's record. */
 const KEPT_BYTES = 4_096;

@@ -1,8 +1,12 @@
-import type { JobSpec, JobState } from './types.js';
-
-export type DstRule = 'cron' | 'skip' | 'once' | 'both';
-export type OverlapPolicy = 'skip' | 'bufferOne' | 'bufferAll' | 'cancelOther' | 'terminateOther' | 'allowAll';
-export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
+import type {
+  CatchUpPolicy,
+  DstRule,
+  FiringDecision,
+  FiringOutcome,
+  JobState,
+  OverlapPolicy,
+} from './generated/api-types.js';
+import type { JobSpec } from './types.js';
 
 /** When a schedule is due: by a clock on the wall, or at even intervals. */
 export type ScheduleTiming =
@@ -43,21 +47,6 @@ export interface ScheduleSpec {
   readonly lateMs?: number;
 }
 
-export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTaken';
-
-/** What became of one nominal time, or of several in a row of which the same is true. */
-export interface FiringDecision {
-  readonly origin: 'timer' | 'trigger' | 'backfill';
-  readonly outcome: FiringOutcome;
-  /** `due`, `overlap`, `late`, …: new ones may come. */
-  readonly reason: string;
-  readonly fromMs: number;
-  readonly throughMs: number;
-  readonly count: number;
-  readonly jobId: string | undefined;
-  readonly decidedAtMs: number;
-}
-
 export interface Schedule {
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
@@ -82,14 +71,6 @@ export interface Schedule {
   readonly ledger: readonly FiringDecision[];
   readonly activeJobIds: readonly string[];
   readonly waitingJobIds: readonly string[];
-}
-
-export interface CalendarQuery {
-  /** Nominal times from here, inclusive, to there, exclusive. Default: from a day ago to a day ahead. */
-  readonly fromMs?: number | undefined;
-  readonly toMs?: number | undefined;
-  /** Default: all. */
-  readonly scheduleId?: string | undefined;
 }
 
 /** The times of one schedule. */

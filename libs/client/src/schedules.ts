@@ -10,16 +10,8 @@ import { checked } from './convert/checks.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
-import type {
-  CalendarQuery,
-  CalendarRow,
-  FiringOutcome,
-  OverlapPolicy,
-  Schedule,
-  ScheduleDefinition,
-  ScheduleSpec,
-  ScheduleTiming,
-} from './schedule-types.js';
+import type { CalendarQuery, FiringOutcome, OverlapPolicy } from './generated/api-types.js';
+import type { CalendarRow, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from './schedule-types.js';
 
 export interface SetScheduleOptions extends CallOptions {
   /** `aborted` unless it has this revision; 0: unless it doesn't exist. Default: whatever it has. */

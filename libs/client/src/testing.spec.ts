@@ -1,7 +1,7 @@
 import { STEPPED_TIME } from '@synod/testkit';
+import type { Job } from './generated/api-types.js';
 import { defineHandler } from './worker/define-handler.js';
 import { TestClient } from './testing.js';
-import type { Job } from './types.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 

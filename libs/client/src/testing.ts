@@ -1,10 +1,11 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
 import type { SubmitOptions, SubmitResult } from './client.js';
+import type { Job, JobFilter, LogChunk } from './generated/api-types.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
 import { TestJobs } from './testing/test-jobs.js';
-import type { Job, JobFilter, JobSpec, LogChunk, LogOptions } from './types.js';
+import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
 import type { WorkerHandlers } from './worker/handlers.js';
 

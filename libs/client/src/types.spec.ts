@@ -16,12 +16,10 @@ import type {
   ReadScheduleSpec,
   ReadWorker,
 } from '@synod/wire';
-import type { ClusterMember } from './cluster-types.js';
-import type { Queue, QueueSettings } from './queues.js';
+import type * as types from './index.js';
 import type { ScheduleSpec, ScheduleTiming } from './schedule-types.js';
-import type * as types from './types.js';
 
-type Forgotten<Told, Read> = Exclude<keyof Read, keyof Told>;
+type Forgotten<Published, Read> = Exclude<keyof Read, keyof Published>;
 type KeyOfAny<Union> = Union extends unknown ? keyof Union : never;
 
 it('each field of the schema stands in the types of this library: the compiler names here what was forgotten', () => {
@@ -34,10 +32,10 @@ it('each field of the schema stands in the types of this library: the compiler n
     job: new Set<Forgotten<types.Job, ReadJob>>(),
     limits: new Set<Forgotten<types.ExecLimits, ReadExecLimits>>(),
     log: new Set<Forgotten<types.LogChunk, ReadGetJobLogsResponse>>(),
-    member: new Set<Forgotten<ClusterMember, ReadMember>>(),
+    member: new Set<Forgotten<types.ClusterMember, ReadMember>>(),
     placement: new Set<Forgotten<types.PlacementOptions, ReadPlacementOptions>>(),
-    queue: new Set<Forgotten<Queue, ReadQueue>>(),
-    queueSettings: new Set<Forgotten<QueueSettings, ReadQueueSettings>>(),
+    queue: new Set<Forgotten<types.Queue, ReadQueue>>(),
+    queueSettings: new Set<Forgotten<types.QueueSettings, ReadQueueSettings>>(),
     retry: new Set<Forgotten<types.RetryPolicy, ReadRetryPolicy>>(),
     schedule: new Set<Exclude<Forgotten<ScheduleSpec, ReadScheduleSpec>, KeyOfAny<ScheduleTiming>>>(),
     spec: new Set<Forgotten<types.JobSpec, ReadJobSpec>>(),

@@ -4,8 +4,9 @@ import { ConcurrencyLimiter } from '@synod/rpc';
 import type { Calls } from './calls.js';
 import { EndWatch } from './end-watch.js';
 import { abortedError, clientError } from './errors.js';
+import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
-import { isFinal, type Job } from './types.js';
+import { isFinal } from './types.js';
 
 /** Most jobs that are waited for end soon: one call tells of their end. It is well within the time that a first try gets. */
 const SHORT_WAIT_MS = 500;

@@ -3,8 +3,9 @@ import type { Calls } from './calls.js';
 import type { Coordinator } from './channels.js';
 import { abortedError } from './errors.js';
 import { toClientError } from './faults.js';
+import type { JobEvent } from './generated/api-types.js';
 import { readStream } from './read-stream.js';
-import type { JobEvent, WatchOptions } from './types.js';
+import type { WatchOptions } from './types.js';
 
 export interface WatchStep {
   /** The watch has begun without a cursor: what happened before has to be asked for. Such a step has no events. */

@@ -3,7 +3,7 @@ import { readWorker, writeSetWorkerSchedulingRequest } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
-import type { Worker } from './types.js';
+import type { Worker } from './generated/api-types.js';
 
 /** Whether a worker may be given new attempts; holds until changed, over restarts of the worker. */
 export type WorkerSchedulingChange =

@@ -1,9 +1,9 @@
 import type { SynodClient } from './client.js';
 import { invalid } from './convert/checks.js';
+import type { JobOptions, StepSpec } from './generated/api-types.js';
 import { JobFailedError, resultOf } from './job-result.js';
-import type { JobOptions, JobSpec } from './types.js';
+import type { JobSpec, NeededEnd } from './types.js';
 import type { HandlerContext } from './worker/attempt.js';
-import type { NeededEnd, StepSpec } from './workflow-types.js';
 
 type Names<Results> = keyof Results & string;
 

@@ -1,7 +1,7 @@
 import { readJob } from '@synod/wire';
 import type { WireJob } from '@synod/wire';
 import { clientError } from '../errors.js';
-import type { Job } from '../types.js';
+import type { Job } from '../generated/api-types.js';
 import { withTask } from './spec.js';
 
 export function jobFromWire(wire: WireJob | null): Job {

@@ -1,7 +1,7 @@
 import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
+import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
-import type { StepSpec, WorkflowTaskSpec } from '../workflow-types.js';
 import { checked, invalid, required, within } from './checks.js';
 
 /** A spec as it travels. @throws SynodClientError `invalidArgument` */

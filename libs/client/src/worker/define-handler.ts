@@ -1,5 +1,6 @@
 import { invalid } from '../convert/checks.js';
-import type { HandlerJob, JobOptions } from '../types.js';
+import type { JobOptions } from '../generated/api-types.js';
+import type { HandlerJob } from '../types.js';
 import type { NamedHandler } from './runner.js';
 import { isPromiseLike, whenThere } from './promises.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';

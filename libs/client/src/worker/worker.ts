@@ -19,7 +19,7 @@ import { toClientError } from '../faults.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
-import type { Resources } from '../workflow-types.js';
+import type { Resources } from '../types.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
 import { AttemptRunner, type Handler } from './runner.js';
 

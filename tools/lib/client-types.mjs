@@ -1,0 +1,265 @@
+// Generates the public API types of @synod/client, with their documentation, from the protos.
+// The tables below are published API: changing an entry changes the types that users compile against.
+// Types whose shape differs from their message are written by hand in libs/client/src.
+import { HEADER, fallbacksOf, isEmptyUndefined, isEnum, isMessage, scalarType, wordOf } from './converters.mjs';
+
+/**
+ * Published enums, by type name. Any other enum appears inline, as a union of its values.
+ *   from      the enum in the protos, if it has another name there
+ *   fallback  an extra value, for an unset field or a value that only a newer cluster knows
+ */
+const ENUMS = {
+  AccessMode: {},
+  AttemptState: { fallback: 'unknown' },
+  AuditSubject: {},
+  Backoff: {},
+  CatchUpPolicy: {},
+  DiskState: { fallback: 'unknown' },
+  DstRule: {},
+  ExecutionMode: {},
+  FiringOutcome: {},
+  JobGrouping: {},
+  JobState: { fallback: 'unknown' },
+  LimitsPolicy: {},
+  LogStreamName: { from: 'LogStream' },
+  MemberRole: { fallback: 'unreachable' },
+  OverlapPolicy: {},
+  PartState: {},
+  PlacementPolicy: {},
+  PlacementVerdict: { fallback: 'unknown' },
+  TokenRole: {},
+  WorkerScheduling: { fallback: 'unknown' },
+  WorkerState: { fallback: 'unknown' },
+};
+
+/**
+ * Types that the client returns, by type name. Every field is present, and includes `undefined` if it can be unset.
+ *   from      the message in the protos, if it has another name there
+ *   optional  fields that are declared with `?`
+ *   types     fields whose type doesn't follow from the schema
+ */
+const RESULTS = {
+  AccessReport: { from: 'GetAccessReportResponse' },
+  AccessToken: {},
+  Attempt: {},
+  AuditRecord: {},
+  BackupStatus: {},
+  Ballot: {},
+  BulkResult: {},
+  Caller: { from: 'GetCallerResponse' },
+  ClusterMember: { from: 'Member' },
+  ClusterRelease: { from: 'ReleaseClusterResponse' },
+  ClusterStatus: { from: 'GetClusterStatusResponse' },
+  Durations: {},
+  Explanation: { from: 'ExplainJobResponse', optional: ['workers', 'choice'] },
+  FenceCheck: { from: 'CheckFenceResponse' },
+  FiringDecision: {},
+  Hindrance: {},
+  Hold: {},
+  Incident: {},
+  Invitation: { from: 'InviteMemberResponse' },
+  Job: { optional: ['parent', 'part', 'skipped', 'parts'], types: { spec: 'JobSpec' } },
+  JobCounts: { from: 'CountJobsResponse' },
+  JobEvent: { from: 'Event', optional: ['parent', 'part'] },
+  JobLines: { from: 'GetJobLinesResponse', types: { stdout: 'LogSpan', stderr: 'LogSpan' } },
+  JobStats: { from: 'GetStatsResponse' },
+  KeyMove: {},
+  KeyPlacement: { from: 'ShowPlacementResponse' },
+  LeadershipTransfer: { from: 'TransferLeadershipResponse' },
+  LogChunk: { from: 'GetJobLogsResponse' },
+  LogLine: {},
+  LogSpan: {},
+  LogTime: {},
+  MemberRemoval: { from: 'RemoveMemberResponse' },
+  NewToken: { from: 'CreateTokenResponse' },
+  NotificationChange: { from: 'SetNotificationResponse' },
+  Parts: {},
+  PlacementSimulation: { from: 'SimulatePlacementResponse' },
+  PlannedJob: {},
+  PreferredWorker: {},
+  Queue: { types: { settings: 'QueueSettings' } },
+  RefusedCaller: {},
+  SnapshotProgress: {},
+  StatsPoint: {},
+  StepStatus: {},
+  StoreStatus: {},
+  TestedReceiver: {},
+  UnsentMessage: {},
+  Worker: { optional: ['resources', 'heldResources'], types: { resources: 'Resources', heldResources: 'Resources' } },
+  WorkerChoice: {},
+  WorkerEffect: {},
+  WorkerLoad: {},
+  WorkerSearch: {},
+};
+
+/**
+ * Types that users pass to the client, by type name. Fields are optional by default. `from` and `types` are as in RESULTS.
+ *   required        fields that users must set
+ *   omit            fields that are not part of the type
+ *   allowUndefined  optional fields also accept an explicit `undefined`
+ */
+const INPUTS = {
+  ArraySpec: {},
+  AuditFilter: { from: 'ListAuditRequest', allowUndefined: true },
+  CalendarQuery: { from: 'GetCalendarRequest', omit: ['pageToken'], allowUndefined: true },
+  ExecLimits: {},
+  ExecTaskSpec: { from: 'ExecTask', required: ['command'] },
+  HttpTaskSpec: { from: 'HttpTask', required: ['url'] },
+  JobFilter: { from: 'ListJobsRequest', omit: ['pageToken'] },
+  JobOptions: {
+    from: 'JobSpec',
+    omit: ['exec', 'handler', 'http', 'workflow'],
+    types: { array: 'ArraySpec | number', resources: 'Resources' },
+  },
+  LinesQuery: { from: 'GetJobLinesRequest', omit: ['jobId'], allowUndefined: true },
+  PlacementOptions: {},
+  QueueSettings: {
+    types: {
+      rate: 'RateLimit | undefined',
+      placement: 'PlacementPolicy | undefined',
+      placementOptions: 'PlacementOptions | undefined',
+    },
+  },
+  RateLimit: { required: ['tokens', 'perMs'] },
+  RetryPolicy: {},
+  ShowPlacementQuery: { from: 'ShowPlacementRequest', required: ['key'] },
+  SimulatePlacementQuery: { from: 'SimulatePlacementRequest' },
+  StatsQuery: { from: 'GetStatsRequest', allowUndefined: true },
+  StatusRange: { required: ['from', 'to'] },
+  StepSpec: { from: 'Step', required: ['name', 'job'], types: { needs: 'Readonly<Record<string, NeededEnd>>' } },
+  TokenRequest: { from: 'CreateTokenRequest', required: ['role'], allowUndefined: true },
+  Ulimit: { required: ['name', 'soft', 'hard'] },
+  WorkflowTaskSpec: { from: 'WorkflowTask', required: ['steps'] },
+};
+
+/** Documentation that applies to the client only, by published name. It is appended to the comment from the protos. */
+const NOTES = {
+  'Attempt.result': 'Decode it with {@link readJsonResult} or {@link readHttpResult}.',
+  HttpTaskSpec: 'Decode the result with {@link readHttpResult}.',
+  'JobOptions.array': 'A number is short for `{ size }`.',
+  'JobOptions.placementKey': 'Setting a key makes `placement` default to `consistentHash`.',
+  LogChunk: 'The chunks of one stream of one attempt arrive in order and never overlap.',
+  WorkflowTaskSpec: 'Use {@link workflow} to build a workflow with typed results.',
+};
+
+/** Messages whose published type is written by hand, under the same name. */
+const HAND_WRITTEN = new Set(['JobSpec', 'ScheduleSpec']);
+
+const IMPORTS = `import type { ScheduleSpec } from '../schedule-types.js';
+import type { JobSpec, NeededEnd, Resources } from '../types.js';
+`;
+
+/** Published names, by the name of the message or enum in the protos. */
+const PUBLISHED_NAMES = new Map(
+  Object.entries({ ...ENUMS, ...RESULTS, ...INPUTS }).map(([name, { from = name }]) => [from, name]),
+);
+
+/** The unformatted source of the module. `root` must have been parsed with its comments. */
+export function clientTypesModule(root) {
+  const declare = (table, declaration) =>
+    Object.entries(table).map(([name, entry]) =>
+      declaration(name, root.lookup(`synod.v1.${entry.from ?? name}`), entry),
+    );
+  return [
+    HEADER + IMPORTS,
+    ...declare(ENUMS, enumDeclaration),
+    ...declare(INPUTS, inputDeclaration),
+    ...declare(RESULTS, resultDeclaration),
+  ].join('\n');
+}
+
+function enumDeclaration(name, type, { fallback }) {
+  const meanings = valuesOf(type)
+    .filter((value) => type.comments[value])
+    .map((value) => `- \`${wordOf(type.name, value)}\`: ${documentationOf(type, type.comments[value])}`);
+  if (fallback !== undefined) {
+    const [unspecified] = Object.keys(type.values);
+    meanings.push(`- \`${fallback}\`: ${type.comments[unspecified] ?? 'A value that only a newer cluster knows.'}`);
+  }
+  const words = fallback === undefined ? wordsOf(type) : [...wordsOf(type), fallback];
+  return `${docComment([documentationOf(type), ...meanings], '')}export type ${name} = ${union(words)};\n`;
+}
+
+function resultDeclaration(name, message, { optional = [], types = {} }) {
+  const properties = message.fieldsArray.map((field) =>
+    property(name, field, optional.includes(field.name), types[field.name] ?? resultType(field)),
+  );
+  return interfaceDeclaration(name, message, properties);
+}
+
+function inputDeclaration(name, message, { required = [], omit = [], types = {}, allowUndefined = false }) {
+  const fields = message.fieldsArray.filter((field) => !omit.includes(field.name));
+  const properties = fields.map((field) => {
+    const isOptional = !required.includes(field.name);
+    const type = types[field.name] ?? fieldType(field);
+    return property(name, field, isOptional, isOptional && allowUndefined ? `${type} | undefined` : type);
+  });
+  return interfaceDeclaration(name, message, properties);
+}
+
+function interfaceDeclaration(name, message, properties) {
+  const comment = docComment([documentationOf(message), NOTES[name]], '');
+  return `${comment}export interface ${name} {\n${properties.join('')}}\n`;
+}
+
+function property(owner, field, isOptional, type) {
+  let text = documentationOf(field);
+  if (isEmptyUndefined(field)) text = text.replace(/\bEmpty\b/, 'Unset');
+  const comment = docComment([text, NOTES[`${owner}.${field.name}`]], '  ');
+  return `${comment}  readonly ${field.name}${isOptional ? '?' : ''}: ${type};\n`;
+}
+
+/** The type of a field that the client returns: its own type, plus what the converters return if it is unset or unknown. */
+function resultType(field) {
+  const type = fieldType(field);
+  if (field.repeated || field.map) return type;
+  if (isEnum(field)) {
+    const known = wordsOf(field.resolvedType);
+    const fallback = ENUMS[PUBLISHED_NAMES.get(field.resolvedType.name)]?.fallback;
+    if (fallback !== undefined) known.push(fallback);
+    const extras = fallbacksOf(field).filter((word) => !known.includes(word));
+    return extras.length === 0 ? type : `${type} | ${union(extras)}`;
+  }
+  const canBeUnset = isMessage(field) || field.partOf != null || isEmptyUndefined(field);
+  return canBeUnset ? `${type} | undefined` : type;
+}
+
+function fieldType(field) {
+  const item = itemType(field);
+  if (field.map) return `Readonly<Record<string, ${item}>>`;
+  return field.repeated ? `readonly (${item})[]` : item;
+}
+
+/** The type of a single value of the field. Enums and messages without a published name are written inline. */
+function itemType(field) {
+  const type = field.resolvedType;
+  if (!type) return scalarType(field);
+  if (HAND_WRITTEN.has(type.name)) return type.name;
+  if (PUBLISHED_NAMES.has(type.name)) return PUBLISHED_NAMES.get(type.name);
+  if (isEnum(field)) return union(wordsOf(type));
+  return `{\n${type.fieldsArray.map((inner) => property(type.name, inner, false, resultType(inner))).join('')}}`;
+}
+
+/** The values of an enum, without the first, which stands for "unspecified". */
+const valuesOf = (type) => Object.keys(type.values).slice(1);
+const wordsOf = (type) => valuesOf(type).map((value) => wordOf(type.name, value));
+const union = (words) => words.map((word) => (word === undefined ? 'undefined' : `'${word}'`)).join(' | ');
+
+/** A proto comment in the client's spelling: `max_running` becomes `maxRunning`, and `BUFFER_ONE` becomes `bufferOne`. */
+function documentationOf(item, comment = item.comment) {
+  const enums = item.root.lookup('synod.v1').nestedArray.filter((type) => type.values !== undefined);
+  const words = new Set(enums.flatMap(wordsOf));
+  return (comment ?? '').replace(/\s+/g, ' ').replace(/`?\b([a-z]+(?:_[a-z]+)+|[A-Z][A-Z_]+)\b`?/g, (match, name) => {
+    const word = name.toLowerCase().replace(/_(\w)/g, (_, letter) => letter.toUpperCase());
+    const isFieldName = name === name.toLowerCase();
+    return isFieldName || words.has(word) ? `\`${word}\`` : match;
+  });
+}
+
+/** A JSDoc comment in which each paragraph starts on a new line. The formatter doesn't wrap comments, so this function does. */
+function docComment(paragraphs, indent) {
+  const lines = paragraphs.filter(Boolean).flatMap((text) => text.match(/\S.{0,108}(?= |$)/g));
+  if (lines.length === 0) return '';
+  if (lines.length === 1) return `${indent}/** ${lines[0]} */\n`;
+  return `${indent}/**\n${lines.map((line) => `${indent} * ${line}\n`).join('')}${indent} */\n`;
+}
