@@ -5,7 +5,7 @@ import { SeededRandom } from '@synod/testkit';
 import { SMALL_DISK_MIB } from './faults.js';
 import type { FaultKind, Scene } from './faults.js';
 import { finalChecks } from './final-checks.js';
-import type { Verdict } from './final-checks.js';
+import type { CheckResult } from './final-checks.js';
 import { Workload } from './workload.js';
 
 export interface EpisodePlan {
@@ -22,10 +22,10 @@ export interface FaultRecord {
   /** From the fault to the first acknowledgement of something sent after it; undefined when none came before the next check. */
   readonly unavailableMs: number | undefined;
   /** From the fault's end until every member was well again. */
-  readonly wellAgainMs: number | undefined;
+  readonly healthyAgainMs: number | undefined;
 }
 
-export interface EpisodeReport extends Verdict {
+export interface EpisodeReport extends CheckResult {
   readonly faults: readonly FaultRecord[];
   readonly reads: number;
   readonly readsUnanswered: number;
@@ -48,20 +48,20 @@ export async function runEpisode(plan: EpisodePlan, log: (text: string) => void)
   const { cluster } = scene;
   const workload = new Workload(cluster, random.fork());
   const injected: InjectedFault[] = [];
-  let verdict: Verdict = { acknowledged: 0, lost: 0, violations: ['the episode did not come to its end'] };
+  let result: CheckResult = { acknowledged: 0, lost: 0, violations: ['the episode did not come to its end'] };
   try {
     await workload.start();
     await inflict(plan.faults, scene, injected, log);
     await workload.stop();
-    verdict = await finalChecks(cluster, workload);
+    result = await finalChecks(cluster, workload);
   } catch (error) {
-    verdict = { ...verdict, violations: [describe(error), ...workload.violations] };
+    result = { ...result, violations: [describe(error), ...workload.violations] };
   } finally {
-    await tearDown(scene, workload, verdict.violations.length > 0 || verdict.lost > 0);
+    await tearDown(scene, workload, result.violations.length > 0 || result.lost > 0);
   }
   const reads = [...workload.reads.answered.values()].reduce((sum, count) => sum + count, 0);
   return {
-    ...verdict,
+    ...result,
     faults: injected.map((fault) => ({ ...fault, unavailableMs: windowAfter(fault.atMs, workload) })),
     reads,
     readsUnanswered: workload.reads.unanswered,
@@ -73,7 +73,7 @@ export async function runEpisode(plan: EpisodePlan, log: (text: string) => void)
 interface InjectedFault {
   readonly name: string;
   readonly atMs: number;
-  wellAgainMs: number | undefined;
+  healthyAgainMs: number | undefined;
 }
 
 async function build(plan: EpisodePlan, random: SeededRandom): Promise<Scene> {
@@ -122,7 +122,7 @@ async function inflict(
   const { random } = scene;
   const lasting: { fault: InjectedFault; end: () => Promise<void> }[] = [];
   for (const [index, kind] of kinds.entries()) {
-    const fault: InjectedFault = { name: kind.name, atMs: performance.now(), wellAgainMs: undefined };
+    const fault: InjectedFault = { name: kind.name, atMs: performance.now(), healthyAgainMs: undefined };
     const end = await kind.inject(scene);
     injected.push(fault);
     lasting.push({ fault, end });
@@ -134,7 +134,7 @@ async function inflict(
     for (const one of lasting) await one.end();
     const endedAtMs = performance.now();
     await scene.cluster.allWell();
-    for (const one of lasting) one.fault.wellAgainMs = performance.now() - endedAtMs;
+    for (const one of lasting) one.fault.healthyAgainMs = performance.now() - endedAtMs;
     lasting.length = 0;
     await pause(random.between(...REST_MS));
   }

@@ -130,26 +130,30 @@ async function follower({ cluster, random }: Scene): Promise<string> {
   return random.pick(cluster.coordinatorIds().filter((id) => id !== led));
 }
 
-function kill(name: string, whom: (scene: Scene) => Promise<readonly string[]>): FaultKind {
+function kill(name: string, pickTarget: (scene: Scene) => Promise<readonly string[]>): FaultKind {
   return {
     name,
     requires: NOTHING_NEEDED,
     lastsMs: [0, 3_000],
     inject: async (scene) => {
-      const ids = await whom(scene);
+      const ids = await pickTarget(scene);
       await Promise.all(ids.map((id) => scene.cluster.process(id).end('SIGKILL')));
       return () => startDead(scene);
     },
   };
 }
 
-function stop(name: string, whom: (scene: Scene) => Promise<string>, lastsMs: readonly [number, number]): FaultKind {
+function stop(
+  name: string,
+  pickTarget: (scene: Scene) => Promise<string>,
+  lastsMs: readonly [number, number],
+): FaultKind {
   return {
     name,
     requires: NOTHING_NEEDED,
     lastsMs,
     inject: async (scene) => {
-      const process = scene.cluster.process(await whom(scene));
+      const process = scene.cluster.process(await pickTarget(scene));
       process.kill('SIGSTOP');
       return () => {
         process.kill('SIGCONT');
@@ -196,7 +200,7 @@ function proxied(name: string, conditions: () => Parameters<ProxyNetwork['set']>
 
 function flush(
   name: string,
-  whom: (scene: Scene) => Promise<string>,
+  pickTarget: (scene: Scene) => Promise<string>,
   kind: Parameters<(typeof FlushFault)['inject']>[1],
 ): FaultKind {
   return {
@@ -204,7 +208,7 @@ function flush(
     requires: ['strace'],
     lastsMs: [1_000, 5_000],
     inject: async (scene) => {
-      const victim = scene.cluster.process(await whom(scene));
+      const victim = scene.cluster.process(await pickTarget(scene));
       const fault = await FlushFault.inject(victim.pid, kind);
       return async () => {
         // The load makes every member flush all the time; one that lives on after a failed flush could pass lost data off as safe.

@@ -48,7 +48,7 @@ describe('the checks at the end of an episode', () => {
       { what: 'an end without a start', lines: ['k 1 5 end'] },
       { what: 'a success that never ran to its end', lines: ['k 1 5 start'] },
       { what: 'a success that never ran', lines: [] },
-    ])('tells of $what', ({ lines }) => {
+    ])('reports $what', ({ lines }) => {
       expect(wrong(...lines).length).toBeGreaterThan(0);
     });
   });

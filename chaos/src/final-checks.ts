@@ -6,7 +6,7 @@ import { untilWithin } from '@synod/e2e';
 import type { Submission, Workload } from './workload.js';
 
 /** What an episode came to, once all faults had ended. */
-export interface Verdict {
+export interface CheckResult {
   readonly acknowledged: number;
   /** Acknowledged and not there any more. */
   readonly lost: number;
@@ -17,7 +17,7 @@ const END_LIMIT_MS = 120_000;
 const CONCURRENCY = 24;
 
 /** Settles what is open, then looks at everything that was acknowledged. The load has stopped, and all processes run. */
-export async function finalChecks(cluster: LocalCluster, workload: Workload): Promise<Verdict> {
+export async function finalChecks(cluster: LocalCluster, workload: Workload): Promise<CheckResult> {
   const { client } = cluster;
   const violations = [...workload.violations, ...workload.reads.stale.map((line) => `stale read: ${line}`)];
   await forEachOf(workload.submissions, async (submission) => {

@@ -8,12 +8,12 @@ const OPTIONS = defineOptions({
   name: 'chaos',
   summary:
     'Runs clusters of real processes under faults: processes killed and stopped, partitions in network namespaces, proxies that ' +
-    'delay and lose, flushes that fail and hang, full disks. Status 0 only if nothing acknowledged was lost, no read was stale, ' +
-    'nothing ran twice unasked, all members came back by themselves and to the same state. What this machine does not allow ' +
-    'is skipped by name.',
+    'delay and lose, flushes that fail and hang, full disks. Exit status 0 only if nothing acknowledged was lost, no read was stale, ' +
+    'nothing ran twice without a lost attempt, and all members recovered by themselves to the same state. Faults that this ' +
+    'machine cannot inject are skipped and listed.',
   options: {
     minutes: option.integer({
-      summary: 'How long; an episode takes about one',
+      summary: 'How long to run; an episode takes about one minute',
       default: 5,
       min: 1,
       max: 10_000,

@@ -10,9 +10,9 @@ describe('the report of a campaign', () => {
       lost: 0,
       violations: [],
       faults: [
-        { name: 'leader killed', atMs: 0, unavailableMs: 200, wellAgainMs: 900 },
-        { name: 'leader killed', atMs: 0, unavailableMs: 400, wellAgainMs: 100 },
-        { name: 'disk full', atMs: 0, unavailableMs: undefined, wellAgainMs: undefined },
+        { name: 'leader killed', atMs: 0, unavailableMs: 200, healthyAgainMs: 900 },
+        { name: 'leader killed', atMs: 0, unavailableMs: 400, healthyAgainMs: 100 },
+        { name: 'disk full', atMs: 0, unavailableMs: undefined, healthyAgainMs: undefined },
       ],
       reads: 10,
       readsUnanswered: 1,

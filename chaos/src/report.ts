@@ -51,7 +51,7 @@ export function summarize(seed: number, { episodes, skipped }: Campaign): Report
         unavailableP99Ms: quantile(times, 0.99),
         unavailableMaxMs: quantile(times, 1),
         wellAgainMaxMs: quantile(
-          own.flatMap(({ wellAgainMs }) => wellAgainMs ?? []),
+          own.flatMap(({ healthyAgainMs }) => healthyAgainMs ?? []),
           1,
         ),
       };
@@ -69,7 +69,7 @@ export function summarize(seed: number, { episodes, skipped }: Campaign): Report
 
 export function formatReport(report: Report): string {
   const width = Math.max(...report.faults.map(({ name }) => name.length), 0);
-  const head = `${'fault'.padEnd(width)}  count  unavailable p50   p99   max  all well again max (ms)`;
+  const head = `${'fault'.padEnd(width)}  count  unavailable p50   p99   max  healthy again max (ms)`;
   const rows = report.faults.map((fault) =>
     [
       fault.name.padEnd(width),

@@ -155,7 +155,7 @@ export class Workload {
       this.acknowledged.push(jobId);
       this.byJobId.set(jobId, submission);
     } else if (submission.jobId !== jobId) {
-      this.violations.push(`key ${submission.key} made two jobs: ${submission.jobId} and ${jobId}`);
+      this.violations.push(`key ${submission.key} created two jobs: ${submission.jobId} and ${jobId}`);
     }
   }
 }

@@ -55,7 +55,7 @@ describe('arguments', () => {
     expect(() => parseArguments(argv)).toThrow();
   });
 
-  it('are all told of by --help', () => {
+  it('are all listed by --help', () => {
     for (const name of ['runs', 'seed', 'jobs', 'world', 'json', 'markdown', 'shrink', 'save', 'plan', 'show-plan'])
       expect(USAGE).toContain(`--${name}`);
     for (const name of ['only-faults', 'only-injections', 'clients', 'until-ms']) expect(USAGE).toContain(`--${name}`);

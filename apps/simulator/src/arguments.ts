@@ -2,32 +2,32 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { PlanOverrides } from './common/world.js';
 
-export const USAGE = `Runs Synod's consensus core in simulated clusters: every run's topology, faults, load and clocks follow from its seed.
+export const USAGE = `Runs Synod in simulated clusters. The seed of a run determines its topology, faults, load and clocks.
 
 Usage: npm run sim -- [--runs N] [--seed S] [--jobs N] [--json FILE] [--markdown FILE]
        npm run sim -- --shrink S [--save FILE]
        npm run sim -- --plan FILE
 
-  --runs N             runs, with seeds S to S + N - 1 (default 20, 1 to 1000000)
+  --runs N             number of runs, with seeds S to S + N - 1 (default 20, 1 to 1000000)
   --seed S             first seed (default 1, 0 to 2^52)
-  --jobs N             runs at the same time (default: processors); the digest is the same whatever N is
+  --jobs N             parallel runs (default: number of processors); the digest is the same whatever N is
   --world NAME         kind of run (default consensus)
   --json FILE          also write the report to FILE as JSON
-  --markdown FILE      also write the report to FILE as a page of documentation
+  --markdown FILE      also write the report to FILE as Markdown
 
-  --shrink S           look for a smaller plan that fails as seed S does, and print what repeats it
+  --shrink S           find a smaller plan that fails like seed S, and print the command that reruns it
   --save FILE          where --shrink puts that plan (default dist/sim/WORLD-S.json)
   --plan FILE          run the plan in FILE, or shrink it with --shrink 0
   --show-plan          print the plan of --seed instead of running it
 
-  --only-faults A,B    leave out all other faults, and noise of links and clocks that isn't named; '' for none at all
+  --only-faults A,B    keep only these faults, including link and clock noise; '' for none
   --only-injections I  keep only these of the plan's injections, by index: 3,7,12
-  --clients N          that many clients
-  --until-ms T         end the phase of faults after T simulated milliseconds
+  --clients N          number of clients
+  --until-ms T         end the fault phase after T simulated milliseconds
   --help               show this
 
-Status 0 when every run held all invariants, ran the same twice, and the campaign showed what it must (from 200 runs on;
-in full from 1000 on); 1 when not; 2 when the arguments are wrong.
+Exit status: 0 if all invariants held, repeated seeds gave the same digest, and the campaign met its coverage targets
+(checked from 200 runs, in full from 1000); 1 otherwise; 2 for invalid arguments.
 `;
 
 export interface SimulatorArguments {

@@ -1,7 +1,7 @@
 import type { BasePlan, World } from './common/world.js';
 
 /** One world of several, and how many of the seeds are its own. */
-export interface Part {
+export interface WorldShare {
   readonly world: World;
   /** Seeds of each round of `sum of shares`; a whole number. */
   readonly share: number;
@@ -11,9 +11,9 @@ export interface Part {
  * Seeds of several worlds in one campaign: the seed alone decides whose it is, and a plan names its world. Faults and events are those
  * of all of them, so the campaign has to show what each has to.
  */
-export function mixedWorld(name: string, parts: readonly Part[]): World {
-  const worlds = parts.map(({ world }) => world);
-  const turns = parts.flatMap(({ world, share }) => Array.from({ length: share }, () => world));
+export function mixedWorld(name: string, shares: readonly WorldShare[]): World {
+  const worlds = shares.map(({ world }) => world);
+  const turns = shares.flatMap(({ world, share }) => Array.from({ length: share }, () => world));
   const ownerOf = (seed: number): World => turns[seed % turns.length] as World;
   const worldOf = (plan: BasePlan): World => {
     const world = worlds.find((it) => it.name === plan.world);

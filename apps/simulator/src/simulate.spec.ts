@@ -32,7 +32,7 @@ describe('a run', () => {
     expect(report.acknowledged).toBeGreaterThan(100);
   });
 
-  it('has only the faults that are named, and ends them when told', () => {
+  it('has only the faults that are named, and ends them at the given time', () => {
     const plan = world.keepFaults(world.plan(9), ['crashLeader', 'loss']);
     expect(new Set(plan.injections.map(({ kind }) => kind))).toEqual(new Set(['crashLeader']));
     expect(plan.link).toMatchObject({ duplicateRate: 0, reorderRate: 0, replayRate: 0 });

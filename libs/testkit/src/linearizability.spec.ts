@@ -52,7 +52,7 @@ const add = (value: number, result: number | undefined, calledAt: number, return
 const swap = (from: number, value: number, took: boolean, calledAt: number, returnedAt: number): Op =>
   op({ kind: 'swap', key: 'x', from, value }, took, calledAt, returnedAt);
 
-const verdict = (...history: Op[]): string => checkLinearizable(registers, history).kind;
+const resultOf = (...history: Op[]): string => checkLinearizable(registers, history).kind;
 
 describe('linearizable are', () => {
   it.each<[string, Op[]]>([
@@ -70,7 +70,7 @@ describe('linearizable are', () => {
     ['a call at the time of a return, before it', [write(1, 0, 5), read(0, 5, 6)]],
     ['keys apart', [write(1, 0, 1, 'x'), read(0, 2, 3, 'y'), read(1, 2, 3, 'x')]],
   ])('%s', (_, history) => {
-    expect(verdict(...history)).toBe('linearizable');
+    expect(resultOf(...history)).toBe('linearizable');
   });
 });
 
@@ -95,10 +95,10 @@ describe('not linearizable are', () => {
     ['a timed-out write seen before it was called', [read(1, 0, 1), write(1, 2, undefined)]],
     ['one bad key among good ones', [write(1, 0, 1, 'y'), read(1, 2, 3, 'y'), write(1, 0, 1), read(0, 2, 3)]],
   ])('%s', (_, history) => {
-    expect(verdict(...history)).toBe('notLinearizable');
+    expect(resultOf(...history)).toBe('notLinearizable');
   });
 
-  it('and the verdict names the key, the longest order and what cannot follow it', () => {
+  it('and the result names the key, the longest order and what cannot follow it', () => {
     const stale = read(1, 6, 7, 'bad');
     const history = [write(5, 0, 1, 'good'), write(1, 0, 1, 'bad'), write(2, 2, 3, 'bad'), stale];
     const result = checkLinearizable(registers, history);
@@ -114,7 +114,7 @@ describe('a search', () => {
     expect(checkLinearizable(registers, [...writes, read(99, 100, 101)], { maxSteps: 500 }).kind).toBe('undecided');
   });
 
-  it('that is told the order needs one step an operation', () => {
+  it('that is given the order needs one step per operation', () => {
     const total = 2_000;
     const history = Array.from({ length: total }, (_, index): Op => ({
       ...add(1, index + 1, index, index + 40),
@@ -139,7 +139,7 @@ describe('a search', () => {
   });
 
   it('refuses an operation that returns before it was called', () => {
-    expect(() => verdict(write(1, 5, 4))).toThrow('returns after it was called');
+    expect(() => resultOf(write(1, 5, 4))).toThrow('returns after it was called');
   });
 });
 
@@ -215,7 +215,7 @@ function trueHistory(seed: number, clients: number, operations: number): Op[] {
   });
 }
 
-describe('the verdict', () => {
+describe('the result', () => {
   it('is that of trying every order, on small random histories', () => {
     const found = { linearizable: 0, notLinearizable: 0, undecided: 0 };
     fc.assert(
@@ -254,7 +254,7 @@ describe('the verdict', () => {
       const history = trueHistory(seed, 3, 60);
       const end = Math.max(...history.map(({ calledAt, returnedAt }) => returnedAt ?? calledAt));
       const late = [write(1_000, end + 1, end + 2), write(2_000, end + 3, end + 4), read(1_000, end + 5, end + 6)];
-      expect(verdict(...history, ...late)).toBe('notLinearizable');
+      expect(resultOf(...history, ...late)).toBe('notLinearizable');
     }
   });
 });

@@ -39,7 +39,7 @@ export interface LinearizabilityOptions {
   readonly maxSteps?: number;
 }
 
-export type LinearizabilityVerdict<I, O> =
+export type LinearizabilityResult<I, O> =
   | { readonly kind: 'linearizable'; readonly steps: number }
   | {
       readonly kind: 'notLinearizable' | 'undecided';
@@ -57,7 +57,7 @@ export function checkLinearizable<S, I, O>(
   model: SequentialModel<S, I, O>,
   operations: readonly Operation<I, O>[],
   { maxSteps = DEFAULT_MAX_STEPS }: LinearizabilityOptions = {},
-): LinearizabilityVerdict<I, O> {
+): LinearizabilityResult<I, O> {
   let steps = 0;
   for (const [partition, history] of partitionsOf(model, operations)) {
     const search = new Search(model, history, maxSteps);

@@ -70,7 +70,7 @@ export class SimulatedDisk<W> {
   private lieMs: number | undefined;
   private room = Infinity;
   /** Rises with each crash: a flush of an earlier life must not come true. */
-  private life = 0;
+  private generation = 0;
 
   constructor(
     private readonly modules: SimulatedDiskModules<W>,
@@ -127,7 +127,7 @@ export class SimulatedDisk<W> {
 
   /** The process ends: loses what waits. What was acknowledged stays, lie or not. The disk itself works again afterwards. */
   crash(): void {
-    this.life += 1;
+    this.generation += 1;
     const lost = this.queue.reduce((sum, { writes }) => sum + writes.length, 0);
     if (lost > 0) this.counts.lossyCrashes += 1;
     this.counts.lostWrites += lost;
@@ -150,12 +150,12 @@ export class SimulatedDisk<W> {
   }
 
   private next(): void {
-    const { life } = this;
+    const { generation } = this;
     if (this.busy || this.hanging || this.queue.length === 0) return;
     this.busy = true;
     const delayMs = this.modules.random.between(this.faults.minFlushMs, this.faults.maxFlushMs);
     this.modules.timers.after(delayMs, () => {
-      if (life !== this.life) return;
+      if (generation !== this.generation) return;
       this.busy = false;
       if (this.hanging) return;
       this.finish();
@@ -163,7 +163,7 @@ export class SimulatedDisk<W> {
   }
 
   private finish(): void {
-    const { life } = this;
+    const { generation } = this;
     const flush = this.queue[0];
     if (flush === undefined) return;
     const failure = this.failureOf(flush);
@@ -173,7 +173,7 @@ export class SimulatedDisk<W> {
     this.room -= flush.writes.length;
     this.keep(flush.writes);
     flush.done(true);
-    if (life === this.life) this.next();
+    if (generation === this.generation) this.next();
   }
 
   private failureOf(flush: Flush<W>): FlushFailure | undefined {
@@ -185,13 +185,13 @@ export class SimulatedDisk<W> {
   }
 
   private fail(flush: Flush<W>, failure: FlushFailure): void {
-    const { life } = this;
+    const { generation } = this;
     this.counts.failedFlushes += 1;
     if (failure === 'stored') this.keep(flush.writes);
     if (failure === 'thenSucceeds') this.queue.shift();
     else this.hanging = true;
     flush.done(false);
-    if (life === this.life) this.next();
+    if (generation === this.generation) this.next();
   }
 
   private keep(writes: readonly W[]): void {

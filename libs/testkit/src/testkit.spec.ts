@@ -90,7 +90,7 @@ describe('virtual clock', () => {
     );
   });
 
-  it('moves only when told, and to the end of what was asked', () => {
+  it('moves only when advanced, and to the end of what was asked', () => {
     const clock = new VirtualClock(1_000);
     let fired = false;
     clock.after(10, () => (fired = true));
@@ -124,7 +124,7 @@ describe('virtual clock', () => {
     expect(seen).toEqual([2]);
   });
 
-  it('advances until a condition holds, and tells when it never does', () => {
+  it('advances until a condition holds, and reports when it never does', () => {
     const clock = new VirtualClock();
     let count = 0;
     clock.every(10, () => (count += 1));
@@ -194,7 +194,7 @@ describe('simulated network', () => {
     expect(got).toEqual([{ number: 1 }]);
   });
 
-  it('drops about the share that it is told', () => {
+  it('drops about the configured share', () => {
     const { arrived, net, sendMany } = network({ dropRate: 0.3 });
     sendMany(2_000);
     expect(net.counts.dropped).toBeGreaterThan(500);
@@ -401,7 +401,7 @@ describe('simulated disk', () => {
     expect(stored).toEqual(['a', 'b']);
   });
 
-  it('hangs and goes on where it was', () => {
+  it('hangs and resumes where it stopped', () => {
     const { clock, device, stored, persist } = disk();
     persist('a');
     clock.advance(2);
@@ -413,7 +413,7 @@ describe('simulated disk', () => {
     expect(stored).toEqual(['a']);
   });
 
-  it('fails the share of flushes that it is told', () => {
+  it('fails the configured share of flushes', () => {
     const { clock, device, persist } = disk(1);
     persist('a');
     clock.advance(5);

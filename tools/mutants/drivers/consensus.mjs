@@ -6,7 +6,7 @@ import { runSeeds } from './run-seeds.mjs';
 
 function lookFromOutside() {
   blind(Checker, ['onSend', 'onApply', 'onInstalled']);
-  blind(DurabilityChecker, ['onImage', 'onTrim', 'expectGoodCopies']);
+  blind(DurabilityChecker, ['onCheckpoint', 'onTrim', 'expectGoodCopies']);
 }
 
 function blind({ name, prototype }, methods) {

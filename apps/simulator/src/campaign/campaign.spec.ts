@@ -70,7 +70,7 @@ describe('a campaign', () => {
     expect(formatReport(drifting, fakeWorld())).toContain('NOT DETERMINISTIC seed 6: npm run sim -- --world fake');
   });
 
-  it('fails with a run that fails, and tells what repeats it and what makes it smaller', async () => {
+  it('fails with a run that fails, and prints the commands that rerun and shrink it', async () => {
     const world = fakeWorld({ failure: ({ seed }) => (seed === 4 || seed === 7 ? 'I4' : undefined) });
     const report = await campaign(world);
     expect(report.passed).toBe(false);
@@ -82,7 +82,7 @@ describe('a campaign', () => {
     expect(formatMarkdown(report, world)).toContain('- seed 7: I4');
   });
 
-  it('ends at the first failure when told so', async () => {
+  it('ends at the first failure when configured to', async () => {
     const world = fakeWorld({ failure: ({ seed }) => (seed >= 3 ? 'I4' : undefined) });
     const report = await campaign(world, { stopAtFirstFailure: true, repeats: 0 });
     expect(report.runs).toBe(3);
@@ -135,7 +135,7 @@ describe('regression seeds', () => {
     { world: 'other', seed: 5, planVersion: 1, found: 'of another world' },
   ];
 
-  it('say which failed again, and are silent of those that hold', async () => {
+  it('are reported only when they fail again', async () => {
     expect(await runRegressions(fakeWorld(), seeds)).toEqual([]);
     const lines = await runRegressions(fakeWorld({ failure: () => 'I3' }), seeds);
     expect(lines).toEqual(['regression seed 4 (a thing): I3: as told']);
@@ -143,10 +143,10 @@ describe('regression seeds', () => {
 });
 
 describe('latencies', () => {
-  it('are told within a bucket of the truth', () => {
+  it('are accurate to one bucket', () => {
     for (const latencyMs of [0.5, 3, 17, 240, 9_000]) {
-      const told = bucketMs(latencyBucket(latencyMs));
-      expect(Math.abs(told - latencyMs) / latencyMs).toBeLessThan(0.1);
+      const reported = bucketMs(latencyBucket(latencyMs));
+      expect(Math.abs(reported - latencyMs) / latencyMs).toBeLessThan(0.1);
     }
     expect(latencyBucket(0)).toBe(0);
   });

@@ -62,7 +62,7 @@ export interface CampaignOptions {
 }
 
 /** What of a run is kept: a campaign of ten thousand must fit into memory. */
-interface Kept {
+interface RunSummary {
   readonly seed: number;
   readonly digest: string;
   readonly acknowledged: number;
@@ -108,7 +108,7 @@ async function forEachSeed(
 }
 
 class Totals {
-  private readonly kept: Kept[] = [];
+  private readonly kept: RunSummary[] = [];
   private readonly failures: FailedRun[] = [];
   private readonly latencies = new LatencyHistogram();
   private readonly faults = new Map<string, number>();
@@ -135,15 +135,15 @@ class Totals {
   }
 
   /** In order of seeds. */
-  runs(): readonly Kept[] {
+  runs(): readonly RunSummary[] {
     return this.kept.sort((left, right) => left.seed - right.seed);
   }
 
   report(
     world: Pick<World, 'name' | 'faultKinds' | 'mustReach'>,
     { seed, mustReach = true }: CampaignOptions,
-    repeated: readonly Kept[],
-    differing: readonly Kept[],
+    repeated: readonly RunSummary[],
+    differing: readonly RunSummary[],
   ): CampaignReport {
     const runs = this.runs();
     const { events, faults, sums } = this;
@@ -208,7 +208,7 @@ function shortfallsOf(
   return shortfalls;
 }
 
-function digestOf(runs: readonly Kept[]): string {
+function digestOf(runs: readonly RunSummary[]): string {
   const digest = new Digest();
   for (const run of runs) digest.text(run.digest);
   return digest.value();

@@ -17,7 +17,8 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     world: 'consensus',
     seed: 50,
     planVersion: 2,
-    found: 'a lost image replaced by a snapshot right at the trim stopped the replica (I7); snapshot-fetch.spec.ts',
+    found:
+      'a lost checkpoint replaced by a snapshot right at the trim stopped the replica (I7); snapshot-fetch.spec.ts',
   },
   {
     world: 'consensus',
@@ -31,7 +32,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 1630,
     planVersion: 3,
     found:
-      'a member that installed a snapshot had no image meanwhile: with the disk of one other gone, chosen slots were lost; consensus/cluster/components.spec.ts',
+      'a member that installed a snapshot had no checkpoint meanwhile: with the disk of one other gone, chosen slots were lost; consensus/cluster/components.spec.ts',
   },
   {
     world: 'consensus',

@@ -1,10 +1,10 @@
 import type { World } from '../common/world.js';
 import type { CampaignReport } from './campaign.js';
 
-type Told = Pick<World, 'mustReach' | 'faultDescriptions'>;
+type Descriptions = Pick<World, 'mustReach' | 'faultDescriptions'>;
 
 /** A campaign as text for a terminal. */
-export function formatReport(report: CampaignReport, { mustReach }: Told): string {
+export function formatReport(report: CampaignReport, { mustReach }: Descriptions): string {
   const { healedAfterMs, latencyMs } = report;
   const lines = [
     `${report.world}: runs ${report.runs} (seeds ${report.seed} to ${report.seed + report.runs - 1}), simulated ${hours(report)}`,
@@ -29,7 +29,7 @@ export function formatReport(report: CampaignReport, { mustReach }: Told): strin
 }
 
 /** A campaign as a page of documentation. */
-export function formatMarkdown(report: CampaignReport, { mustReach, faultDescriptions }: Told): string {
+export function formatMarkdown(report: CampaignReport, { mustReach, faultDescriptions }: Descriptions): string {
   const sizes = Object.entries(report.runsBySize).map(([size, runs]) => `${runs} of ${size}`);
   const failures = report.failures.map(
     ({ seed, failure }) => `- seed ${seed}: ${failure.invariant}: ${failure.detail}`,
@@ -69,7 +69,7 @@ export function formatMarkdown(report: CampaignReport, { mustReach, faultDescrip
 }
 
 /** How many of them there were, and how often the rarest. */
-function reached({ mustReach }: CampaignReport, texts: Told['mustReach']): string {
+function reached({ mustReach }: CampaignReport, texts: Descriptions['mustReach']): string {
   const counts = Object.entries(mustReach).sort(([, left], [, right]) => left - right);
   const rarest = counts[0];
   const count = `${counts.filter(([, times]) => times > 0).length} of ${counts.length}`;

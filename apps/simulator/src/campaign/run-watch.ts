@@ -15,7 +15,7 @@ export interface RunWatchOptions {
 }
 
 /** A thread that had nothing to do at so many looks in a row waits for what never comes: a run has no other source of events. */
-const IDLE_LOOKS = 20;
+const MAX_IDLE_CHECKS = 20;
 /** Less than this between two looks is the look itself. */
 const LEAST_WORK_MS = 1;
 
@@ -25,7 +25,7 @@ const LEAST_WORK_MS = 1;
  */
 export class RunWatch {
   private last: RunReading;
-  private idleLooks = 0;
+  private idleChecks = 0;
 
   constructor(
     private readonly options: RunWatchOptions,
@@ -35,12 +35,12 @@ export class RunWatch {
   }
 
   /** To be called about once a second. Why the run never ends, if so. */
-  look(now: RunReading): string | undefined {
+  check(now: RunReading): string | undefined {
     const { limitMs, threads } = this.options;
     const idle = now.idleMs > this.last.idleMs && now.activeMs < this.last.activeMs + LEAST_WORK_MS;
-    this.idleLooks = idle ? this.idleLooks + 1 : 0;
+    this.idleChecks = idle ? this.idleChecks + 1 : 0;
     this.last = now;
-    if (this.idleLooks >= IDLE_LOOKS) return 'it waits for what never comes';
+    if (this.idleChecks >= MAX_IDLE_CHECKS) return 'the run is idle and will never finish';
     const spentMs = (now.processorMs - this.begin.processorMs) / threads;
     return spentMs > limitMs ? `no end after ${limitMs / 1_000} s of processor time` : undefined;
   }

@@ -22,7 +22,7 @@ describe('threads', () => {
   writeFileSync(file, THREAD);
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  const threads = (jobs: number, limits: Pick<ThreadOptions, 'limitMs' | 'lookIntervalMs'> = {}) =>
+  const threads = (jobs: number, limits: Pick<ThreadOptions, 'limitMs' | 'checkIntervalMs'> = {}) =>
     simulateInThreads({ jobs, file, world: 'w', overrides: {}, ...limits });
 
   it('run more seeds than there are threads, and each report is that of its seed', async () => {
@@ -35,7 +35,7 @@ describe('threads', () => {
   });
 
   it('that throw, exit, compute for ever or wait for ever fail their run, and others take their place', async () => {
-    const simulators = threads(1, { limitMs: 4_000, lookIntervalMs: 100 });
+    const simulators = threads(1, { limitMs: 4_000, checkIntervalMs: 100 });
     const failures = [];
     for (const seed of [13, 1, 14, 2, 15, 16, 3]) failures.push((await simulators.simulate(seed)).failure?.detail);
     await simulators.close();
@@ -45,7 +45,7 @@ describe('threads', () => {
       'its thread ended with 3',
       undefined,
       'no end after 4 s of processor time',
-      'it waits for what never comes',
+      'the run is idle and will never finish',
       undefined,
     ]);
   });

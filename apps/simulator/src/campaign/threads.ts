@@ -25,11 +25,11 @@ export interface ThreadOptions extends ThreadData {
    * process take is counted in equal parts, so it is far above what any run needs.
    */
   readonly limitMs?: number;
-  readonly lookIntervalMs?: number;
+  readonly checkIntervalMs?: number;
 }
 
 const DEFAULT_LIMIT_MS = 120_000;
-const DEFAULT_LOOK_INTERVAL_MS = 1_000;
+const DEFAULT_CHECK_INTERVAL_MS = 1_000;
 
 /** Runs seeds in threads; each takes the next one when it is done, so reports come in any order. */
 export function simulateInThreads(options: ThreadOptions): Simulators {
@@ -106,13 +106,13 @@ class Thread {
   }
 
   give(task: Task): void {
-    const { jobs, limitMs = DEFAULT_LIMIT_MS, lookIntervalMs = DEFAULT_LOOK_INTERVAL_MS } = this.options;
+    const { jobs, limitMs = DEFAULT_LIMIT_MS, checkIntervalMs = DEFAULT_CHECK_INTERVAL_MS } = this.options;
     this.task = task;
     const watch = new RunWatch({ limitMs, threads: jobs }, this.reading());
     this.timer = setInterval(() => {
-      const why = watch.look(this.reading());
+      const why = watch.check(this.reading());
       if (why !== undefined) this.lose(why);
-    }, lookIntervalMs);
+    }, checkIntervalMs);
     this.worker.postMessage(task.seed);
   }
 

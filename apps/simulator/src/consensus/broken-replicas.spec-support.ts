@@ -57,7 +57,7 @@ export const confirmsEarly: Wrap = (create, durable) => {
 export const takesDamagedForEmpty: Wrap = (create, durable) => create({ ...durable, unknownSlots: [] });
 
 /** Takes the image for as far as the applied state, so that the log is cut where only memory has it (I7). */
-export const trimsWhatNoImageHolds: Wrap = (create, durable) => {
+export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
     if (input.type === 'imageFlushed') return [];

@@ -19,16 +19,16 @@ const SEEDS = 60;
 
 describe('a campaign finds replicas that', () => {
   it.each<[string, RunModules['wrapReplica'], readonly string[]]>([
-    ['speak before their flush (P1)', broken.countsBeforeFlush, ['I6']],
+    ['send before their flush (P1)', broken.countsBeforeFlush, ['I6']],
     [
       'forget at a restart what they accepted (P3)',
       broken.forgetsAccepted,
       ['I4', 'agreement', 'InvariantViolation', 'one good copy'],
     ],
     ['ignore what was accepted before them (P4)', broken.ignoresPromisedValues, ['I4', 'agreement', 'I3']],
-    ['cut the log where no image has it (I7)', broken.trimsWhatNoImageHolds, ['I7']],
+    ['trim the log beyond the checkpoint (I7)', broken.trimsBeyondCheckpoint, ['I7']],
     ['write to a full disk (P15)', broken.writesToFullDisk, ['P15']],
-    ['go on after a failed flush (P16)', broken.ignoresFailedFlush, ['I6', 'agreement', 'I4']],
+    ['continue after a failed flush (P16)', broken.ignoresFailedFlush, ['I6', 'agreement', 'I4']],
     ['count what was voted on an empty disk (I10)', broken.trustsEveryDisk, ['I4', 'I9', 'agreement', 'I3']],
   ])('%s', async (_, wrapReplica, invariants) => {
     const failure = await firstFailure(wrapReplica === undefined ? {} : { wrapReplica }, SEEDS);

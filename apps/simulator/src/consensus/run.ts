@@ -17,13 +17,13 @@ import type { Failure, RunReport } from '../common/world.js';
 import { Clients } from './cluster/clients.js';
 import { mustBeRepaired } from './cluster/durability.js';
 import type { Fleet } from './cluster/fleet.js';
-import { founded, Group } from './cluster/group.js';
-import type { Beginning } from './cluster/group-origin.js';
+import { foundingOrigin, Group } from './cluster/group.js';
+import type { GroupOrigin } from './cluster/group-origin.js';
 import type { SimulatedHost } from './cluster/host.js';
 import type { HostListener } from './cluster/host-modules.js';
 import { KeyValueMachine } from './cluster/key-value.js';
 import type { StateMachineFactory } from './cluster/key-value.js';
-import { Lives } from './cluster/lineage.js';
+import { Lineage } from './cluster/lineage.js';
 import { countChanges } from './cluster/member-events.js';
 import { checkOutcome } from './cluster/outcome.js';
 import { jsonCodec, packetCodec } from './cluster/packet.js';
@@ -46,7 +46,7 @@ const HEALING_LIMIT_MS = 20_000;
 /** And then this long to answer once more. */
 const SERVING_LIMIT_MS = 2_000;
 /** A promise that goes with a read is up to this old when it comes to the leader. */
-const MAX_ASKING_MS = 50;
+const MAX_READ_DELAY_MS = 50;
 /** Then flushes under way end, so that the last look is at what is durable. */
 const SETTLING_MS = 50;
 /** A learner that applied so much has been of use. */
@@ -59,7 +59,7 @@ export class Run {
   private readonly events = new Counts();
   private readonly faultCounts = new Counts();
   private readonly network: SimulatedNetwork<Packet>;
-  private readonly lives: Lives;
+  private readonly lineage: Lineage;
   private readonly clients: Clients;
   private readonly faults: Faults;
   private readonly leaders = new Set<string>();
@@ -77,13 +77,13 @@ export class Run {
         nowMs: () => clock.nowMs,
         random: random.fork(),
         codec: packetCodec(modules.codec ?? jsonCodec),
-        deliver: (from, to, packet) => this.lives.deliver(from, to, packet),
+        deliver: (from, to, packet) => this.lineage.deliver(from, to, packet),
       },
       plan.link,
     );
-    const first = this.createGroup(founded(plan), random);
-    const find = (nodeId: NodeId): SimulatedHost | undefined => this.lives.find(nodeId);
-    const nodeIds = (): readonly NodeId[] => this.lives.nodeIds;
+    const first = this.createGroup(foundingOrigin(plan), random);
+    const find = (nodeId: NodeId): SimulatedHost | undefined => this.lineage.find(nodeId);
+    const nodeIds = (): readonly NodeId[] => this.lineage.nodeIds;
     const gateway = {
       get nodeIds() {
         return nodeIds();
@@ -93,11 +93,11 @@ export class Run {
     };
     this.clients = new Clients(plan, clock, random.fork(), gateway, first.checker);
     const { clients, network } = this;
-    const ofFaults = random.fork();
+    const faultRandom = random.fork();
     const later = random.fork();
-    const createGroup = (beginning: Beginning): Group => this.createGroup(beginning, later);
-    this.lives = new Lives(first, { plan, clock, events, clients, network, createGroup });
-    this.faults = this.createFaults(ofFaults);
+    const createGroup = (origin: GroupOrigin): Group => this.createGroup(origin, later);
+    this.lineage = new Lineage(first, { plan, clock, events, clients, network, createGroup });
+    this.faults = this.createFaults(faultRandom);
   }
 
   execute(): RunReport {
@@ -114,13 +114,13 @@ export class Run {
   private read(nodeId: NodeId, readId: number): void {
     const { hosts } = this.fleet;
     const promise = readId % 2 === 0 ? undefined : hosts[readId % hosts.length]?.promise;
-    const ask = (): void => this.lives.find(nodeId)?.input({ type: 'read', readId, promise });
+    const ask = (): void => this.lineage.find(nodeId)?.input({ type: 'read', readId, promise });
     if (promise === undefined) ask();
-    else this.clock.after(readId % MAX_ASKING_MS, ask);
+    else this.clock.after(readId % MAX_READ_DELAY_MS, ask);
   }
 
   private runThrough(): void {
-    this.lives.present.start();
+    this.lineage.present.start();
     this.clients.start();
     this.faults.start();
     this.clock.advance(this.plan.faultPhaseMs);
@@ -132,8 +132,8 @@ export class Run {
     expectThat(converged, 'convergence', this.describeHosts());
     this.serveOnceMore();
     this.clock.advance(SETTLING_MS);
-    this.lives.expectApart();
-    const { present } = this.lives;
+    this.lineage.expectApart();
+    const { present } = this.lineage;
     const replica = checkOutcome(present, this.clients);
     for (const host of present.fleet.hosts) {
       if (!host.out) present.checker.onMachineDigest(host.nodeId, host.appliedSlot, replica.digestAt(host.appliedSlot));
@@ -156,7 +156,7 @@ export class Run {
     this.network.setFaults(PERFECT_LINK);
     this.network.mendAll();
     for (const host of this.fleet.hosts) {
-      host.health.ailment = '';
+      host.health.unhealthyReason = '';
       host.health.full = false;
       host.ownClock.wallOffsetMs = 0;
       host.disk.setFaults(PERFECT_DISK);
@@ -169,7 +169,7 @@ export class Run {
   }
 
   private isConverged(): boolean {
-    const { checker, fleet, operator } = this.lives.present;
+    const { checker, fleet, operator } = this.lineage.present;
     const { chosenThroughSlot } = checker;
     let serving = 0;
     for (const host of fleet.hosts) {
@@ -181,23 +181,23 @@ export class Run {
     }
     const leader = fleet.serving;
     if (serving !== 1 || leader === undefined || !operator.isIdle(leader)) return false;
-    return this.clients.unanswered === 0 && this.lives.areSettled;
+    return this.clients.unanswered === 0 && this.lineage.areSettled;
   }
 
   private hasToRepair(host: SimulatedHost): boolean {
     const others = this.fleet.hosts.filter((other) => other !== host && !other.out);
-    return [...host.log.foundDamaged].some((slot) => mustBeRepaired(slot, host.image.slot, others));
+    return [...host.log.foundDamaged].some((slot) => mustBeRepaired(slot, host.checkpoint.slot, others));
   }
 
   private get fleet(): Fleet {
-    return this.lives.present.fleet;
+    return this.lineage.present.fleet;
   }
 
-  private createGroup(beginning: Beginning, random: SeededRandom): Group {
+  private createGroup(origin: GroupOrigin, random: SeededRandom): Group {
     const { plan, clock, events, modules } = this;
     const { wrapReplica, createMachine = () => new KeyValueMachine() } = modules;
     const listener = this.listener(() => group);
-    const group: Group = new Group(beginning, { plan, clock, events, wrapReplica, createMachine, listener }, random);
+    const group: Group = new Group(origin, { plan, clock, events, wrapReplica, createMachine, listener }, random);
     return group;
   }
 
@@ -207,29 +207,29 @@ export class Run {
       onPacket: (from, to, packet) => this.send(from, to, packet),
       onAnswered: (proposalIds, slot, replies) => {
         this.digest.number(slot).number(this.clock.nowMs * 1_000);
-        if (this.lives.isFollowed(group())) this.clients.onAnswered(proposalIds, slot, replies);
+        if (this.lineage.isFollowed(group())) this.clients.onAnswered(proposalIds, slot, replies);
         else this.clients.onRefused(proposalIds, 'notLeader', undefined);
       },
       onRefused: (proposalIds, reason, leader) => this.clients.onRefused(proposalIds, reason, leader),
       onReadReady: (readIds, slot, host) => {
-        if (this.lives.isFollowed(group()))
+        if (this.lineage.isFollowed(group()))
           this.clients.onReadReady(readIds, slot, host.nodeId, (key) => host.read(key));
         else this.clients.onReadsRefused(readIds, undefined);
       },
       onReadsRefused: (readIds, leader) => this.clients.onReadsRefused(readIds, leader),
-      onLeader: (ballot) => this.leaders.add(`${group().beginning.clusterId} ${formatBallot(ballot)}`),
+      onLeader: (ballot) => this.leaders.add(`${group().origin.clusterId} ${formatBallot(ballot)}`),
       onTransferEnded: (outcome) => this.events.add(TRANSFER_EVENTS[outcome]),
       onStopped: (node) => this.digest.text(node).number(this.clock.nowMs * 1_000),
     };
   }
 
   private createFaults(random: SeededRandom): Faults {
-    const { plan, clock, network, lives, faultCounts, events, modules } = this;
+    const { plan, clock, network, lineage, faultCounts, events, modules } = this;
     return new Faults({
       plan,
       clock,
       random,
-      lives,
+      lineage,
       network,
       events,
       counts: faultCounts,
@@ -251,12 +251,12 @@ export class Run {
 
   private describeHosts(): string {
     const hosts = this.fleet.hosts.map((host) => host.describe());
-    return `chosen through ${this.lives.present.checker.chosenThroughSlot}, unanswered ${this.clients.unanswered}; ${hosts.join('; ')}${this.lives.describe()}`;
+    return `chosen through ${this.lineage.present.checker.chosenThroughSlot}, unanswered ${this.clients.unanswered}; ${hosts.join('; ')}${this.lineage.describe()}`;
   }
 
   private report(failure: Failure | undefined): RunReport {
     const { plan, clients, events } = this;
-    const chosen = this.lives.all.map(({ checker, beginsAfter }) => checker.chosenThroughSlot - beginsAfter);
+    const chosen = this.lineage.all.map(({ checker, startsAfter }) => checker.chosenThroughSlot - startsAfter);
     const chosenSlots = chosen.reduce((sum, count) => sum + count, 0);
     this.addUpEvents();
     this.digest
@@ -285,8 +285,8 @@ export class Run {
 
   /** What replicas, disks, clients and the network counted themselves. */
   private addUpEvents(): void {
-    const { events, faultCounts, lives, network, clients } = this;
-    for (const host of lives.all.flatMap(({ fleet }) => fleet.retire())) {
+    const { events, faultCounts, lineage, network, clients } = this;
+    for (const host of lineage.all.flatMap(({ fleet }) => fleet.retire())) {
       for (const [name, count] of Object.entries(host.counters) as [keyof ReplicaCounters, number][]) {
         events.add(name, count);
       }
@@ -296,7 +296,7 @@ export class Run {
       events.add('lies', host.disk.counts.lies);
       events.add('liesFound', host.disk.counts.brokenPromises > 0 ? 1 : 0);
     }
-    for (const { checker } of lives.all) countChanges(events, checker);
+    for (const { checker } of lineage.all) countChanges(events, checker);
     events.add('clientsGaveUp', clients.gaveUp);
     events.add('readsAnswered', clients.readsAnswered);
     events.add('leaderChanges', this.leaders.size - 1);

@@ -16,7 +16,7 @@ import { Violation } from '../common/violation.js';
 import type { JobProcess } from './process-table.js';
 import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
-import { PartsChecker } from './workflow-checker.js';
+import { WorkflowChecker } from './workflow-checker.js';
 
 /** What the checker knows of a job: from the log, whose entries it sees once each, in order. */
 export interface KnownJob {
@@ -52,7 +52,7 @@ export interface CheckerView {
 }
 
 /** For a guard that goes on after it was stopped: to end what should have ended meanwhile. */
-const EXCUSE_MS = 150;
+const RESUME_GRACE_MS = 150;
 
 /** Sees true time, every process and every entry, and throws {@link Violation} as soon as a promise of the scheduler is broken. */
 export class SchedulerChecker {
@@ -77,12 +77,12 @@ export class SchedulerChecker {
   private readonly served: { readonly ballot: Ballot; readonly atMs: number }[] = [];
   readonly queues: QueueChecker;
   readonly schedules: ScheduleChecker;
-  private readonly parts: PartsChecker;
+  private readonly workflows: WorkflowChecker;
   private lastToken: FencingToken = { generation: 0, counter: 0 };
 
   constructor(private readonly view: CheckerView) {
     this.schedules = new ScheduleChecker(view.event);
-    this.parts = new PartsChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
+    this.workflows = new WorkflowChecker({ expect: (...claim) => this.expect(...claim), event: view.event });
     this.queues = new QueueChecker({
       expect: (condition, invariant, detail) => this.expect(condition, invariant, detail),
       event: view.event,
@@ -178,7 +178,7 @@ export class SchedulerChecker {
     const newest = job.processes.at(-1);
     if (mode !== 'atLeastOnce' && newest !== undefined) {
       // What a guard was about to start when it was stopped starts when it goes on, and is ended at once.
-      const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustWentOn(workerId);
+      const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustResumed(workerId);
       this.expect(rises, 'fencing tokens rise', () => `${at()} after ${newest.fencingToken}`);
     }
     const mayStart = mode !== 'atMostOnce' || job.processes.length <= job.reopened;
@@ -190,7 +190,7 @@ export class SchedulerChecker {
     this.count(workerId, 1);
     if (mode === 'oneLiveHolder') this.checkHolders(jobId, others);
     this.checkCapacity(workerId);
-    this.parts.processStarted(process);
+    this.workflows.processStarted(process);
   }
 
   processEnded(process: JobProcess): void {
@@ -212,7 +212,7 @@ export class SchedulerChecker {
     // One that its guard was about to start when it was stopped starts in the moment in which the guard goes on.
     const excused = ({ workerId, startedAtMs }: JobProcess): boolean => {
       const resumedAtMs = this.view.guardResumedAtMs(workerId);
-      return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + EXCUSE_MS);
+      return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + RESUME_GRACE_MS);
     };
     const counted = [...holders].filter((holder) => !excused(holder));
     if (counted.length < holders.size && holders.size > 1) this.view.event('overlapOfStoppedGuardFenced');
@@ -220,8 +220,8 @@ export class SchedulerChecker {
     this.expect(counted.length <= 1, 'oneLiveHolder: no two live holders', () => `${jobId}: ${who()}`);
   }
 
-  private guardJustWentOn(workerId: string): boolean {
-    return this.view.nowMs() <= this.view.guardResumedAtMs(workerId) + EXCUSE_MS;
+  private guardJustResumed(workerId: string): boolean {
+    return this.view.nowMs() <= this.view.guardResumedAtMs(workerId) + RESUME_GRACE_MS;
   }
 
   private checkCapacity(workerId: string): void {
@@ -260,7 +260,7 @@ export class SchedulerChecker {
       }
     });
     for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
-    this.parts.learn(events, specs);
+    this.workflows.learn(events, specs);
     this.queues.learn(applied, envelopes, specs);
     const assigned = new Set<string>();
     for (const event of events) {
@@ -384,7 +384,7 @@ export class SchedulerChecker {
     this.expect(!FINAL_JOB_STATES.has(job.state as never), 'a job ends once', at);
     this.setState(job, state);
     if (state === 'cancelled') this.expect(job.cancelRequested, 'a job is cancelled because somebody asked', at);
-    if (state !== 'failed' || this.parts.mayFailWithoutProcess(jobId)) return;
+    if (state !== 'failed' || this.workflows.mayFailWithoutProcess(jobId)) return;
     const mayLose = spec.mode === 'atMostOnce' ? 1 : spec.maxLostAttempts;
     const exitedBadly = processes.some(({ end }) => end !== undefined && end.code !== 0);
     const mayTimeOut = spec.startToCloseTimeoutMs > 0;

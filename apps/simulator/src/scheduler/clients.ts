@@ -108,7 +108,7 @@ export class SchedulerClients {
   }
 
   /** Whoever makes schedules is through, and none fires any more. */
-  get schedulesRest(): boolean {
+  get schedulesAreQuiet(): boolean {
     return this.schedules.quiet;
   }
 

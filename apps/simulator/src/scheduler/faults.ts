@@ -19,10 +19,10 @@ export interface SchedulerFaultModules {
 }
 
 /** What an agent needs to end what a dead guard left: until then nothing else befalls that machine. */
-const ORPHAN_CARE_MS = 1_500;
+const ORPHAN_CLEANUP_MS = 1_500;
 
 /** How long a leader that goes on after a pause hears nothing of its peers. */
-const IGNORANT_MS = 400;
+const ISOLATED_AFTER_RESUME_MS = 400;
 
 type Repair = () => void;
 
@@ -92,13 +92,13 @@ export class SchedulerFaults {
       case 'fullDisk':
       case 'damagedImage':
       case 'wallClockJump':
-        return this.ail(kind, random.chance(0.5) ? (leader ?? some) : some, random);
+        return this.degrade(kind, random.chance(0.5) ? (leader ?? some) : some, random);
       default:
         return this.strikeWorker(kind, random);
     }
   }
 
-  private ail(kind: SchedulerFault, node: SimulatedCoordinator, random: SeededRandom): Repair | undefined {
+  private degrade(kind: SchedulerFault, node: SimulatedCoordinator, random: SeededRandom): Repair | undefined {
     const { disk, clock } = node;
     const { maxFlushMs } = this.modules.plan;
     switch (kind) {
@@ -113,8 +113,8 @@ export class SchedulerFaults {
         return () => (disk.level = 'ok');
       case 'damagedImage':
         // What rotted on every disk before it was fetched from another is lost: no scheduler gets it back.
-        if (this.modules.coordinators.some((it) => !it.disk.hasSoundImage)) return undefined;
-        if (!node.alive || !disk.damageImage()) return undefined;
+        if (this.modules.coordinators.some((it) => !it.disk.hasIntactCheckpoint)) return undefined;
+        if (!node.alive || !disk.damageCheckpoint()) return undefined;
         this.modules.crash(node);
         return () => node.start();
       case 'wallClockJump':
@@ -164,32 +164,32 @@ export class SchedulerFaults {
   }
 
   /** The machine is busy with a fault of its own, and for a while after its repair. */
-  private own(worker: WorkerMachine, repair: Repair, careMs = ORPHAN_CARE_MS): Repair {
+  private reserve(worker: WorkerMachine, repair: Repair, cooldownMs = ORPHAN_CLEANUP_MS): Repair {
     this.busy.set(worker.workerId, Number.POSITIVE_INFINITY);
     return () => {
       repair();
-      this.busy.set(worker.workerId, this.modules.time.nowMs + careMs);
+      this.busy.set(worker.workerId, this.modules.time.nowMs + cooldownMs);
     };
   }
 
   private agentCrash(worker: WorkerMachine): Repair | undefined {
     if (worker.agent === undefined) return undefined;
     worker.crashAgent();
-    return this.own(worker, () => worker.startAgent());
+    return this.reserve(worker, () => worker.startAgent());
   }
 
   private agentStopped(worker: WorkerMachine): Repair | undefined {
     const { agent } = worker;
     if (agent === undefined) return undefined;
     agent.stop();
-    return this.own(worker, () => agent.resume());
+    return this.reserve(worker, () => agent.resume());
   }
 
   private guardCrash(worker: WorkerMachine): Repair | undefined {
     const { guard, agent } = worker;
     if (worker.guardProcess === undefined || agent === undefined) return undefined;
     guard?.die();
-    return this.own(worker, () => undefined);
+    return this.reserve(worker, () => undefined);
   }
 
   private guardStopped(worker: WorkerMachine): Repair | undefined {
@@ -197,7 +197,7 @@ export class SchedulerFaults {
     if (guardProcess === undefined) return undefined;
     guardProcess.stop();
     worker.guardResumedAtMs = Number.POSITIVE_INFINITY;
-    return this.own(worker, () => {
+    return this.reserve(worker, () => {
       worker.guardResumedAtMs = this.modules.time.nowMs;
       guardProcess.resume();
     });
@@ -205,7 +205,7 @@ export class SchedulerFaults {
 
   private machineCrash(worker: WorkerMachine): Repair | undefined {
     worker.powerOff();
-    return this.own(worker, () => worker.startAgent());
+    return this.reserve(worker, () => worker.startAgent());
   }
 
   private machineStopped(worker: WorkerMachine): Repair | undefined {
@@ -215,7 +215,7 @@ export class SchedulerFaults {
     guardProcess.stop();
     table.freeze();
     worker.guardResumedAtMs = Number.POSITIVE_INFINITY;
-    return this.own(worker, () => {
+    return this.reserve(worker, () => {
       worker.guardResumedAtMs = this.modules.time.nowMs;
       guardProcess.resume();
       agent.resume();
@@ -242,7 +242,7 @@ export class SchedulerFaults {
     const mend = this.isolateNode(leader, false);
     return () => {
       resume();
-      this.modules.time.after(IGNORANT_MS, mend);
+      this.modules.time.after(ISOLATED_AFTER_RESUME_MS, mend);
     };
   }
 

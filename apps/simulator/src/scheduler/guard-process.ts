@@ -161,8 +161,8 @@ export class GuardProcess {
   private async report(report: FinalReport, signal: AbortSignal): Promise<void> {
     const { streams, event, files } = this.modules;
     const caller = { machine: files.workerId, process: this.process, streams };
-    const told = await reportGuardEnded(caller, report, signal, files.attemptFiles());
-    if (!told) return;
+    const delivered = await reportGuardEnded(caller, report, signal, files.attemptFiles());
+    if (!delivered) return;
     if (report.ended.length > 0) event('finalReportDelivered');
     if (report.results.length > 0) event('guardDeliveredResults');
   }

@@ -4,7 +4,7 @@ import type { VirtualClock } from '@synod/testkit';
 /** Between which machines nothing crosses at the moment, in which direction; for packets and for connections alike. */
 export class Links<M> {
   private readonly cuts = new Map<string, number>();
-  private readonly menders: (() => void)[] = [];
+  private readonly restoreListeners: (() => void)[] = [];
 
   constructor(readonly network: SimulatedNetwork<M>) {}
 
@@ -23,7 +23,7 @@ export class Links<M> {
       this.cuts.set(link, left);
       if (left > 0) return;
       this.network.mend(from, to);
-      for (const mended of this.menders) mended();
+      for (const listener of this.restoreListeners) listener();
     };
   }
 
@@ -31,8 +31,8 @@ export class Links<M> {
     return (this.cuts.get(`${from}>${to}`) ?? 0) > 0;
   }
 
-  onMended(listener: () => void): void {
-    this.menders.push(listener);
+  onRestored(listener: () => void): void {
+    this.restoreListeners.push(listener);
   }
 }
 

@@ -23,8 +23,8 @@ export class CoordinatorDisk {
   private hung = false;
   private failNext = false;
   private parked: (() => void)[] = [];
-  private readonly imageContent = newMemoryCheckpointDisk();
-  private image: MemoryCheckpointStore | undefined;
+  private readonly checkpointContent = newMemoryCheckpointDisk();
+  private checkpoint: MemoryCheckpointStore | undefined;
   private open: { store: MemoryLogStore; oldestSinceMs: number | undefined } | undefined;
 
   constructor(
@@ -69,26 +69,26 @@ export class CoordinatorDisk {
   }
 
   openCheckpoint(process: SimulatedProcess, onFatal: (error: Error) => void): MemoryCheckpointStore {
-    this.image = openMemoryCheckpointStore({
-      disk: this.imageContent,
+    this.checkpoint = openMemoryCheckpointStore({
+      disk: this.checkpointContent,
       onFatal,
       flush: () => this.flush(process),
       monotonicMs: () => process.clock.monotonicMs(),
     });
-    return this.image;
+    return this.checkpoint;
   }
 
   /** False from when the image rots until it is made anew, or has come from another member. */
-  get hasSoundImage(): boolean {
-    const { state, absence, damagedKeys } = this.imageContent;
+  get hasIntactCheckpoint(): boolean {
+    const { state, absence, damagedKeys } = this.checkpointContent;
     return damagedKeys.size === 0 && (state !== undefined || absence === 'new');
   }
 
   /** Bits of the image rot while nobody looks: one record of it can't be read any more. */
-  damageImage(): boolean {
-    const keys = [...this.imageContent.records.keys()];
+  damageCheckpoint(): boolean {
+    const keys = [...this.checkpointContent.records.keys()];
     const key = keys.length === 0 ? undefined : this.random.pick(keys);
-    if (key !== undefined) this.imageContent.damagedKeys.add(key);
+    if (key !== undefined) this.checkpointContent.damagedKeys.add(key);
     return key !== undefined;
   }
 
@@ -97,9 +97,9 @@ export class CoordinatorDisk {
     if (this.open?.oldestSinceMs !== undefined) this.lostFlushes += 1;
     this.open?.store.crash();
     this.open = undefined;
-    this.image?.crash();
-    this.image = undefined;
-    this.imageContent.holder = undefined;
+    this.checkpoint?.crash();
+    this.checkpoint = undefined;
+    this.checkpointContent.holder = undefined;
     this.content.holder = undefined;
     this.parked = [];
     this.failNext = false;

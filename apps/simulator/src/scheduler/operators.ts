@@ -35,14 +35,14 @@ export class Operators {
   start(): void {
     const { plan, go } = this.modules;
     for (const [queue, settings] of Object.entries(plan.queues)) go(this.ask('setQueue', { queue, settings }));
-    if (plan.operations.length > 0) go(this.meddle());
+    if (plan.operations.length > 0) go(this.operate());
   }
 
   stop(): void {
     this.stopped = true;
   }
 
-  private async meddle(): Promise<void> {
+  private async operate(): Promise<void> {
     const { plan, random, wait } = this.modules;
     for (;;) {
       await wait(random.between(0.2, 1.8) * plan.meanOperationMs);

@@ -147,7 +147,7 @@ export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
  */
 const CALM = [0.38, 0.78] as const;
 
-function befallsWorkers(kind: SchedulerFault): boolean {
+function affectsWorkers(kind: SchedulerFault): boolean {
   return /^(agent|guard|machine)/.test(kind);
 }
 
@@ -166,14 +166,14 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
   const add = (kind: SchedulerFault, atMs: number, durationMs: number): void => {
     all.push({ kind, atMs: Math.round(atMs), durationMs: Math.round(durationMs), salt: random.nextUint32() });
   };
-  for (const part of [0.1, 0.2, 0.28, 0.85]) {
+  for (const fraction of [0.1, 0.2, 0.28, 0.85]) {
     const kind = random.pick(['leaderCrash', 'leaderStopped', 'leaderIsolated'] as const);
-    add(kind, (part + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(700, 2_000));
+    add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(700, 2_000));
   }
   // And what leases, guards and their grace are for happens in every run.
-  for (const part of [0.2, 0.42]) {
+  for (const fraction of [0.2, 0.42]) {
     const [kind, minMs, maxMs] = random.pick(WORKER_FAULTS);
-    add(kind, (part + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(minMs, maxMs));
+    add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(minMs, maxMs));
   }
   const meanIntervalMs = random.integer(300, 1_100);
   for (let atMs = 1_000; ;) {
@@ -181,9 +181,9 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
     if (atMs > faultPhaseMs - 500) break;
     const kind = random.pick(kinds);
     const durationMs = random.between(0.2, 1.8) * meanDurationMs(kind);
-    const [fromMs, untilMs] = CALM.map((part) => part * faultPhaseMs) as [number, number];
+    const [fromMs, untilMs] = CALM.map((fraction) => fraction * faultPhaseMs) as [number, number];
     const isCalm = atMs > fromMs - durationMs && atMs < untilMs;
-    if (!isCalm || befallsWorkers(kind)) add(kind, atMs, durationMs);
+    if (!isCalm || affectsWorkers(kind)) add(kind, atMs, durationMs);
   }
   return all.sort((left, right) => left.atMs - right.atMs);
 }

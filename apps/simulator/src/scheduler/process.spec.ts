@@ -9,7 +9,7 @@ function setUp(rate = 1) {
 }
 
 describe('a simulated process', () => {
-  it('stopped, it hears nothing; then timers that came due go before what lies in its sockets', () => {
+  it('runs nothing while stopped; on resume, due timers run before queued input', () => {
     const { time, process, seen, note } = setUp();
     process.after(10, note('timer'));
     process.stop();
@@ -21,7 +21,7 @@ describe('a simulated process', () => {
     expect(seen).toEqual(['timer', 'input']);
   });
 
-  it('a repeating timer makes up for nothing', () => {
+  it('a repeating timer does not make up for missed ticks', () => {
     const { time, process, seen, note } = setUp();
     process.every(10, note('tick'));
     process.stop();

@@ -114,27 +114,27 @@ function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }:
   const { agentRestartedInOrder = 0, declaredLost = 0, leaseLapsed = 0, orphanKilled = 0 } = events;
   const { agentAdoptedAttempts = 0, jobRunAgainAfterLoss = 0 } = events;
   const style = styleOf(plan.seed);
-  const say = (invariant: string, found: readonly (KnownJob | string)[]): RunReport['failure'] => ({
+  const violation = (invariant: string, found: readonly (KnownJob | string)[]): RunReport['failure'] => ({
     invariant,
     atMs: simulatedMs,
     detail: `${found.length} of ${jobs.length}: ${found.slice(0, 5).map(describe).join(', ')}`,
   });
-  if (agentRestartedInOrder !== workers) return say('every agent is restarted', [String(agentRestartedInOrder)]);
-  if (jobs.length < workers * LEAST_JOBS_PER_WORKER) return say('there is load all the time', jobs);
+  if (agentRestartedInOrder !== workers) return violation('every agent is restarted', [String(agentRestartedInOrder)]);
+  if (jobs.length < workers * LEAST_JOBS_PER_WORKER) return violation('there is load all the time', jobs);
   const open = jobs.filter(({ state }) => !FINAL_JOB_STATES.has(state as never));
-  if (open.length > 0) return say('every job ends', open);
+  if (open.length > 0) return violation('every job ends', open);
   if (declaredLost + leaseLapsed + orphanKilled > 0) {
-    return say('nobody waits for a lease', [`${declaredLost} ${leaseLapsed} ${orphanKilled}`]);
+    return violation('nobody waits for a lease', [`${declaredLost} ${leaseLapsed} ${orphanKilled}`]);
   }
-  if (style === 'kept' && agentAdoptedAttempts === 0) return say('guards keep what runs for the next agent', []);
-  if (style === 'hurried' && jobRunAgainAfterLoss === 0) return say('what has no time to end runs again', []);
+  if (style === 'kept' && agentAdoptedAttempts === 0) return violation('guards keep what runs for the next agent', []);
+  if (style === 'hurried' && jobRunAgainAfterLoss === 0) return violation('what has no time to end runs again', []);
   const again = jobs.filter(wasStartedUnasked);
   const wrongly = style === 'hurried' ? again.filter(mayRunOnce) : again;
-  if (wrongly.length > 0) return say('nothing is started twice', wrongly);
+  if (wrongly.length > 0) return violation('nothing is started twice', wrongly);
   const neverRun = jobs.filter(({ state, processes }) => state === 'failed' && processes.length === 0);
-  if (neverRun.length > 0) return say('nothing fails that was never begun', neverRun);
+  if (neverRun.length > 0) return violation('nothing fails that was never begun', neverRun);
   const lostForGood = jobs.filter((job) => mayRunOnce(job) && job.state === 'failed' && !endedBadly(job));
-  if (lostForGood.length > 0) return say('what may run at most once is not lost', lostForGood);
+  if (lostForGood.length > 0) return violation('what may run at most once is not lost', lostForGood);
   return undefined;
 }
 

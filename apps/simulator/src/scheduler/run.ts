@@ -235,7 +235,7 @@ export class SchedulerRun {
   }
 
   private isConverged(): boolean {
-    if (!this.clients.schedulesRest || !this.watchers.caughtUp) return false;
+    if (!this.clients.schedulesAreQuiet || !this.watchers.caughtUp) return false;
     const { highestSlot, liveProcesses, openJobs } = this.checker;
     if (this.clients.unanswered > 0 || liveProcesses > 0 || openJobs > 0) return false;
     if (!this.coordinators.every(({ appliedSlot }) => appliedSlot === highestSlot)) return false;

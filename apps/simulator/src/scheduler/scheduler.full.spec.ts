@@ -51,7 +51,7 @@ describe('the simulated scheduler', () => {
     }
   });
 
-  it('every fault has words, and every seed draws from all of them', () => {
+  it('every fault has a description, and every seed draws from all of them', () => {
     const drawn = new Set<string>();
     for (let seed = 1; seed <= 200; seed += 1) for (const { kind } of world.plan(seed).injections) drawn.add(kind);
     const noise = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'];
@@ -60,7 +60,7 @@ describe('the simulated scheduler', () => {
   });
 });
 
-describe('a broken part is found', () => {
+describe('a broken component is found', () => {
   const found: readonly [name: string, firstSeed: number, invariant: string][] = [
     ['a guard that lets no lease lapse', 27, 'oneLiveHolder: no two live holders'],
     ['a leader that acknowledges heartbeats without a quorum (P8)', 3, 'P8 no lease is extended by a deposed leader'],

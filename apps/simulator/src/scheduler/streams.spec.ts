@@ -35,25 +35,25 @@ function setUp(lossRate = 0) {
     data: (bytes) => void received.push(Buffer.from(bytes).toString()),
     closed: (error) => void ended.push(error?.status ?? 'OK'),
   };
-  const say = (text: string): void => call.send(Buffer.from(text));
-  return { time, links, streams, client, server, call, accepted, received, ended, say };
+  const send = (text: string): void => call.send(Buffer.from(text));
+  return { time, links, streams, client, server, call, accepted, received, ended, send };
 }
 
 describe('a simulated call', () => {
   it('keeps order, also when frames are lost on the way and sent again', () => {
-    const { time, received, say } = setUp(0.5);
+    const { time, received, send } = setUp(0.5);
     const texts = Array.from({ length: 40 }, (_, index) => String(index));
-    for (const text of texts) say(text);
+    for (const text of texts) send(text);
     time.advance(60_000);
     expect(received).toEqual(texts);
   });
 
-  it('stalls while a link is cut, and goes on when it is mended', () => {
-    const { time, links, received, say } = setUp();
+  it('stalls while a link is cut, and resumes when it is restored', () => {
+    const { time, links, received, send } = setUp();
     time.advance(20);
     const mend = links.cut('a', 'b', false);
-    say('one');
-    say('two');
+    send('one');
+    send('two');
     time.advance(3_000);
     expect(received).toEqual([]);
     mend();
@@ -61,12 +61,12 @@ describe('a simulated call', () => {
     expect(received).toEqual(['one', 'two']);
   });
 
-  it('a link that is cut twice is mended when both cuts are', () => {
-    const { time, links, received, say } = setUp();
+  it('a link that is cut twice is restored when both cuts are undone', () => {
+    const { time, links, received, send } = setUp();
     time.advance(20);
     const one = links.cut('a', 'b', false);
     const other = links.cut('a', 'b', false);
-    say('late');
+    send('late');
     one();
     time.advance(20);
     expect(received).toEqual([]);
@@ -87,11 +87,11 @@ describe('a simulated call', () => {
     expect(ended).toEqual(['UNAVAILABLE', 'server']);
   });
 
-  it('a process that is stopped answers no pings; one that goes on in time keeps its calls', () => {
-    const { time, server, ended, received, say } = setUp();
+  it('a process that is stopped answers no pings; one that resumes in time keeps its calls', () => {
+    const { time, server, ended, received, send } = setUp();
     time.advance(20);
     server.stop();
-    say('kept');
+    send('kept');
     time.advance(5_000);
     server.resume();
     time.advance(5_000);
@@ -137,12 +137,12 @@ describe('a simulated call', () => {
     expect(call.open).toBe(false);
   });
 
-  it('a client that is killed sends nothing more, and its server hears of it', () => {
-    const { time, streams, client, received, ended, say } = setUp();
+  it('a client that is killed sends nothing more, and its server notices', () => {
+    const { time, streams, client, received, ended, send } = setUp();
     time.advance(20);
     client.kill();
     streams.processDied(client, true);
-    say('ghost');
+    send('ghost');
     time.advance(50);
     expect([received, ended]).toEqual([[], ['server']]);
   });

@@ -24,7 +24,7 @@ export interface Listener {
 const RETRANSMISSION_MS = 200;
 /** When a silent connection is given up, as `libs/rpc` sets it: time to the ping and time to its answer. The client's, then the server's. */
 const KEEPALIVE_MS = [6_000, 10_000] as const;
-const LOOK_INTERVAL_MS = 500;
+const KEEPALIVE_CHECK_INTERVAL_MS = 500;
 
 /** One end of a call. Its frames reach the other end in order, unless the call breaks. */
 export class CallEnd {
@@ -67,8 +67,8 @@ export class Streams {
   private calls: [CallEnd, CallEnd][] = [];
 
   constructor(private readonly modules: StreamModules) {
-    modules.links.onMended(() => this.release());
-    modules.time.every(LOOK_INTERVAL_MS, () => this.look());
+    modules.links.onRestored(() => this.release());
+    modules.time.every(KEEPALIVE_CHECK_INTERVAL_MS, () => this.checkKeepalives());
   }
 
   listen(machine: string, listener: Listener): void {
@@ -158,7 +158,7 @@ export class Streams {
   }
 
   /** Keepalive: an end whose pings find no answer for too long is broken. */
-  private look(): void {
+  private checkKeepalives(): void {
     this.calls = this.calls.filter(([client, server]) => client.open || (server.open && server.process !== undefined));
     for (const [client, server] of this.calls) {
       const { links } = this.modules;
@@ -168,7 +168,7 @@ export class Streams {
         [server, client],
       ] as const) {
         const answered = passes && other.process?.running === true;
-        end.silentMs = answered ? 0 : end.silentMs + LOOK_INTERVAL_MS;
+        end.silentMs = answered ? 0 : end.silentMs + KEEPALIVE_CHECK_INTERVAL_MS;
         if (end.silentMs >= end.keepaliveMs && end.process?.running === true) end.broken(unreachable());
       }
     }

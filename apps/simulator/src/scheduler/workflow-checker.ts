@@ -14,7 +14,7 @@ interface Holder {
 }
 
 /** Holds workflows and arrays against {@link ParentModel}, and counts resources once more: each entry once, in order. */
-export class PartsChecker {
+export class WorkflowChecker {
   private readonly parents = new Map<string, ParentModel>();
   private readonly specs = new Map<string, JobSpec>();
   /** By job, the results that it must be given. */
@@ -30,7 +30,7 @@ export class PartsChecker {
       if (!('jobId' in event)) continue;
       const { type, jobId, part } = event;
       const parent = this.parents.get(jobId);
-      if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.partMade(jobId, part));
+      if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.childCreated(jobId, part));
       else if (type === 'jobSubmitted') this.submitted(jobId, specs.get(jobId));
       else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt);
       else if (type === 'attemptFinished') this.holders.delete(jobId);
@@ -66,7 +66,7 @@ export class PartsChecker {
     if (spec !== undefined && isParent(spec)) this.parents.set(jobId, new ParentModel(spec, spec.array?.size));
   }
 
-  private partMade(jobId: string, part: ChildPlace): JobSpec {
+  private childCreated(jobId: string, part: ChildPlace): JobSpec {
     const { expect, event } = this.modules;
     const parent = this.parents.get(part.parent) as ParentModel;
     const name = partName(part);

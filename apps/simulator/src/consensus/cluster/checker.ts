@@ -12,7 +12,7 @@ import type {
 } from '@synod/consensus';
 import { Digest } from '../../common/digest.js';
 import { Violation } from '../../common/violation.js';
-import type { LogCheckpoint } from './durable-log.js';
+import type { DurableLog } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
 
 /** The one value of a ballot at some slot (I3). */
@@ -52,11 +52,11 @@ export class Checker {
   constructor(
     first: MemberSet,
     private readonly maxOpenSlots: number,
-    beginsAfter: Slot = 0,
+    startsAfter: Slot = 0,
   ) {
-    this.members = new GoverningSets(first, beginsAfter);
-    this.chosenThrough = beginsAfter;
-    this.highest = beginsAfter;
+    this.members = new GoverningSets(first, startsAfter);
+    this.chosenThrough = startsAfter;
+    this.highest = startsAfter;
   }
 
   /** Every slot up to here is chosen. */
@@ -105,11 +105,11 @@ export class Checker {
   }
 
   /** A node starts from its disk: what it replays must be chosen, and so must be all that its image holds. */
-  onStart(node: NodeId, log: LogCheckpoint, imageSlot: Slot, replay: readonly SlotEntry[]): void {
+  onStart(node: NodeId, log: DurableLog, checkpointSlot: Slot, replay: readonly SlotEntry[]): void {
     this.promisedInOrder.set(node, log.promised);
-    this.expectTrulyChosen(node, Math.max(imageSlot, log.trimmedThroughSlot, log.chosenThroughSlot));
+    this.expectTrulyChosen(node, Math.max(checkpointSlot, log.trimmedThroughSlot, log.chosenThroughSlot));
     for (const { slot, entry } of replay) this.expectChosen(node, slot, entry);
-    this.members.note(node, Math.max(imageSlot, replay.at(-1)?.slot ?? 0));
+    this.members.note(node, Math.max(checkpointSlot, replay.at(-1)?.slot ?? 0));
   }
 
   /** The core asked for a write: I1, I2, I3 hold in the order of writes, whether they get flushed or not. */
@@ -141,24 +141,24 @@ export class Checker {
   }
 
   /** A message leaves: what it reveals must be on the sender's disk (I6, P1), and a ballot has one user ever (P2). */
-  onSend(node: NodeId, incarnation: number, image: LogCheckpoint, { body }: Message): void {
+  onSend(node: NodeId, incarnation: number, log: DurableLog, { body }: Message): void {
     switch (body.type) {
       case 'prepare':
-        this.expectPromised(node, image, body.ballot, 'prepare');
+        this.expectPromised(node, log, body.ballot, 'prepare');
         this.useBallot(body.ballot, `${node}#${incarnation}`);
         return;
       case 'promised':
-        this.expectPromised(node, image, body.ballot, 'promised');
-        for (const accepted of body.accepted) this.expectFlushed(node, image, accepted.slot, accepted.ballot);
+        this.expectPromised(node, log, body.ballot, 'promised');
+        for (const accepted of body.accepted) this.expectFlushed(node, log, accepted.slot, accepted.ballot);
         return this.expectTrulyChosen(node, Math.max(body.chosenThroughSlot, body.trimmedThroughSlot));
       case 'nacked':
-        return this.expectPromised(node, image, body.promised, 'nacked');
+        return this.expectPromised(node, log, body.promised, 'nacked');
       case 'accepted':
-        this.expectPromised(node, image, body.ballot, 'accepted');
-        for (const slot of body.slots) this.expectFlushed(node, image, slot, body.ballot);
+        this.expectPromised(node, log, body.ballot, 'accepted');
+        for (const slot of body.slots) this.expectFlushed(node, log, slot, body.ballot);
         return;
       case 'accept':
-        this.expectPromised(node, image, body.ballot, 'accept');
+        this.expectPromised(node, log, body.ballot, 'accept');
         for (const { slot } of body.entries) {
           const inside = slot <= this.chosenThrough + this.maxOpenSlots;
           this.expect(inside, 'I9', `${node} proposes ${slot}, chosen through ${this.chosenThrough}`);
@@ -176,10 +176,10 @@ export class Checker {
   }
 
   /** A node applies the slot after the one it applied before (I5); it must be chosen, with that value, and flushed here. */
-  onApply(node: NodeId, image: LogCheckpoint, applied: Slot, slot: Slot, entry: Entry): void {
+  onApply(node: NodeId, log: DurableLog, applied: Slot, slot: Slot, entry: Entry): void {
     this.expect(slot === applied + 1, 'I5', `${node} applies ${slot} after ${applied}`);
     this.expectChosen(node, slot, entry);
-    const held = image.accepted.get(slot);
+    const held = log.accepted.get(slot);
     this.expect(held !== undefined, 'I6', `${node} applies ${slot} before its flush`);
     this.expect(
       digestOf(held.entry) === digestOf(entry),
@@ -283,15 +283,14 @@ export class Checker {
     );
   }
 
-  private expectPromised(node: NodeId, image: LogCheckpoint, ballot: Ballot, what: string): void {
-    const flushed = compareBallots(image.promised, ballot) >= 0;
+  private expectPromised(node: NodeId, log: DurableLog, ballot: Ballot, what: string): void {
+    const flushed = compareBallots(log.promised, ballot) >= 0;
     this.expect(flushed, 'I6', `${node} sends ${what} ${formatBallot(ballot)} before its promise is flushed`);
   }
 
-  private expectFlushed(node: NodeId, image: LogCheckpoint, slot: Slot, ballot: Ballot): void {
-    const held = image.accepted.get(slot);
-    const flushed =
-      slot <= image.trimmedThroughSlot || (held !== undefined && compareBallots(held.ballot, ballot) >= 0);
+  private expectFlushed(node: NodeId, log: DurableLog, slot: Slot, ballot: Ballot): void {
+    const held = log.accepted.get(slot);
+    const flushed = slot <= log.trimmedThroughSlot || (held !== undefined && compareBallots(held.ballot, ballot) >= 0);
     this.expect(flushed, 'I6', `${node} tells of slot ${slot} at ${formatBallot(ballot)} before its flush`);
   }
 

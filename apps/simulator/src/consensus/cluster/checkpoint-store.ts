@@ -17,9 +17,9 @@ export function hashOf(content: Uint8Array): string {
 export class SimulatedCheckpointStore {
   private stored: StoredCheckpoint | undefined;
   private damagedNow = false;
-  private queue: { readonly image: StoredCheckpoint; readonly done: () => void }[] = [];
+  private queue: { readonly checkpoint: StoredCheckpoint; readonly done: () => void }[] = [];
   private busy = false;
-  private life = 0;
+  private generation = 0;
 
   constructor(
     private readonly clock: VirtualClock,
@@ -40,7 +40,7 @@ export class SimulatedCheckpointStore {
 
   /** The slot of the newest image that is durable or on its way. */
   get newestSlot(): Slot {
-    return this.queue.at(-1)?.image.slot ?? this.slot;
+    return this.queue.at(-1)?.checkpoint.slot ?? this.slot;
   }
 
   /** Reads it whole, which finds damage by the hash: a damaged image is dropped. */
@@ -50,13 +50,13 @@ export class SimulatedCheckpointStore {
   }
 
   write(slot: Slot, content: Uint8Array, done: () => void): void {
-    this.queue.push({ image: { slot, content, hash: hashOf(content) }, done });
+    this.queue.push({ checkpoint: { slot, content, hash: hashOf(content) }, done });
     this.next();
   }
 
   /** The disk comes with this image. */
-  begin(image: StoredCheckpoint): void {
-    this.stored = image;
+  preload(checkpoint: StoredCheckpoint): void {
+    this.stored = checkpoint;
   }
 
   /** Puts a snapshot in place of all, and of what is on its way; until it is durable the image is the one before. */
@@ -74,7 +74,7 @@ export class SimulatedCheckpointStore {
 
   /** The process ends: what isn't durable is lost. */
   crash(): void {
-    this.life += 1;
+    this.generation += 1;
     this.queue = [];
     this.busy = false;
   }
@@ -85,18 +85,18 @@ export class SimulatedCheckpointStore {
   }
 
   private next(): void {
-    const { life } = this;
+    const { generation } = this;
     const first = this.queue[0];
     if (this.busy || first === undefined) return;
     this.busy = true;
     this.clock.after(this.random.between(0.5, this.maxFlushMs), () => {
-      if (life !== this.life) return;
+      if (generation !== this.generation) return;
       this.busy = false;
       this.queue.shift();
-      this.stored = first.image;
+      this.stored = first.checkpoint;
       this.damagedNow = false;
       first.done();
-      if (life === this.life) this.next();
+      if (generation === this.generation) this.next();
     });
   }
 }

@@ -110,8 +110,8 @@ export class Clients {
    * Another group goes on with some state. What that lacks is lost, whatever was answered; who waits for an answer asks again, as of a store
    * that began with these values.
    */
-  goOn({ checker, beginsAfter: appliedSlot, beginning }: Group): void {
-    const truth = beginning.truth ?? new KeyValueMachine();
+  switchToGroup({ checker, startsAfter: appliedSlot, origin }: Group): void {
+    const truth = origin.truth ?? new KeyValueMachine();
     this.checker = checker;
     this.acknowledgedBefore += this.acknowledged.size;
     this.acknowledged.clear();

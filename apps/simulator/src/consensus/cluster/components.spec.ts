@@ -5,7 +5,7 @@ import { SimulatedCheckpointStore } from './checkpoint-store.js';
 import type { StoredCheckpoint } from './checkpoint-store.js';
 import { hashOf } from './checkpoint-store.js';
 import { mustBeRepaired } from './durability.js';
-import { LogCheckpoint } from './durable-log.js';
+import { DurableLog } from './durable-log.js';
 import { decodeCommand, encodeCommand, KeyValueMachine } from './key-value.js';
 import type { KvInput } from './key-value.js';
 import { jsonCodec, packetCodec } from './packet.js';
@@ -19,8 +19,8 @@ const entryOf = (input: KvInput, sequence: number, lowest = 0) => ({
 });
 const append = (value: string): KvInput => ({ kind: 'append', key: 'k', value });
 
-function logWith(slots: number): LogCheckpoint {
-  const log = new LogCheckpoint();
+function logWith(slots: number): DurableLog {
+  const log = new DurableLog();
   for (let slot = 1; slot <= slots; slot += 1) {
     log.store({ kind: 'accepted', accepted: { slot, ballot, entry: { kind: 'noop' } } });
   }
@@ -29,7 +29,7 @@ function logWith(slots: number): LogCheckpoint {
 }
 
 describe('a log on the disk', () => {
-  it('is replayed above the image, through the first record that cannot be read', () => {
+  it('is replayed above the checkpoint, through the first record that cannot be read', () => {
     const log = logWith(9);
     log.damage(2);
     log.damage(7);
@@ -39,13 +39,13 @@ describe('a log on the disk', () => {
     expect(durable.accepted.map(({ slot }) => slot)).toEqual([8, 9]);
   });
 
-  it('without its image is not replayed from where it is cut', () => {
+  it('without its checkpoint is not replayed from where it is cut', () => {
     const log = logWith(9);
     log.store({ kind: 'trimmed', throughSlot: 5 });
     expect(log.load(0)).toMatchObject({ replay: [], durable: { chosenThroughSlot: 0, trimmedThroughSlot: 5 } });
   });
 
-  it('with a gap under the image, after a snapshot, says how far it knows itself', () => {
+  it('with a gap under the checkpoint, after a snapshot, says how far it knows itself', () => {
     const log = logWith(3);
     log.store({ kind: 'accepted', accepted: { slot: 9, ballot, entry: { kind: 'noop' } } });
     const { durable, replay } = log.load(8);
@@ -53,7 +53,7 @@ describe('a log on the disk', () => {
     expect([durable.accepted.map(({ slot }) => slot), replay]).toEqual([[9], []]);
   });
 
-  it('gives entries through the first damaged one, and says which that is; writing it anew repairs it', () => {
+  it('gives entries through the first damaged one, and says which that is; rewriting it repairs it', () => {
     const log = logWith(5);
     log.damage(4);
     expect(log.entries(2, 5, 1_000)).toMatchObject({ entries: [{ slot: 2 }, { slot: 3 }], damagedSlot: 4 });
@@ -95,7 +95,7 @@ describe('a damaged record', () => {
     expect(mustBeRepaired(4, 9, [trimmedThrough(4), damaged])).toBe(false);
   });
 
-  it('that the own image does not hold is awaited, whatever others have', () => {
+  it('that the own checkpoint does not hold is awaited, whatever others have', () => {
     expect(mustBeRepaired(4, 3, [trimmedThrough(4), trimmedThrough(8)])).toBe(true);
   });
 });
@@ -110,7 +110,7 @@ describe('the store of clients', () => {
     expect(machine.read('k')).toBe('.a.b');
   });
 
-  it('goes on from a snapshot as if it had seen everything itself', () => {
+  it('continues from a snapshot as if it had seen everything itself', () => {
     const one = new KeyValueMachine();
     const other = new KeyValueMachine();
     one.apply(1, entryOf(append('a'), 1));
@@ -153,7 +153,7 @@ describe('packets', () => {
   });
 });
 
-describe('an image', () => {
+describe('a checkpoint', () => {
   const setUp = () => {
     const clock = new VirtualClock();
     return { clock, store: new SimulatedCheckpointStore(clock, new SeededRandom(1), 10) };
@@ -192,7 +192,7 @@ describe('an image', () => {
 function transfers(content: string) {
   const clock = new VirtualClock();
   const events = new Counts();
-  const image: StoredCheckpoint = { slot: 7, content: Buffer.from(content), hash: hashOf(Buffer.from(content)) };
+  const checkpoint: StoredCheckpoint = { slot: 7, content: Buffer.from(content), hash: hashOf(Buffer.from(content)) };
   const received: number[] = [];
   const failed: string[] = [];
   const lost = { from: '', after: Infinity };
@@ -204,7 +204,7 @@ function transfers(content: string) {
       if (nodeId === lost.from && sent > lost.after) return;
       clock.after(1, () => nodes.get(to)?.receive(nodeId, body));
     };
-    const modules = { clock, events, chunkBytes: 4, send, image: () => (nodeId === 'a' ? undefined : image) };
+    const modules = { clock, events, chunkBytes: 4, send, checkpoint: () => (nodeId === 'a' ? undefined : checkpoint) };
     nodes.set(
       nodeId,
       new SnapshotTransfer({
@@ -227,7 +227,7 @@ describe('a transfer of a snapshot', () => {
     expect(events.of('snapshotChunksServed')).toBe(3);
   });
 
-  it('that breaks goes on where it was, with another peer', () => {
+  it('that breaks resumes where it stopped, with another peer', () => {
     const { clock, received, failed, lost, fetcher, events } = transfers('twelve bytes');
     lost.from = 'b';
     lost.after = 2;

@@ -2,15 +2,15 @@ import type { NodeId, Slot } from '@synod/consensus';
 import { expectThat } from '../../common/violation.js';
 import type { Checker } from './checker.js';
 import { digestOf } from './checker.js';
-import type { LogCheckpoint } from './durable-log.js';
+import type { DurableLog } from './durable-log.js';
 import type { GoverningSet } from './governing-sets.js';
 
 /** A member's durable state as the all-seeing checker looks at it. */
 export interface DurableView {
   readonly nodeId: NodeId;
-  readonly log: LogCheckpoint;
+  readonly log: DurableLog;
   /** Slot of the durable image that can be read; 0 when there is none. */
-  readonly goodImageSlot: Slot;
+  readonly goodCheckpointSlot: Slot;
   /**
    * Part of what the member acknowledged, or may have to serve, isn't on its disk, or isn't for sure: its disk is lost, or lied and
    * isn't durable yet; records are damaged; or the image is lost or damaged while the log below it is trimmed.
@@ -28,7 +28,7 @@ export interface DurableView {
  * While members change, this holds for those before the change, as long as they are needed, and for those after it.
  */
 export class DurabilityChecker {
-  private readonly images = new Map<Slot, string>();
+  private readonly checkpointHashes = new Map<Slot, string>();
 
   constructor(
     private readonly checker: Checker,
@@ -63,17 +63,25 @@ export class DurabilityChecker {
   }
 
   /** An image became durable: of chosen slots only, that this node has applied, with the content of all images of that slot. */
-  onImage(node: NodeId, slot: Slot, applied: Slot, hash: string): void {
-    expectThat(slot <= applied, 'I7', `image of ${node} at ${slot} is ahead of what it applied, ${applied}`);
-    expectThat(slot <= this.checker.chosenThroughSlot, 'I7', `image of ${node} at ${slot} holds what isn't chosen`);
-    const known = this.images.get(slot);
-    if (known === undefined) this.images.set(slot, hash);
-    else expectThat(known === hash, 'I11', `image of ${node} at slot ${slot} differs`);
+  onCheckpoint(node: NodeId, slot: Slot, applied: Slot, hash: string): void {
+    expectThat(slot <= applied, 'I7', `checkpoint of ${node} at ${slot} is ahead of what it applied, ${applied}`);
+    expectThat(
+      slot <= this.checker.chosenThroughSlot,
+      'I7',
+      `checkpoint of ${node} at ${slot} holds what isn't chosen`,
+    );
+    const known = this.checkpointHashes.get(slot);
+    if (known === undefined) this.checkpointHashes.set(slot, hash);
+    else expectThat(known === hash, 'I11', `checkpoint of ${node} at slot ${slot} differs`);
   }
 
   /** The core asked for a trim: the durable image covers it (I7), and a quorum still holds each slot, but for the impaired. */
-  onTrim(node: NodeId, from: Slot, throughSlot: Slot, imageSlot: Slot): void {
-    expectThat(throughSlot <= imageSlot, 'I7', `${node} trims through ${throughSlot}, its image is at ${imageSlot}`);
+  onTrim(node: NodeId, from: Slot, throughSlot: Slot, checkpointSlot: Slot): void {
+    expectThat(
+      throughSlot <= checkpointSlot,
+      'I7',
+      `${node} trims through ${throughSlot}, its checkpoint is at ${checkpointSlot}`,
+    );
     this.expectHolders(from, throughSlot, `${node} trims`);
   }
 
@@ -99,8 +107,8 @@ export class DurabilityChecker {
     return this.views().filter(({ nodeId, impaired }) => impaired && voters.has(nodeId) && nodeId !== besides);
   }
 
-  private holds({ log, goodImageSlot }: DurableView, slot: Slot): boolean {
-    if (slot <= goodImageSlot) return true;
+  private holds({ log, goodCheckpointSlot }: DurableView, slot: Slot): boolean {
+    if (slot <= goodCheckpointSlot) return true;
     const held = log.accepted.get(slot);
     const chosen = this.checker.entryAt(slot);
     if (held === undefined || chosen === undefined || log.damaged.has(slot)) return false;
@@ -113,6 +121,6 @@ export class DurabilityChecker {
  * the host has the slot in its image, which is at `imageSlot` as far as the host knows, and all others trimmed it, or have it damaged
  * themselves. The next trim takes such a record along.
  */
-export function mustBeRepaired(slot: Slot, imageSlot: Slot, others: readonly Pick<DurableView, 'log'>[]): boolean {
-  return slot > imageSlot || others.some(({ log }) => log.trimmedThroughSlot < slot && !log.damaged.has(slot));
+export function mustBeRepaired(slot: Slot, checkpointSlot: Slot, others: readonly Pick<DurableView, 'log'>[]): boolean {
+  return slot > checkpointSlot || others.some(({ log }) => log.trimmedThroughSlot < slot && !log.damaged.has(slot));
 }

@@ -2,7 +2,7 @@ import { commandsOf, ZERO_BALLOT } from '@synod/consensus';
 import type { AcceptedEntry, Ballot, DurableState, Entry, LogWrite, NodeId, Slot, SlotEntry } from '@synod/consensus';
 
 /** What a node's log holds for sure: what survives a crash. */
-export class LogCheckpoint {
+export class DurableLog {
   promised: Ballot = ZERO_BALLOT;
   chosenThroughSlot: Slot;
   trimmedThroughSlot: Slot;

@@ -25,7 +25,7 @@ export class Fleet {
   private readonly former: SimulatedHost[] = [];
 
   constructor(private readonly modules: FleetModules) {
-    const { members, clusterId, inherited } = modules.beginning;
+    const { members, clusterId, inherited } = modules.origin;
     for (const { nodeId } of members.members) {
       const host = this.add(nodeId, diskOf(nodeId, clusterId), { members, contacts: undefined });
       if (inherited !== undefined) host.inherit(inherited);
@@ -59,7 +59,7 @@ export class Fleet {
   }
 
   private add(nodeId: NodeId, disk: string, introduction: Introduction): SimulatedHost {
-    const { plan, clock, random, wrapReplica, beginning } = this.modules;
+    const { plan, clock, random, wrapReplica, origin } = this.modules;
     // Whoever joins has a clock like one of those before it.
     const node = plan.nodes[(this.hosts.length + this.former.length) % plan.nodes.length];
     const { clock: skew } = node ?? { clock: { rate: 1, wallOffsetMs: 0 } };
@@ -72,7 +72,7 @@ export class Fleet {
       ownClock: new NodeClock(clock, skew),
       createReplica: (storageId, durable, inForce) => {
         const config = {
-          clusterId: beginning.clusterId,
+          clusterId: origin.clusterId,
           groupId: GROUP_ID,
           nodeId,
           storageId,

@@ -3,7 +3,7 @@ import type { Ballot, Entry, MemberSet, NodeId } from '@synod/consensus';
 import { Checker } from './checker.js';
 import { DurabilityChecker } from './durability.js';
 import type { DurableView } from './durability.js';
-import { LogCheckpoint } from './durable-log.js';
+import { DurableLog } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
 
 const FIRST = memberSet(['a', 'b', 'c']);
@@ -33,8 +33,8 @@ describe('sets of members', () => {
     const sets = new GoverningSets(FIRST);
     const view = (nodeId: NodeId): DurableView => ({
       nodeId,
-      log: new LogCheckpoint(),
-      goodImageSlot: 0,
+      log: new DurableLog(),
+      goodCheckpointSlot: 0,
       impaired: false,
     });
     const checker = new Checker(FIRST, 10);

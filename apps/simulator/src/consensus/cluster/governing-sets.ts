@@ -33,9 +33,9 @@ export class GoverningSets {
   /** `beginsAfter`: the slot whose state the group began with. */
   constructor(
     first: MemberSet,
-    private readonly beginsAfter: Slot = 0,
+    private readonly startsAfter: Slot = 0,
   ) {
-    this.add(governing(first, beginsAfter));
+    this.add(governing(first, startsAfter));
   }
 
   get latest(): GoverningSet {
@@ -90,7 +90,7 @@ export class GoverningSets {
     return this.needed
       .map((set, index): Span => {
         const next = this.needed[index + 1];
-        const first = (index === 0 ? this.beginsAfter : set.slot) + 1;
+        const first = (index === 0 ? this.startsAfter : set.slot) + 1;
         return { set, fromSlot: Math.max(fromSlot, first), throughSlot: Math.min(throughSlot, next?.slot ?? Infinity) };
       })
       .filter((span) => span.fromSlot <= span.throughSlot);

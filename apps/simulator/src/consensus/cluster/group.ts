@@ -7,26 +7,26 @@ import { hashOf } from './checkpoint-store.js';
 import { DurabilityChecker } from './durability.js';
 import { Fleet } from './fleet.js';
 import type { FleetModules } from './fleet.js';
-import type { Beginning } from './group-origin.js';
+import type { GroupOrigin } from './group-origin.js';
 import type { SimulatedHost } from './host.js';
 import { CLUSTER_ID, diskOf, firstMembers } from './identity.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { MemberOperator } from './member-operator.js';
 
-export function founded(plan: RunPlan): Beginning {
+export function foundingOrigin(plan: RunPlan): GroupOrigin {
   const members = firstMembers(plan);
   const nothing = { parent: undefined, inherited: undefined, truth: undefined };
   return { clusterId: CLUSTER_ID, formerClusterIds: [], base: 0, members, ...nothing };
 }
 
 /** A group of one member that goes on with what another group had. */
-export function succeeded(
-  parent: Beginning,
+export function successorOrigin(
+  parent: GroupOrigin,
   succession: Succession,
   nodeId: NodeId,
   { machine, truth }: { readonly machine: SimulatedStateMachine; readonly truth: KeyValueMachine },
-): Beginning {
-  for (const copy of [machine, truth]) copy.beginNewGroup();
+): GroupOrigin {
+  for (const copy of [machine, truth]) copy.startNewGroup();
   const storageId = diskOf(nodeId, succession.clusterId);
   const { version, members } = memberSet([nodeId]);
   const content = machine.snapshot();
@@ -39,7 +39,7 @@ export function succeeded(
   };
 }
 
-export type GroupModules = Omit<FleetModules, 'random' | 'checker' | 'durability' | 'beginning'>;
+export type GroupModules = Omit<FleetModules, 'random' | 'checker' | 'durability' | 'origin'>;
 
 /** A group, who sees all of it, and who looks after its members. */
 export class Group {
@@ -49,23 +49,23 @@ export class Group {
   readonly operator: MemberOperator;
 
   constructor(
-    readonly beginning: Beginning,
+    readonly origin: GroupOrigin,
     modules: GroupModules,
     random: SeededRandom,
   ) {
     const { plan, clock } = modules;
-    const { members } = beginning;
-    this.checker = new Checker(members, plan.options.maxOpenSlots, this.beginsAfter);
+    const { members } = origin;
+    this.checker = new Checker(members, plan.options.maxOpenSlots, this.startsAfter);
     this.durability = new DurabilityChecker(this.checker, () => this.fleet.hosts);
     const { checker, durability } = this;
-    this.fleet = new Fleet({ ...modules, beginning, checker, durability, random: random.fork() });
+    this.fleet = new Fleet({ ...modules, origin, checker, durability, random: random.fork() });
     const { fleet } = this;
-    this.operator = new MemberOperator({ clock, random: random.fork(), fleet, checker, durability, beginning });
+    this.operator = new MemberOperator({ clock, random: random.fork(), fleet, checker, durability, origin });
   }
 
   /** The slot whose state it began with. */
-  get beginsAfter(): Slot {
-    return this.beginning.inherited?.slot ?? this.beginning.base;
+  get startsAfter(): Slot {
+    return this.origin.inherited?.slot ?? this.origin.base;
   }
 
   start(): void {
@@ -77,7 +77,7 @@ export class Group {
   end(): readonly SimulatedHost[] {
     this.operator.stop();
     const left = this.fleet.hosts.filter(({ out }) => !out);
-    for (const host of left) host.sendAway();
+    for (const host of left) host.shutDown();
     return left;
   }
 }

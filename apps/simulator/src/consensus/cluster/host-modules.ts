@@ -13,7 +13,7 @@ import type { Counts } from '../../common/counts.js';
 import type { RunPlan } from '../plan/plan.js';
 import type { Checker } from './checker.js';
 import type { DurabilityChecker } from './durability.js';
-import type { Beginning } from './group-origin.js';
+import type { GroupOrigin } from './group-origin.js';
 import type { StateMachineFactory } from './key-value.js';
 import type { Packet } from './packet.js';
 
@@ -42,7 +42,7 @@ export interface HostModules {
   readonly clock: VirtualClock;
   readonly ownClock: NodeClock;
   readonly random: SeededRandom;
-  readonly beginning: Beginning;
+  readonly origin: GroupOrigin;
   readonly checker: Checker;
   readonly durability: DurabilityChecker;
   readonly events: Counts;

@@ -2,14 +2,14 @@ import type { Entry, Input, MemberSet, NodeId, Slot, SlotEntry } from '@synod/co
 import { expectThat } from '../../common/violation.js';
 import { SimulatedCheckpointStore } from './checkpoint-store.js';
 import type { StoredCheckpoint } from './checkpoint-store.js';
-import type { LogCheckpoint } from './durable-log.js';
+import type { DurableLog } from './durable-log.js';
 import type { HostModules } from './host-modules.js';
 import type { SimulatedStateMachine } from './key-value.js';
 
 /** The process whose state it is. */
 export interface StateOwner {
   readonly nodeId: NodeId;
-  readonly log: LogCheckpoint;
+  readonly log: DurableLog;
   input(input: Input): void;
   /** Now, or later if the process is paused; never once it has ended. */
   whenRunning(work: () => void): void;
@@ -17,19 +17,19 @@ export interface StateOwner {
 
 /** What a node has applied: the state machine, and its image on the disk, which follows a while later. */
 export class HostState {
-  readonly image: SimulatedCheckpointStore;
+  readonly checkpoint: SimulatedCheckpointStore;
   /** A snapshot is about to take the place of the state. */
   isInstalling = false;
   private machine: SimulatedStateMachine;
   private applied: Slot = 0;
-  private imageWasLost = false;
+  private checkpointWasLost = false;
 
   constructor(
     private readonly owner: StateOwner,
     private readonly modules: HostModules,
   ) {
-    const { clock, random, plan, createMachine, beginning } = modules;
-    this.image = new SimulatedCheckpointStore(clock, random.fork(), plan.image.maxFlushMs, beginning.base);
+    const { clock, random, plan, createMachine, origin } = modules;
+    this.checkpoint = new SimulatedCheckpointStore(clock, random.fork(), plan.image.maxFlushMs, origin.base);
     this.machine = createMachine();
   }
 
@@ -46,11 +46,11 @@ export class HostState {
   }
 
   /** A process starts: with the image, and what it replays on top of it. */
-  load(image: StoredCheckpoint | undefined, replay: readonly SlotEntry[], chosenThroughSlot: Slot): void {
+  load(checkpoint: StoredCheckpoint | undefined, replay: readonly SlotEntry[], chosenThroughSlot: Slot): void {
     const { checker, events } = this.modules;
-    this.imageWasLost = this.owner.log.trimmedThroughSlot > this.image.slot;
-    if (this.imageWasLost) events.add('imagesLost');
-    this.machine = this.rebuild(image, replay);
+    this.checkpointWasLost = this.owner.log.trimmedThroughSlot > this.checkpoint.slot;
+    if (this.checkpointWasLost) events.add('imagesLost');
+    this.machine = this.rebuild(checkpoint, replay);
     this.applied = chosenThroughSlot;
     if (this.applied > 0) checker.onMachineDigest(this.owner.nodeId, this.applied, this.machine.digest());
   }
@@ -61,9 +61,9 @@ export class HostState {
     return machine;
   }
 
-  rebuild(image: StoredCheckpoint | undefined, replay: readonly SlotEntry[]): SimulatedStateMachine {
+  rebuild(checkpoint: StoredCheckpoint | undefined, replay: readonly SlotEntry[]): SimulatedStateMachine {
     const machine = this.modules.createMachine();
-    if (image !== undefined) machine.restore(image.content);
+    if (checkpoint !== undefined) machine.restore(checkpoint.content);
     for (const { slot, entry } of replay) machine.apply(slot, entry);
     return machine;
   }
@@ -83,16 +83,16 @@ export class HostState {
   /** The process ends. */
   crash(): void {
     this.isInstalling = false;
-    this.image.crash();
+    this.checkpoint.crash();
   }
 
   /** The applied state as it is now becomes durable in a while. */
   writeCheckpoint(): void {
-    if (this.isInstalling || this.applied <= this.image.newestSlot) return;
+    if (this.isInstalling || this.applied <= this.checkpoint.newestSlot) return;
     const { durability, events } = this.modules;
     const slot = this.applied;
-    this.image.write(slot, this.machine.snapshot(), () => {
-      durability.onImage(this.owner.nodeId, slot, this.applied, this.image.read()?.hash ?? '');
+    this.checkpoint.write(slot, this.machine.snapshot(), () => {
+      durability.onCheckpoint(this.owner.nodeId, slot, this.applied, this.checkpoint.read()?.hash ?? '');
       events.add('imagesFlushed');
       this.owner.input({ type: 'imageFlushed', slot });
       this.trimBelow(slot);
@@ -104,7 +104,7 @@ export class HostState {
     const { nodeId } = this.owner;
     expectThat(snapshot !== undefined, 'I5', `${nodeId} installs a snapshot at ${slot} that it doesn't have`);
     this.isInstalling = true;
-    this.image.replace(slot, snapshot.content, () => this.owner.whenRunning(() => this.installed(snapshot)));
+    this.checkpoint.replace(slot, snapshot.content, () => this.owner.whenRunning(() => this.installed(snapshot)));
   }
 
   private installed({ slot, content, hash }: StoredCheckpoint): void {
@@ -116,18 +116,18 @@ export class HostState {
     this.machine.restore(content);
     checker.onInstalled(nodeId, before, slot, this.machine.digest());
     this.applied = slot;
-    durability.onImage(nodeId, slot, slot, hash);
+    durability.onCheckpoint(nodeId, slot, slot, hash);
     events.add('snapshotsInstalled');
-    if (this.imageWasLost) events.add('lostImagesReplaced');
-    this.imageWasLost = false;
+    if (this.checkpointWasLost) events.add('lostImagesReplaced');
+    this.checkpointWasLost = false;
     this.owner.input({ type: 'snapshotInstalled', slot, members: this.members });
   }
 
-  private trimBelow(imageSlot: Slot): void {
+  private trimBelow(checkpointSlot: Slot): void {
     const { random, plan } = this.modules;
     const { trimKeepSlots, asksTooMuch } = plan.image;
     if (trimKeepSlots === undefined) return;
-    const throughSlot = asksTooMuch && random.chance(0.3) ? this.applied : imageSlot - trimKeepSlots;
+    const throughSlot = asksTooMuch && random.chance(0.3) ? this.applied : checkpointSlot - trimKeepSlots;
     if (throughSlot > this.owner.log.trimmedThroughSlot) this.owner.input({ type: 'trim', throughSlot });
   }
 }

@@ -21,7 +21,7 @@ import type { CancelTimer } from '@synod/base';
 import { expectThat } from '../../common/violation.js';
 import type { SimulatedCheckpointStore, StoredCheckpoint } from './checkpoint-store.js';
 import type { DurableView } from './durability.js';
-import { LogCheckpoint } from './durable-log.js';
+import { DurableLog } from './durable-log.js';
 import { HostHealthMonitor } from './host-health.js';
 import type { HostModules } from './host-modules.js';
 import { HostState } from './host-state.js';
@@ -37,7 +37,7 @@ export interface Remains {
 
 /** One machine: a replica, its log, its image and its state machine; it can crash, restart, pause, be unwell and lose its disk. */
 export class SimulatedHost implements DurableView {
-  readonly log: LogCheckpoint;
+  readonly log: DurableLog;
   readonly disk: SimulatedDisk<LogWrite>;
   readonly health: HostHealthMonitor;
   readonly transfer: SnapshotTransfer;
@@ -65,7 +65,7 @@ export class SimulatedHost implements DurableView {
     private readonly modules: HostModules,
   ) {
     const { clock, random, plan, events } = modules;
-    this.log = new LogCheckpoint(modules.beginning.base);
+    this.log = new DurableLog(modules.origin.base);
     this.ownClock = modules.ownClock;
     this.health = new HostHealthMonitor(clock);
     this.disk = new SimulatedDisk<LogWrite>(
@@ -78,7 +78,7 @@ export class SimulatedHost implements DurableView {
       events,
       chunkBytes: plan.image.chunkBytes,
       send: (to, body) => this.sendSnapshot(to, body),
-      image: () => this.imageToSend(),
+      checkpoint: () => this.checkpointToSend(),
       received: (slot) => this.input({ type: 'snapshotReceived', slot }),
       failed: (peer) => this.input({ type: 'snapshotFailed', peer }),
     });
@@ -88,8 +88,8 @@ export class SimulatedHost implements DurableView {
     return this.state.appliedSlot;
   }
 
-  get image(): SimulatedCheckpointStore {
-    return this.state.image;
+  get checkpoint(): SimulatedCheckpointStore {
+    return this.state.checkpoint;
   }
 
   /** It has a vote in the latest set of members. */
@@ -99,7 +99,7 @@ export class SimulatedHost implements DurableView {
 
   /** It can tell that another disk under that name is a false one. */
   knowsDiskOf({ nodeId, storageId }: SimulatedHost): boolean {
-    const inForce = this.state.members ?? this.modules.beginning.members;
+    const inForce = this.state.members ?? this.modules.origin.members;
     const member = inForce.members.find((it) => it.nodeId === nodeId);
     return member?.storageId === storageId || this.log.peers.get(nodeId) === storageId;
   }
@@ -121,19 +121,19 @@ export class SimulatedHost implements DurableView {
     return this.paused;
   }
 
-  get goodImageSlot(): Slot {
-    return this.image.isDamaged ? this.modules.beginning.base : this.image.slot;
+  get goodCheckpointSlot(): Slot {
+    return this.checkpoint.isDamaged ? this.modules.origin.base : this.checkpoint.slot;
   }
 
   get impaired(): boolean {
     const { log } = this;
-    if (!this.genuine || this.disk.hasLied || log.damaged.size > 0 || this.image.isDamaged) return true;
-    return log.trimmedThroughSlot > this.goodImageSlot;
+    if (!this.genuine || this.disk.hasLied || log.damaged.size > 0 || this.checkpoint.isDamaged) return true;
+    return log.trimmedThroughSlot > this.goodCheckpointSlot;
   }
 
   /** The image is further than what the log itself knows chosen, as after an installed snapshot. */
-  get imageIsAhead(): boolean {
-    return !this.isInstalling && this.image.slot > this.log.chosenThroughSlot;
+  get checkpointIsAhead(): boolean {
+    return !this.isInstalling && this.checkpoint.slot > this.log.chosenThroughSlot;
   }
 
   get isInstalling(): boolean {
@@ -160,11 +160,11 @@ export class SimulatedHost implements DurableView {
     if (this.alive || this.out) return;
     const { checker, clock, plan, events, createReplica } = this.modules;
     this.incarnation += 1;
-    if (this.image.isDamaged) events.add('imagesFoundDamaged');
-    const image = this.image.read();
-    const { durable, replay } = this.log.load(this.image.slot);
-    checker.onStart(this.nodeId, this.log, this.image.slot, replay);
-    this.state.load(image, replay, durable.chosenThroughSlot);
+    if (this.checkpoint.isDamaged) events.add('imagesFoundDamaged');
+    const checkpoint = this.checkpoint.read();
+    const { durable, replay } = this.log.load(this.checkpoint.slot);
+    checker.onStart(this.nodeId, this.log, this.checkpoint.slot, replay);
+    this.state.load(checkpoint, replay, durable.chosenThroughSlot);
     this.replica = createReplica(this.storageId, durable, this.state.members);
     this.alive = true;
     this.tick();
@@ -175,27 +175,27 @@ export class SimulatedHost implements DurableView {
   }
 
   /** The disk comes with the state of another group, and the log begins behind it. */
-  inherit(image: StoredCheckpoint): void {
-    this.image.begin(image);
-    this.log.store({ kind: 'trimmed', throughSlot: image.slot });
-    this.log.store({ kind: 'chosenThrough', slot: image.slot });
+  inherit(checkpoint: StoredCheckpoint): void {
+    this.checkpoint.preload(checkpoint);
+    this.log.store({ kind: 'trimmed', throughSlot: checkpoint.slot });
+    this.log.store({ kind: 'chosenThrough', slot: checkpoint.slot });
   }
 
   /** What a recovery finds on the disk: the state, and what was accepted above it. */
   survey(): Remains {
-    const image = this.image.read();
-    const { durable, replay } = this.log.load(this.image.slot);
-    return { durable, machine: this.state.rebuild(image, replay) };
+    const checkpoint = this.checkpoint.read();
+    const { durable, replay } = this.log.load(this.checkpoint.slot);
+    return { durable, machine: this.state.rebuild(checkpoint, replay) };
   }
 
   /** Ends, and doesn't start again before it is called back. */
-  sendAway(): void {
+  shutDown(): void {
     this.crash();
     this.out = true;
   }
 
   /** Somebody starts it again. */
-  callBack(): void {
+  bringBack(): void {
     this.out = false;
     this.start();
   }
@@ -219,7 +219,7 @@ export class SimulatedHost implements DurableView {
   loseDisk(): void {
     this.crash();
     this.log.lose();
-    this.image.drop();
+    this.checkpoint.drop();
     this.genuine = false;
     this.storageId += '+';
   }
@@ -269,7 +269,7 @@ export class SimulatedHost implements DurableView {
     const state = this.out ? ' out' : this.alive ? '' : ' down';
     const status = this.replica?.status();
     const needs = status?.needsSnapshot === true ? ' needs a snapshot' : '';
-    return `${this.nodeId} applied ${this.appliedSlot} trimmed ${this.log.trimmedThroughSlot} image ${this.image.slot} ${this.role}${state}${needs}`;
+    return `${this.nodeId} applied ${this.appliedSlot} trimmed ${this.log.trimmedThroughSlot} checkpoint ${this.checkpoint.slot} ${this.role}${state}${needs}`;
   }
 
   private stop(): void {
@@ -300,7 +300,7 @@ export class SimulatedHost implements DurableView {
     const { ownClock } = this.modules;
     // A paused process doesn't tick, and doesn't make up for the ticks it missed.
     if (this.paused) return;
-    const health: HostHealth = this.health.tell();
+    const health: HostHealth = this.health.report();
     this.input({ type: 'timerTick', nowMs: ownClock.monotonicMs(), wallMs: ownClock.wallMs(), health });
   }
 
@@ -316,7 +316,7 @@ export class SimulatedHost implements DurableView {
 
   /** A full disk: what would have to be written isn't answered. */
   private observeSilence(input: Input, effects: readonly Effect[]): void {
-    if (!this.health.toldFull || input.type !== 'message') return;
+    if (!this.health.reportedFull || input.type !== 'message') return;
     const { type } = input.message.body;
     if ((type === 'accept' || type === 'prepare') && !effects.some(({ type: kind }) => kind === 'persist')) {
       this.modules.events.add('fullDisksSilent');
@@ -386,8 +386,8 @@ export class SimulatedHost implements DurableView {
   }
 
   private sendSnapshot(to: NodeId, body: SnapshotBody): void {
-    const { listener, beginning } = this.modules;
-    const { clusterId } = beginning;
+    const { listener, origin } = this.modules;
+    const { clusterId } = origin;
     listener.onPacket(this.nodeId, to, { kind: 'snapshot', clusterId, from: this.nodeId, to, body });
   }
 
@@ -418,17 +418,17 @@ export class SimulatedHost implements DurableView {
     const { checker, durability } = this.modules;
     for (const write of writes) {
       const grows = write.kind === 'promised' || write.kind === 'accepted';
-      expectThat(!(grows && this.health.toldFull), 'P15', `${this.nodeId} writes ${write.kind} to a full disk`);
+      expectThat(!(grows && this.health.reportedFull), 'P15', `${this.nodeId} writes ${write.kind} to a full disk`);
       if (!this.genuine) continue;
       checker.onWrite(this.nodeId, write);
       if (write.kind === 'trimmed') {
-        durability.onTrim(this.nodeId, this.log.trimmedThroughSlot + 1, write.throughSlot, this.image.slot);
+        durability.onTrim(this.nodeId, this.log.trimmedThroughSlot + 1, write.throughSlot, this.checkpoint.slot);
       }
     }
-    this.health.flushBegins(token);
+    this.health.flushStarted(token);
     this.disk.persist(writes, (ok) => {
       if (this.incarnation !== incarnation) return;
-      this.health.flushEnds(token);
+      this.health.flushFinished(token);
       this.input({ type: 'storageDone', token, ok });
     });
   }
@@ -455,13 +455,13 @@ export class SimulatedHost implements DurableView {
   }
 
   /** A coordinator always has an image before long; in a run without them one comes when a peer asks, as the last copy may be in memory. */
-  private imageToSend(): StoredCheckpoint | undefined {
+  private checkpointToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;
     if (this.modules.plan.image.intervalMs === undefined) this.writeCheckpoint();
-    return this.image.read();
+    return this.checkpoint.read();
   }
 
   private writeCheckpoint(): void {
-    if (this.alive && !this.paused && !this.health.toldFull) this.state.writeCheckpoint();
+    if (this.alive && !this.paused && !this.health.reportedFull) this.state.writeCheckpoint();
   }
 }

@@ -80,7 +80,7 @@ export interface SimulatedStateMachine {
   snapshot(): Uint8Array;
   restore(snapshot: Uint8Array): void;
   /** Another group goes on with this state: it has members of its own. */
-  beginNewGroup(): void;
+  startNewGroup(): void;
 }
 
 export type StateMachineFactory = () => SimulatedStateMachine;
@@ -148,7 +148,7 @@ export class KeyValueMachine implements SimulatedStateMachine {
     return Buffer.from(JSON.stringify(content), 'latin1');
   }
 
-  beginNewGroup(): void {
+  startNewGroup(): void {
     this.members = undefined;
   }
 

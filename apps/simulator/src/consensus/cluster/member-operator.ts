@@ -5,7 +5,7 @@ import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { Checker } from './checker.js';
 import type { DurabilityChecker } from './durability.js';
 import type { Fleet } from './fleet.js';
-import type { Beginning } from './group-origin.js';
+import type { GroupOrigin } from './group-origin.js';
 import type { SimulatedHost } from './host.js';
 import { diskOf } from './identity.js';
 
@@ -15,11 +15,11 @@ export interface OperatorModules {
   readonly fleet: Fleet;
   readonly checker: Checker;
   readonly durability: DurabilityChecker;
-  readonly beginning: Beginning;
+  readonly origin: GroupOrigin;
 }
 
 /** A change that somebody asked for, until a leader shows that it took place. */
-type Wish =
+type ChangeRequest =
   | { readonly kind: 'join'; readonly nodeId: NodeId; readonly member: Member }
   /** `handsOver`: a leader isn't removed before another one leads. */
   | { readonly kind: 'leave'; readonly nodeId: NodeId; readonly handsOver: boolean };
@@ -30,13 +30,13 @@ interface Change {
   readonly handsOver: boolean;
 }
 
-const LOOK_INTERVAL_MS = 40;
+const POLL_INTERVAL_MS = 40;
 /** Members that a leader hasn't heard for so long count as silent. */
 const HEARD_WITHIN_MS = 500;
 /** Who joins gets its vote when no more than this is missing in its log. */
 const CAUGHT_UP_SLOTS = 20;
 /** A member that was removed is told so by others, unless somebody ends it first. */
-const MAX_FAREWELL_MS = 400;
+const MAX_WIPE_DELAY_MS = 400;
 
 /**
  * Changes the members as coordinators and their operators do: who joins gets its vote when it has caught up; who is replaced leaves in the same
@@ -44,7 +44,7 @@ const MAX_FAREWELL_MS = 400;
  * any more is wiped.
  */
 export class MemberOperator {
-  private wishes: Wish[] = [];
+  private requests: ChangeRequest[] = [];
   /** The latest set that a leader has shown. */
   private known: MemberSet;
   /** With the version of the set that was the first without them. */
@@ -55,28 +55,30 @@ export class MemberOperator {
   private readonly free = new Map<NodeId, string>();
   private joined = 0;
 
-  private cancelLooks: CancelTimer = () => undefined;
+  private cancelPolling: CancelTimer = () => undefined;
 
   constructor(private readonly modules: OperatorModules) {
-    this.known = modules.beginning.members;
+    this.known = modules.origin.members;
   }
 
   /** Nobody looks after the group any more. */
   stop(): void {
-    this.cancelLooks();
+    this.cancelPolling();
   }
 
   start(): void {
-    this.cancelLooks = this.modules.clock.every(LOOK_INTERVAL_MS, () => {
-      for (const host of [...this.modules.fleet.hosts]) if (host.isServing) this.look(host);
+    this.cancelPolling = this.modules.clock.every(POLL_INTERVAL_MS, () => {
+      for (const host of [...this.modules.fleet.hosts]) if (host.isServing) this.reconcile(host);
     });
   }
 
   /** Who votes, or is to do so. */
   get voters(): NodeId[] {
-    const leaving = new Set(this.wishes.map((wish) => (wish.kind === 'leave' ? wish.nodeId : wish.member.replaces)));
-    const joining = this.wishes.flatMap((wish) => (wish.kind === 'join' ? [wish.nodeId] : []));
-    const present = this.known.members.filter(({ nodeId, votes }) => votes || isOwn(nodeId));
+    const leaving = new Set(
+      this.requests.map((request) => (request.kind === 'leave' ? request.nodeId : request.member.replaces)),
+    );
+    const joining = this.requests.flatMap((request) => (request.kind === 'join' ? [request.nodeId] : []));
+    const present = this.known.members.filter(({ nodeId, votes }) => votes || mayBecomeVoter(nodeId));
     for (const { replaces } of present) leaving.add(replaces);
     return [...present.map(({ nodeId }) => nodeId), ...joining].filter((id) => !leaving.has(id));
   }
@@ -85,11 +87,11 @@ export class MemberOperator {
   join(replaces?: NodeId): void {
     const [nodeId, storageId] = this.newNode();
     const member = { nodeId, address: '', storageId, votes: false };
-    this.wishes.push({ kind: 'join', nodeId, member: replaces === undefined ? member : { ...member, replaces } });
+    this.requests.push({ kind: 'join', nodeId, member: replaces === undefined ? member : { ...member, replaces } });
   }
 
   leave(nodeId: NodeId, handsOver: boolean): void {
-    this.wishes.push({ kind: 'leave', nodeId, handsOver });
+    this.requests.push({ kind: 'leave', nodeId, handsOver });
   }
 
   /** Nothing is left that the leader could do now, and whoever was removed is gone. */
@@ -107,10 +109,10 @@ export class MemberOperator {
     }
     this.joined += 1;
     const nodeId = `n${this.joined}`;
-    return [nodeId, diskOf(nodeId, this.modules.beginning.clusterId)];
+    return [nodeId, diskOf(nodeId, this.modules.origin.clusterId)];
   }
 
-  private look(host: SimulatedHost): void {
+  private reconcile(host: SimulatedHost): void {
     const { status } = host;
     if (status === undefined) return;
     this.learn(status.set);
@@ -133,7 +135,7 @@ export class MemberOperator {
     this.known = set;
     const isIn = (id: NodeId): boolean => set.members.some(({ nodeId }) => nodeId === id);
     for (const { nodeId } of before.members) if (!isIn(nodeId)) this.left.set(nodeId, set.version);
-    this.wishes = this.wishes.filter(({ kind, nodeId }) => isIn(nodeId) !== (kind === 'join'));
+    this.requests = this.requests.filter(({ kind, nodeId }) => isIn(nodeId) !== (kind === 'join'));
     for (const member of set.members) if (fleet.get(member.nodeId) === undefined) fleet.join(member, set);
   }
 
@@ -145,7 +147,7 @@ export class MemberOperator {
       durability.expectUnneeded(nodeId);
       this.left.delete(nodeId);
       this.leaving += 1;
-      clock.after(random.between(0, MAX_FAREWELL_MS), () => {
+      clock.after(random.between(0, MAX_WIPE_DELAY_MS), () => {
         this.leaving -= 1;
         fleet.wipe(host);
         this.free.set(nodeId, host.storageId);
@@ -158,15 +160,15 @@ export class MemberOperator {
   private possible(host: SimulatedHost, status: ReplicaStatus): Change[] {
     const { members } = status.set;
     const promoted = this.promote(status);
-    const changes = this.wishes.flatMap((wish) => grant(wish, members, host.nodeId));
+    const changes = this.requests.flatMap((request) => grant(request, members, host.nodeId));
     if (promoted !== undefined) changes.push({ members: promoted, handsOver: false });
-    return changes.filter((change) => this.mayBe(change.members, host, status));
+    return changes.filter((change) => this.isSafeChange(change.members, host, status));
   }
 
   /** Votes for those that joined and have caught up, in the place of whom they replace. */
   private promote(status: ReplicaStatus): readonly Member[] | undefined {
     const { members } = status.set;
-    const mayVote = (id: NodeId): boolean => isOwn(id) && hasCaughtUp(id, status, CAUGHT_UP_SLOTS);
+    const mayVote = (id: NodeId): boolean => mayBecomeVoter(id) && hasCaughtUp(id, status, CAUGHT_UP_SLOTS);
     const ready = members.filter(({ nodeId, votes }) => !votes && mayVote(nodeId));
     if (ready.length === 0) return undefined;
     const gone = new Set(ready.map(({ replaces }) => replaces));
@@ -179,7 +181,7 @@ export class MemberOperator {
   }
 
   /** A majority of them answers the leader, and has its disk. */
-  private mayBe(members: readonly Member[], host: SimulatedHost, { peers }: ReplicaStatus): boolean {
+  private isSafeChange(members: readonly Member[], host: SimulatedHost, { peers }: ReplicaStatus): boolean {
     const voters = members.filter(({ votes }) => votes).map(({ nodeId }) => nodeId);
     const nowMs = host.ownClock.monotonicMs();
     const isHeard = (id: NodeId): boolean => {
@@ -192,18 +194,18 @@ export class MemberOperator {
 }
 
 /** It isn't one of the learners that never vote. */
-function isOwn(nodeId: NodeId): boolean {
+function mayBecomeVoter(nodeId: NodeId): boolean {
   return !nodeId.startsWith('l');
 }
 
 /** What a wish makes of these members; nothing if it has come true. */
-function grant(wish: Wish, members: readonly Member[], leader: NodeId): Change[] {
-  const { kind, nodeId } = wish;
+function grant(request: ChangeRequest, members: readonly Member[], leader: NodeId): Change[] {
+  const { kind, nodeId } = request;
   const isIn = members.some((member) => member.nodeId === nodeId);
   if (isIn === (kind === 'join')) return [];
   if (kind === 'leave') {
     const rest = members.filter((member) => member.nodeId !== nodeId);
-    return [{ members: rest, handsOver: wish.handsOver && nodeId === leader }];
+    return [{ members: rest, handsOver: request.handsOver && nodeId === leader }];
   }
-  return [{ members: [...members, wish.member], handsOver: false }];
+  return [{ members: [...members, request.member], handsOver: false }];
 }

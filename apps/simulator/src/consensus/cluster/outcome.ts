@@ -18,12 +18,12 @@ export interface TrueReplica {
  * The end of a group: nothing acknowledged is lost, nothing is in the log that no client sent, and what clients saw could have been the
  * answers of one copy.
  */
-export function checkOutcome({ beginning, beginsAfter, checker }: Group, clients: Clients): TrueReplica {
-  const machine = copyOf(beginning.truth);
+export function checkOutcome({ origin, startsAfter, checker }: Group, clients: Clients): TrueReplica {
+  const machine = copyOf(origin.truth);
   const orders = new Map<string, number>();
   const digests: string[] = [machine.digest()];
   const logged = new Set<string>();
-  for (let slot = beginsAfter + 1; slot <= checker.chosenThroughSlot; slot += 1) {
+  for (let slot = startsAfter + 1; slot <= checker.chosenThroughSlot; slot += 1) {
     const entry = checker.entryAt(slot);
     if (entry === undefined) break;
     for (const bytes of entry.kind === 'commands' ? entry.commands : []) {
@@ -31,7 +31,7 @@ export function checkOutcome({ beginning, beginsAfter, checker }: Group, clients
       expectThat(clients.proposed.has(name), 'no phantom', `slot ${slot} holds ${name}, which no client sent`);
       logged.add(name);
     }
-    const at = (slot - beginsAfter) * COMMANDS_PER_SLOT;
+    const at = (slot - startsAfter) * COMMANDS_PER_SLOT;
     machine.apply(slot, entry, (command, index) => orders.set(commandName(command), at + index));
     digests.push(machine.digest());
   }
@@ -40,21 +40,21 @@ export function checkOutcome({ beginning, beginsAfter, checker }: Group, clients
   }
   const history = clients.operations(
     (name) => orders.get(name) ?? Infinity,
-    (slot) => (slot - beginsAfter + 1) * COMMANDS_PER_SLOT - 1,
+    (slot) => (slot - startsAfter + 1) * COMMANDS_PER_SLOT - 1,
   );
-  const verdict = checkLinearizable(KEY_VALUE_MODEL, history, { maxSteps: MAX_SEARCH_STEPS });
-  if (verdict.kind !== 'linearizable') {
-    const { kind, partition, stuckAt, longestOrder } = verdict;
+  const result = checkLinearizable(KEY_VALUE_MODEL, history, { maxSteps: MAX_SEARCH_STEPS });
+  if (result.kind !== 'linearizable') {
+    const { kind, partition, stuckAt, longestOrder } = result;
     const detail = `key ${partition}, ${kind} after ${longestOrder.length} operations: ${JSON.stringify(stuckAt)}, after ${JSON.stringify(longestOrder.slice(-3))}`;
     expectThat(false, 'linearizability', detail);
   }
-  return { digestAt: (slot) => digests[slot - beginsAfter] ?? '' };
+  return { digestAt: (slot) => digests[slot - startsAfter] ?? '' };
 }
 
 /** A copy that has done what is chosen through this slot, and nothing else. */
-export function truthAt({ beginning, beginsAfter, checker }: Group, throughSlot: Slot): KeyValueMachine {
-  const machine = copyOf(beginning.truth);
-  for (let slot = beginsAfter + 1; slot <= throughSlot; slot += 1) {
+export function truthAt({ origin, startsAfter, checker }: Group, throughSlot: Slot): KeyValueMachine {
+  const machine = copyOf(origin.truth);
+  for (let slot = startsAfter + 1; slot <= throughSlot; slot += 1) {
     const entry = checker.entryAt(slot);
     expectThat(entry !== undefined, 'agreement', `a state holds slot ${slot}, which isn't chosen`);
     machine.apply(slot, entry);

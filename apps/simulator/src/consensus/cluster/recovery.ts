@@ -3,9 +3,9 @@ import type { NodeId, Slot, SlotEntry } from '@synod/consensus';
 import type { Counts } from '../../common/counts.js';
 import { expectThat } from '../../common/violation.js';
 import { digestOf } from './checker.js';
-import { succeeded } from './group.js';
+import { successorOrigin } from './group.js';
 import type { Group } from './group.js';
-import type { Beginning } from './group-origin.js';
+import type { GroupOrigin } from './group-origin.js';
 import type { Remains, SimulatedHost } from './host.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
@@ -21,7 +21,7 @@ export interface Naming {
 
 /** The state of a group at one moment, as a backup holds it. */
 export interface Backup {
-  readonly of: Beginning;
+  readonly of: GroupOrigin;
   readonly slot: Slot;
   readonly atMs: number;
   readonly machine: SimulatedStateMachine;
@@ -29,20 +29,26 @@ export interface Backup {
 }
 
 /** All that the group began with, and no gap up to its log: without it a member can't recover its group. */
-export function hasState({ beginsAfter }: Group, { log, goodImageSlot }: SimulatedHost): boolean {
-  return log.trimmedThroughSlot <= goodImageSlot && Math.max(log.chosenThroughSlot, goodImageSlot) >= beginsAfter;
+export function hasState({ startsAfter }: Group, { log, goodCheckpointSlot }: SimulatedHost): boolean {
+  return (
+    log.trimmedThroughSlot <= goodCheckpointSlot && Math.max(log.chosenThroughSlot, goodCheckpointSlot) >= startsAfter
+  );
 }
 
-export function hasLastChosen({ checker }: Group, { log, goodImageSlot }: SimulatedHost): boolean {
+export function hasLastChosen({ checker }: Group, { log, goodCheckpointSlot }: SimulatedHost): boolean {
   const slot = checker.chosenThroughSlot;
   const held = log.accepted.get(slot)?.entry;
   const chosen = checker.entryAt(slot);
-  return slot <= goodImageSlot || chosen === undefined || (held !== undefined && digestOf(held) === digestOf(chosen));
+  return (
+    slot <= goodCheckpointSlot || chosen === undefined || (held !== undefined && digestOf(held) === digestOf(chosen))
+  );
 }
 
 /** For a slot that none of them knows chosen one has accepted what was chosen, and another one something else. */
 export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]): boolean {
-  const known = Math.max(...survivors.map(({ log, goodImageSlot }) => Math.max(log.chosenThroughSlot, goodImageSlot)));
+  const known = Math.max(
+    ...survivors.map(({ log, goodCheckpointSlot }) => Math.max(log.chosenThroughSlot, goodCheckpointSlot)),
+  );
   for (let slot = known + 1; slot <= known + OPEN_SLOTS; slot += 1) {
     const chosen = checker.entryAt(slot);
     if (chosen === undefined) return false;
@@ -62,7 +68,7 @@ export function recovered(
   survivors: readonly SimulatedHost[],
   { newId, wallMs }: Naming,
   events: Counts,
-): Beginning {
+): GroupOrigin {
   const found = survivors.map((host) => ({ host, ...host.survey() }));
   const able = found.filter(({ host }) => hasState(group, host));
   const furthest = able.sort((left, right) => appliedOf(right) - appliedOf(left))[0];
@@ -76,14 +82,14 @@ export function recovered(
   const truth = truthAt(group, appliedSlot);
   for (const { slot, entry } of entries) for (const copy of [machine, truth]) copy.apply(slot, entry);
   const slot = entries.at(-1)?.slot ?? appliedSlot;
-  const succession = succeed({ ...group.beginning, slot, atMs: wallMs }, newId, wallMs);
-  return succeeded(group.beginning, succession, host.nodeId, { machine, truth });
+  const succession = succeed({ ...group.origin, slot, atMs: wallMs }, newId, wallMs);
+  return successorOrigin(group.origin, succession, host.nodeId, { machine, truth });
 }
 
 /** Makes a group of one new member with what the backup holds, as `synod cluster restore` does. */
-export function restored(backup: Backup, nodeId: NodeId, { newId, wallMs }: Naming): Beginning {
+export function restored(backup: Backup, nodeId: NodeId, { newId, wallMs }: Naming): GroupOrigin {
   const { of, slot, atMs } = backup;
-  return succeeded(of, succeed({ ...of, slot, atMs }, newId, wallMs), nodeId, backup);
+  return successorOrigin(of, succeed({ ...of, slot, atMs }, newId, wallMs), nodeId, backup);
 }
 
 function appliedOf({ durable }: Remains): Slot {

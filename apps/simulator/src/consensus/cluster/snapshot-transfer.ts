@@ -12,7 +12,7 @@ export interface TransferModules {
   readonly chunkBytes: number;
   readonly send: (to: NodeId, body: SnapshotBody) => void;
   /** The durable image, unless it is damaged or there is none. */
-  readonly image: () => StoredCheckpoint | undefined;
+  readonly checkpoint: () => StoredCheckpoint | undefined;
   readonly received: (slot: Slot) => void;
   readonly failed: (peer: NodeId) => void;
 }
@@ -32,11 +32,11 @@ interface Asking {
   /** Chunks that were here before this transfer began. */
   readonly resumedFrom: number;
   unanswered: number;
-  told: boolean;
+  resumeCounted: boolean;
 }
 
 const ASK_AGAIN_AFTER_MS = 60;
-const PATIENCE = 5;
+const MAX_UNANSWERED_REQUESTS = 5;
 /** Images that a server keeps for those who are reading them. */
 const MAX_PINNED = 3;
 
@@ -59,7 +59,7 @@ export class SnapshotTransfer {
     this.transfers += 1;
     if (this.partial !== undefined && this.partial.slot <= aboveSlot) this.partial = undefined;
     const resumedFrom = this.partial?.chunks.length ?? 0;
-    this.asking = { peer, transfer: this.transfers, aboveSlot, resumedFrom, unanswered: 0, told: false };
+    this.asking = { peer, transfer: this.transfers, aboveSlot, resumedFrom, unanswered: 0, resumeCounted: false };
     this.ask(this.asking);
   }
 
@@ -106,7 +106,7 @@ export class SnapshotTransfer {
     this.modules.clock.after(ASK_AGAIN_AFTER_MS, () => {
       if (this.asking !== asking || (this.partial?.chunks.length ?? 0) > nextChunk) return;
       asking.unanswered += 1;
-      if (asking.unanswered >= PATIENCE) return this.fail(asking);
+      if (asking.unanswered >= MAX_UNANSWERED_REQUESTS) return this.fail(asking);
       this.ask(asking);
     });
   }
@@ -123,8 +123,8 @@ export class SnapshotTransfer {
     }
     const { partial } = this;
     if (chunk.chunkIndex !== partial.chunks.length) return;
-    if (asking.resumedFrom > 0 && chunk.chunkIndex === asking.resumedFrom && !asking.told) {
-      asking.told = true;
+    if (asking.resumedFrom > 0 && chunk.chunkIndex === asking.resumedFrom && !asking.resumeCounted) {
+      asking.resumeCounted = true;
       this.modules.events.add('snapshotsResumed');
     }
     partial.chunks.push(chunk.content);
@@ -147,31 +147,31 @@ export class SnapshotTransfer {
     { transfer, aboveSlot, slot, hash, nextChunk }: Extract<SnapshotBody, { type: 'ask' }>,
   ): void {
     const { chunkBytes, events, send } = this.modules;
-    const current = this.modules.image();
+    const current = this.modules.checkpoint();
     const asked = [...this.pinned, ...(current === undefined ? [] : [current])].find(
-      (image) => image.slot === slot && image.hash === hash,
+      (checkpoint) => checkpoint.slot === slot && checkpoint.hash === hash,
     );
-    const image = asked ?? (current !== undefined && current.slot > aboveSlot ? current : undefined);
-    if (image === undefined) return send(from, { type: 'none', transfer });
-    this.pin(image);
-    const chunkIndex = image === asked ? nextChunk : 0;
-    const chunkCount = Math.max(1, Math.ceil(image.content.length / chunkBytes));
-    const part = image.content.subarray(chunkIndex * chunkBytes, (chunkIndex + 1) * chunkBytes);
+    const checkpoint = asked ?? (current !== undefined && current.slot > aboveSlot ? current : undefined);
+    if (checkpoint === undefined) return send(from, { type: 'none', transfer });
+    this.pin(checkpoint);
+    const chunkIndex = checkpoint === asked ? nextChunk : 0;
+    const chunkCount = Math.max(1, Math.ceil(checkpoint.content.length / chunkBytes));
+    const chunk = checkpoint.content.subarray(chunkIndex * chunkBytes, (chunkIndex + 1) * chunkBytes);
     events.add('snapshotChunksServed');
     send(from, {
       type: 'chunk',
       transfer,
-      slot: image.slot,
-      hash: image.hash,
+      slot: checkpoint.slot,
+      hash: checkpoint.hash,
       chunkIndex,
       chunkCount,
-      content: latin1(part),
+      content: latin1(chunk),
     });
   }
 
-  private pin(image: StoredCheckpoint): void {
-    if (this.pinned.some(({ slot }) => slot === image.slot)) return;
-    this.pinned.push(image);
+  private pin(checkpoint: StoredCheckpoint): void {
+    if (this.pinned.some(({ slot }) => slot === checkpoint.slot)) return;
+    this.pinned.push(checkpoint);
     if (this.pinned.length > MAX_PINNED) this.pinned.shift();
   }
 }

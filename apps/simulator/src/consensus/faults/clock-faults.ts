@@ -1,10 +1,10 @@
 import type { SimulatedHost } from '../cluster/host.js';
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { anyone, leaders } from './targets.js';
 
 type ClockKind = 'wrongClock' | 'wrongLeaderClock';
 
-export const CLOCK_FAULTS: Readonly<Record<ClockKind, Begin>> = {
+export const CLOCK_FAULTS: Readonly<Record<ClockKind, InjectFault>> = {
   wrongClock: (context) => setWrong(context, anyone(context)),
   wrongLeaderClock: (context) => {
     const [leader] = leaders(context);

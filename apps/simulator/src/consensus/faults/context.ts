@@ -3,7 +3,7 @@ import type { Counts } from '../../common/counts.js';
 import type { Checker } from '../cluster/checker.js';
 import type { DurabilityChecker } from '../cluster/durability.js';
 import type { SimulatedHost } from '../cluster/host.js';
-import type { Disaster, Lives } from '../cluster/lineage.js';
+import type { Disaster, Lineage } from '../cluster/lineage.js';
 import type { MemberOperator } from '../cluster/member-operator.js';
 import type { Packet } from '../cluster/packet.js';
 import type { RunPlan } from '../plan/plan.js';
@@ -11,7 +11,7 @@ import type { RunPlan } from '../plan/plan.js';
 export interface FaultModules {
   readonly plan: RunPlan;
   readonly clock: VirtualClock;
-  readonly lives: Lives;
+  readonly lineage: Lineage;
   readonly network: SimulatedNetwork<Packet>;
   readonly counts: Counts;
   readonly events: Counts;
@@ -37,4 +37,4 @@ export interface FaultContext extends FaultModules, Disaster {
 }
 
 /** Breaks something; gives what repairs it, or undefined when there is nothing to break, or the fault budget forbids it. */
-export type Begin = (context: FaultContext) => (() => void) | undefined;
+export type InjectFault = (context: FaultContext) => (() => void) | undefined;

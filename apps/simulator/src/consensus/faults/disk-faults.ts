@@ -1,6 +1,6 @@
 import type { FlushFailure } from '@synod/testkit';
 import type { SimulatedHost } from '../cluster/host.js';
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { anyone, on, present, victim } from './targets.js';
 
 type DiskKind =
@@ -21,7 +21,7 @@ const MAX_FLIPPED_RECORDS = 6;
 const MAX_FLIPPED_VOTES = 40;
 const MAX_FLIPPED_LACKING = 40;
 
-export const DISK_FAULTS: Readonly<Record<DiskKind, Begin>> = {
+export const DISK_FAULTS: Readonly<Record<DiskKind, InjectFault>> = {
   slowDisk: (context) => {
     const { random, plan } = context;
     const { disk } = anyone(context, 0.7);
@@ -172,9 +172,9 @@ function rangeToDamage(context: FaultContext, host: SimulatedHost): number[] {
 function flipImage(context: FaultContext): (() => void) | undefined {
   const { random, durability } = context;
   const host = victim(context);
-  if (host === undefined || !host.image.damage()) return undefined;
+  if (host === undefined || !host.checkpoint.damage()) return undefined;
   if (random.chance(0.9)) host.crash();
-  durability.expectGoodCopies(`the image of ${host.nodeId} was damaged`);
+  durability.expectGoodCopies(`the checkpoint of ${host.nodeId} was damaged`);
   return () => host.start();
 }
 

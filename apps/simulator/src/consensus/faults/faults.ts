@@ -3,7 +3,7 @@ import type { Injection } from '../../common/world.js';
 import type { SimulatedHost } from '../cluster/host.js';
 import type { InjectedKind } from '../plan/fault-kinds.js';
 import { CLOCK_FAULTS } from './clock-faults.js';
-import type { Begin, FaultModules } from './context.js';
+import type { InjectFault, FaultModules } from './context.js';
 import { DISASTER_FAULTS } from './disasters.js';
 import { DISK_FAULTS } from './disk-faults.js';
 import { MEMBER_FAULTS } from './member-faults.js';
@@ -11,7 +11,7 @@ import { NETWORK_FAULTS } from './network-faults.js';
 import { PROCESS_FAULTS } from './process-faults.js';
 import { REQUESTS } from './requests.js';
 
-const FAULTS: Readonly<Record<InjectedKind, Begin>> = {
+const FAULTS: Readonly<Record<InjectedKind, InjectFault>> = {
   ...PROCESS_FAULTS,
   ...NETWORK_FAULTS,
   ...DISK_FAULTS,
@@ -38,8 +38,8 @@ export class Faults {
     const { clock, plan } = this.modules;
     for (const injection of plan.injections) {
       // What can't strike now, for want of a leader say, may strike a little later.
-      const patienceMs = WATCH_CLOSELY.has(injection.kind) ? WATCH_FOR_MS : Math.max(500, injection.durationMs);
-      const lastTryMs = injection.atMs + patienceMs;
+      const retryForMs = WATCH_CLOSELY.has(injection.kind) ? WATCH_FOR_MS : Math.max(500, injection.durationMs);
+      const lastTryMs = injection.atMs + retryForMs;
       clock.after(injection.atMs, () => this.tryToInject(injection, new SeededRandom(injection.salt), lastTryMs));
     }
   }
@@ -62,8 +62,8 @@ export class Faults {
   }
 
   private inject({ kind, durationMs, node }: Injection, random: SeededRandom): boolean {
-    const { lives, counts, clock } = this.modules;
-    const { checker, durability, operator, fleet } = lives.present;
+    const { lineage, counts, clock } = this.modules;
+    const { checker, durability, operator, fleet } = lineage.present;
     const { hosts } = fleet;
     const named = hosts.find(({ nodeId }) => nodeId === node);
     const notice = (lost: SimulatedHost, others: readonly SimulatedHost[]): void => this.notice(lost, others, random);

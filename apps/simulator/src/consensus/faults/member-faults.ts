@@ -1,4 +1,4 @@
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { cutOff } from './network-faults.js';
 import { crash } from './process-faults.js';
 import { leaders, victim } from './targets.js';
@@ -19,7 +19,7 @@ const SIZES = [1, 3, 5];
 const WATCH_EVERY_MS = 0.3;
 
 /** Wishes: the operator sees to them, and they outlast the time for which other faults last. */
-export const MEMBER_FAULTS: Readonly<Record<MemberKind, Begin>> = {
+export const MEMBER_FAULTS: Readonly<Record<MemberKind, InjectFault>> = {
   addMember: ({ operator }) => {
     if (operator.voters.length >= MAX_VOTERS) return undefined;
     return done(() => operator.join());
@@ -53,7 +53,7 @@ function crashChanging(context: FaultContext): () => void {
   const comes = voters.length < 3 || (voters.length < MAX_VOTERS && random.chance(0.6));
   if (comes) operator.join(voters.length > 0 && random.chance(0.5) ? random.pick(voters) : undefined);
   else operator.leave(random.pick(voters), false);
-  return inTheMidst(context, () => {
+  return injectWhenPossible(context, () => {
     const leader = hosts.find(({ nodeId, alive }) => alive && nodeId === checker.changingLeader);
     return leader === undefined ? undefined : crash(context, [leader]);
   });
@@ -70,7 +70,7 @@ function splitChanging(context: FaultContext): (() => void) | undefined {
   if (leader === undefined || followers.length < 2) return undefined;
   for (const nodeId of random.shuffle(followers).slice(0, followers.length / 2)) operator.join(nodeId);
   const before = checker.members.latest;
-  return inTheMidst(context, () => {
+  return injectWhenPossible(context, () => {
     const came = [...checker.members.latest.voters].filter((nodeId) => !before.voters.has(nodeId));
     if (came.length === 0) return undefined;
     const side = hosts.filter(({ leads, nodeId }) => leads || came.includes(nodeId));
@@ -79,7 +79,7 @@ function splitChanging(context: FaultContext): (() => void) | undefined {
 }
 
 /** Strikes at the first moment when `begin` finds it possible; gives what ends it, whether that moment came or not. */
-function inTheMidst({ clock }: FaultContext, begin: () => (() => void) | undefined): () => void {
+function injectWhenPossible({ clock }: FaultContext, begin: () => (() => void) | undefined): () => void {
   let end: (() => void) | undefined;
   let isOver = false;
   const watch = (): void => {
@@ -110,7 +110,7 @@ function replaceMember(context: FaultContext): (() => void) | undefined {
   return done(() => operator.join(nodeId));
 }
 
-function done(wish: () => void): () => void {
-  wish();
+function done(request: () => void): () => void {
+  request();
   return () => undefined;
 }

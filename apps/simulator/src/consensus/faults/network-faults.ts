@@ -1,11 +1,11 @@
 import type { SimulatedHost } from '../cluster/host.js';
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { anyone, leaders } from './targets.js';
 
 type NetworkKind = 'isolate' | 'isolateLeader' | 'split' | 'oneWay' | 'hub' | 'chain' | 'clog';
 type Link = readonly [SimulatedHost, SimulatedHost];
 
-export const NETWORK_FAULTS: Readonly<Record<NetworkKind, Begin>> = {
+export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
   isolate: (context) => cutOff(context, [anyone(context)]),
   isolateLeader: (context) => cutOff(context, leaders(context)),
   split: (context) => {

@@ -1,10 +1,10 @@
 import type { SimulatedHost } from '../cluster/host.js';
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { anyone, leaders, on, present } from './targets.js';
 
 type ProcessKind = 'crash' | 'crashLeader' | 'lossyLeaderCrash' | 'crashAll' | 'pause' | 'unhealthy' | 'crashServer';
 
-export const PROCESS_FAULTS: Readonly<Record<ProcessKind, Begin>> = {
+export const PROCESS_FAULTS: Readonly<Record<ProcessKind, InjectFault>> = {
   crash: (context) => crash(context, [anyone(context)]),
   crashLeader: (context) => crash(context, leaders(context)),
   crashAll: (context) => crash(context, context.hosts),
@@ -21,8 +21,8 @@ export const PROCESS_FAULTS: Readonly<Record<ProcessKind, Begin>> = {
     const host = anyone(context, 0.7);
     return on(
       host,
-      () => (host.health.ailment = context.random.pick(['disk', 'eventLoop'])),
-      () => (host.health.ailment = ''),
+      () => (host.health.unhealthyReason = context.random.pick(['disk', 'eventLoop'])),
+      () => (host.health.unhealthyReason = ''),
     );
   },
   crashServer,
@@ -44,7 +44,7 @@ function crashServer(context: FaultContext): (() => void) | undefined {
   const [leader] = leaders(context);
   const installing = hosts.filter(({ isInstalling }) => isInstalling);
   if (leader !== undefined && installing.length > 0 && random.chance(0.5)) return crash(context, [leader]);
-  const uncut = hosts.filter(({ alive, imageIsAhead }) => alive && imageIsAhead);
+  const uncut = hosts.filter(({ alive, checkpointIsAhead }) => alive && checkpointIsAhead);
   if (uncut.length > 0 && random.chance(0.3)) return crash(context, [random.pick(uncut)]);
   const servers = present(context).flatMap(({ transfer }) => transfer.peer ?? []);
   if (servers.length === 0) return undefined;

@@ -4,7 +4,7 @@ import type { SeededRandom } from '@synod/testkit';
 import type { SimulatedHost } from '../cluster/host.js';
 import { GROUP_ID } from '../cluster/identity.js';
 import { changesMembers } from '../plan/plan.js';
-import type { Begin, FaultContext } from './context.js';
+import type { InjectFault, FaultContext } from './context.js';
 import { leaders, present } from './targets.js';
 
 type RequestKind = 'transfer' | 'strangers';
@@ -12,7 +12,7 @@ type RequestKind = 'transfer' | 'strangers';
 /** Far above what a run reaches, so that whoever believed a stranger would show it. */
 const STRANGER_ROUND = 1_000_000;
 
-export const REQUESTS: Readonly<Record<RequestKind, Begin>> = {
+export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {
   transfer: (context) => {
     const [leader] = leaders(context);
     if (leader === undefined) return undefined;
@@ -41,7 +41,7 @@ function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
   const posed = random.pick(others.length > 0 ? others : [to]);
   const honest: MessageHeader = {
     formatVersion: MESSAGE_FORMAT_VERSION,
-    clusterId: context.lives.present.beginning.clusterId,
+    clusterId: context.lineage.present.origin.clusterId,
     groupId: GROUP_ID,
     from: posed.nodeId,
     to: to.nodeId,

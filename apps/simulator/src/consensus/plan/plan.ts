@@ -86,7 +86,7 @@ export function planRun(seed: number): RunPlan {
     options,
     link: calm ? PERFECT_LINK : planLink(random),
     disk: { ...PERFECT_DISK, maxFlushMs: random.pick([0.6, 3, 12]) },
-    image: planImage(random),
+    image: planCheckpoints(random),
     tickMs: random.pick([5, 10, 50]),
     faultPhaseMs,
     injections,
@@ -140,7 +140,7 @@ function planLink(random: SeededRandom): LinkFaults {
   };
 }
 
-function planImage(random: SeededRandom): CheckpointPlan {
+function planCheckpoints(random: SeededRandom): CheckpointPlan {
   return {
     intervalMs: random.pick([undefined, 60, 150, 150, 400, 1_500]),
     maxFlushMs: random.pick([2, 20, 100, 400]),
