@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { CheckpointBatch, CheckpointReading, CheckpointRecord, CheckpointStore } from '@synod/storage';
 
-/** An adapter under test, on storage of its own. */
+/** A CheckpointStore adapter under test, with its own empty storage. */
 export interface CheckpointStoreSubject {
   readonly store: CheckpointStore;
-  /** Opens the same storage without closing the store that is open: must be refused. */
+  /** Opens the same storage while the first store is still open. The adapter must refuse this. */
   openAgain(): Promise<CheckpointStore>;
-  /** Closes the store and opens what it left. */
+  /** Closes the store and opens its storage again. */
   reopen(): Promise<CheckpointStore>;
-  /** Removes everything. */
+  /** Closes the store and deletes its storage. */
   dispose(): Promise<void>;
 }
 
@@ -29,7 +29,7 @@ async function* inChunks(records: readonly CheckpointRecord[], size = 2): AsyncG
   for (let from = 0; from < records.length; from += size) yield records.slice(from, from + size);
 }
 
-/** All records, in the order in which they come, as plain text. */
+/** Collects all records in the order received, as pairs of key and text. */
 async function contentOf(source: AsyncIterable<readonly CheckpointRecord[]>): Promise<[string, string][]> {
   const found: [string, string][] = [];
   for await (const chunk of source) {
@@ -44,7 +44,7 @@ function reading(store: CheckpointStore): CheckpointReading {
   return opened;
 }
 
-/** What every adapter of the CheckpointStore port has to do. */
+/** Registers the tests that every CheckpointStore adapter must pass. */
 export function checkpointStoreConformance(name: string, open: () => Promise<CheckpointStoreSubject>): void {
   describe(`image store (${name})`, () => {
     let subject: CheckpointStoreSubject;

@@ -32,7 +32,7 @@ checkpointStoreConformance('LMDB', () => {
 
 checkpointStoreConformance('memory', () => {
   const disk = newMemoryCheckpointDisk();
-  // The promise of an async function rejects where the opening itself throws.
+  // The opener is async so that a synchronous throw becomes a rejected promise.
   return subjectOf(
     async () => openMemoryCheckpointStore({ disk }),
     () => undefined,

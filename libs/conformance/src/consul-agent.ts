@@ -4,23 +4,23 @@ import { freePorts } from './free-ports.js';
 import { findProgram, ServerProcess } from './server-process.js';
 import type { FoundProgram } from './server-process.js';
 
-/** The Consul binary for tests. */
+/** Finds the Consul binary for tests. */
 export function findConsul(): FoundProgram {
   return findProgram('consul.mjs');
 }
 
-/** A real Consul server in development mode, on free ports that it keeps through its restarts. All that it knew is lost when it is killed. */
+/** A real Consul server in development mode. It keeps its ports across restarts, but loses all its data when killed. */
 export class ConsulAgent extends ServerProcess {
   private constructor(
     private readonly binary: string,
-    /** Of HTTP, of other servers, and of gossip. */
+    /** The HTTP, server RPC and gossip ports, in that order. */
     private readonly ports: readonly number[],
     private readonly settings: string,
   ) {
     super();
   }
 
-  /** `settings`: more of them, in Consul's own language. */
+  /** Starts Consul on free ports. `settings` is extra configuration in HCL. */
   static async start(binary: string, settings = ''): Promise<ConsulAgent> {
     const agent = new ConsulAgent(binary, await freePorts(3), settings);
     await agent.start();
@@ -55,7 +55,7 @@ export class ConsulAgent extends ServerProcess {
     try {
       const response = await fetch(`${this.url}/v1/status/leader`, { signal: AbortSignal.timeout(1_000) });
       if (!response.ok || (await response.text()).length <= 2) return false;
-      // The node itself has to be in the catalog, or the first registrations are not seen.
+      // Wait until Consul's own node is in the catalog. Until then, registered services are not visible.
       const nodes = await fetch(`${this.url}/v1/catalog/nodes`, { signal: AbortSignal.timeout(1_000) });
       return nodes.ok && ((await nodes.json()) as unknown[]).length > 0;
     } catch {

@@ -12,7 +12,7 @@ const modules: DiscoveryModules = {
   random: systemRandom,
   logger: silentLogger,
 };
-/** As long as ids may be: Consul's texts about them are long too. */
+/** A node id of the maximum length, which also makes Consul's error messages about it long. */
 const longId = (index: number): string => `worker-${index}-`.padEnd(128, 'x');
 const worker = (index: number): NodeRecord => ({
   nodeId: longId(index),

@@ -85,7 +85,7 @@ if ('missing' in zooKeeper) {
       const { port } = await (server ??= RealServer.start(zooKeeperKind()));
       const auth = scheme === undefined ? undefined : { scheme, username: 'synod', password };
       const servers = [{ host: '127.0.0.1', port }];
-      // With a wrong password, requests end by their timeout.
+      // With a wrong password, requests fail only by timing out, so use the shorter timeout.
       const requestTimeoutMs = password === 'secret' ? HANG_LIMIT_MS : REQUEST_TIMEOUT_MS;
       const store = createZooKeeperNodeStore({ servers, chroot, auth, requestTimeoutMs }, modules);
       stores.push(store);

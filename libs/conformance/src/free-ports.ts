@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-/** Ports of 127.0.0.1 that nobody had a moment ago. */
+/** Finds TCP ports on 127.0.0.1 that are currently free. Another process could still take them before they are used. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(

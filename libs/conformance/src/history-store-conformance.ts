@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { BlockKey, HistoryBlock, HistoryExtent, HistoryStore } from '@synod/storage';
 
-/** An adapter under test, on storage of its own. */
+/** A HistoryStore adapter under test, with its own empty storage. */
 export interface HistoryStoreSubject {
   readonly store: HistoryStore;
-  /** Closes the store and opens what it left. */
+  /** Closes the store and opens its storage again. */
   reopen(): Promise<HistoryStore>;
-  /** Removes everything. */
+  /** Closes the store and deletes its storage. */
   dispose(): Promise<void>;
 }
 
-/** A block of jobs `slot/index`. */
+/** Builds the history block for a log slot, containing the given jobs. */
 function block(slot: number, jobs: readonly string[], changes: Partial<HistoryBlock> = {}): HistoryBlock {
   return {
     slot,
@@ -38,7 +38,7 @@ const listed = (store: HistoryStore, below?: string, limit = 100): string[] => {
   return jobs.map((job) => `${String(job.slot)}/${String(job.index)} in ${keysOf([job.block]).join()}`);
 };
 
-/** What every adapter of the HistoryStore port has to do. */
+/** Registers the tests that every HistoryStore adapter must pass. */
 export function historyStoreConformance(name: string, open: () => Promise<HistoryStoreSubject>): void {
   describe(`history store (${name})`, () => {
     let subject: HistoryStoreSubject;

@@ -4,14 +4,14 @@ import type { AcceptedEntry, Ballot, LogWrite } from '@synod/consensus';
 import type { LogIdentity, LogStore } from '@synod/storage';
 import { logTrimConformance } from './log-trim-conformance.js';
 
-/** An adapter under test, on storage of its own. */
+/** A LogStore adapter under test, with its own empty storage. */
 export interface LogStoreSubject {
   readonly store: LogStore;
-  /** Opens the same storage without closing the store that is open: must be refused. */
+  /** Opens the same storage while the first store is still open. The adapter must refuse this. */
   openAgain(identityIfNew: () => LogIdentity): Promise<LogStore>;
-  /** Closes the store and opens what it left; `identityIfNew` must not be asked. */
+  /** Closes the store and opens its storage again. The adapter must not call `identityIfNew`, since the log exists. */
   reopen(identityIfNew?: () => LogIdentity): Promise<LogStore>;
-  /** Removes everything. */
+  /** Closes the store and deletes its storage. */
   dispose(): Promise<void>;
 }
 
@@ -34,14 +34,16 @@ const accept = (slot: number, texts: readonly string[], round = 1): LogWrite => 
     entry: { kind: 'commands', commands: texts.map((text) => new Uint8Array(Buffer.from(text))) },
   },
 });
-/** An entry as plain values: slot, round, and the commands as text or 'noop'. */
+/**
+ * Converts an entry to plain values for comparison: its slot, its ballot round, and its commands as text (or 'noop').
+ */
 const plain = ({ slot, ballot: { round }, entry }: AcceptedEntry): unknown[] => [
   slot,
   round,
   entry.kind === 'noop' ? 'noop' : commandsOf(entry).map((command) => Buffer.from(command).toString()),
 ];
 
-/** What every adapter of the LogStore port has to do. */
+/** Registers the tests that every LogStore adapter must pass. */
 export function logStoreConformance(name: string, open: () => Promise<LogStoreSubject>): void {
   describe(`log store (${name})`, () => {
     let subject: LogStoreSubject;

@@ -13,7 +13,7 @@ const peer = (nodeId: string, storageId: string): LogWrite => ({ kind: 'peer', n
 const slotsFrom = (from: number, through: number): number[] =>
   Array.from({ length: through - from + 1 }, (_, index) => from + index);
 
-/** What a LogStore does with trims, images and peers; a part of `logStoreConformance`. */
+/** Registers the LogStore tests for trimming, checkpoints and peers. Called by `logStoreConformance`. */
 export function logTrimConformance(store: () => LogStore, reopen: () => Promise<LogStore>): void {
   const append = (...writes: LogWrite[]): Promise<void> => store().append(writes);
   const fill = (from: number, through: number): Promise<void> =>

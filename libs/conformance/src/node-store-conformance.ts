@@ -4,22 +4,24 @@ import type { DiscoveryError, NodeKind, NodeStore } from '@synod/discovery';
 import type { NodeRecord } from '@synod/jobs';
 import { until, untilHealth } from './until.js';
 
-/** A store under test, and what may happen to it. */
+/** A node store backend under test, with controls for injecting failures. */
 export interface NodeStoreEnvironment {
   /**
-   * The ttl of the nodes that the suite registers; default: the shortest allowed. A store that counts real time needs a ttl that
-   * outlasts a stall of the machine.
+   * The TTL of the nodes that the suite registers. Defaults to the shortest allowed. A backend that uses real time
+   * needs a TTL long enough to outlast a stall of the test machine.
    */
   readonly ttlMs?: number;
-  /** A store such as another process would have: with registrations and watches of its own. The suite closes it. */
+  /**
+   * Opens an independent client with its own registrations and watches, as another process would. The suite closes it.
+   */
   open(): NodeStore;
-  /** From now on the store answers nobody. */
+  /** Makes the backend stop responding to all clients. */
   outage(): Promise<void>;
-  /** Ends an outage; what the store knew is there. */
+  /** Ends an outage, with the backend's data intact. */
   recover(): Promise<void>;
-  /** The store loses all that it knew, and serves again when this resolves. */
+  /** Wipes the backend's data. Resolves when the backend is serving again. */
   forget(): Promise<void>;
-  /** Removes everything. */
+  /** Stops the backend and deletes its data. */
   dispose(): Promise<void>;
 }
 
@@ -35,7 +37,7 @@ const nodeRecord = (changes: Partial<NodeRecord>): NodeRecord => ({
   ...changes,
 });
 
-/** What all stores pass on; the ttl is the registrant's own affair. */
+/** Strips the TTL from nodes before comparing them, because not every store passes it on to watchers. */
 const shown = (nodes: readonly NodeRecord[]) => nodes.map(({ ttlMs: _ttlMs, ...facts }) => facts);
 const ids = (nodes: readonly NodeRecord[]): string[] => nodes.map(({ nodeId }) => nodeId);
 
@@ -57,7 +59,7 @@ const codeOf = (promise: Promise<unknown>): Promise<unknown> =>
     (error: unknown) => (error as DiscoveryError).code,
   );
 
-/** What every adapter of the NodeStore port has to do. */
+/** Registers the tests that every NodeStore adapter must pass. */
 export function nodeStoreConformance(name: string, makeEnvironment: () => Promise<NodeStoreEnvironment>): void {
   describe(`node store (${name})`, () => {
     let environment: NodeStoreEnvironment;
@@ -159,7 +161,7 @@ function changeClaims(node: MakeNode, open: () => NodeStore): void {
     await membership(watcher, 'both', (nodes) => nodes.length === 2);
     await dead.close();
     expect(ids(await gone(watcher, 'dead'))).toEqual(['alive']);
-    // And once more, so that the living one needed several renewals.
+    // Wait for a second expiry, so that the live node has needed several renewals to survive.
     await watcher.renew(node({ nodeId: 'once' }));
     await here(watcher, 'once');
     expect(ids(await gone(watcher, 'once'))).toEqual(['alive']);
@@ -239,7 +241,7 @@ function outageClaims(node: MakeNode, open: () => NodeStore, environment: () => 
     expect(await codeOf(registrant.register(node({ nodeId: 'late' })))).toBe('storeUnavailable');
     await environment().recover();
     await healthy(watcher, true);
-    // Registered in the outage, and made without being asked again.
+    // The registration that was requested during the outage completes without another call.
     await membership(watcher, 'all three', (nodes) => nodes.length === 3);
   });
 

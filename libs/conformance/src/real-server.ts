@@ -9,27 +9,30 @@ import { freePorts } from './free-ports.js';
 import { findProgram, ServerProcess } from './server-process.js';
 import type { FoundProgram } from './server-process.js';
 
-/** A starting server may accept a connection and never answer on it, so a probe gives up and is repeated. */
+/**
+ * A server that is starting may accept a connection and never respond, so each readiness probe times out and is
+ * retried.
+ */
 const PROBE_TIMEOUT_MS = 1_000;
 
 export type ServerName = 'redis-server' | 'memcached' | 'zookeeper';
 
-/** The program of a server for tests. */
+/** Finds the binary of a server for tests. */
 export function findServer(name: ServerName): FoundProgram {
   return findProgram('servers.mjs', name);
 }
 
-/** How a server is started, and how one asks whether it serves. */
+/** Describes how to start one kind of server and how to check that it is ready. */
 export interface ServerKind {
   readonly name: ServerName;
   readonly args: (port: number, directory: string) => readonly string[];
-  /** A line that is answered by `answer` once it serves. */
+  /** The readiness probe: a line to send, to which a ready server responds with `answer`. */
   readonly question: string;
   readonly answer: string;
   readonly env?: (directory: string) => NodeJS.ProcessEnv;
 }
 
-/** A real server on a free port and in a directory of its own, which it keeps through its restarts. */
+/** A real server process for tests. It has its own port and directory, and keeps both across restarts. */
 export class RealServer extends ServerProcess {
   private constructor(
     private readonly kind: ServerKind,
@@ -62,7 +65,7 @@ export class RealServer extends ServerProcess {
     return (await this.ask(this.kind.question, PROBE_TIMEOUT_MS)).includes(this.kind.answer);
   }
 
-  /** Sends a line; gives the first piece of the answer, or nothing when there is none. */
+  /** Sends a line and returns the first chunk of the response, or an empty string if there is no response. */
   ask(line: string, timeoutMs = HANG_LIMIT_MS): Promise<string> {
     return new Promise((resolve) => {
       const socket = connect(this.port, '127.0.0.1', () => socket.write(`${line}\r\n`));
@@ -77,7 +80,7 @@ export class RealServer extends ServerProcess {
     });
   }
 
-  /** Ends it, and takes all that it keeps. */
+  /** Kills the server and deletes its stored data. */
   async wipe(): Promise<void> {
     await this.kill();
     for (const folder of ['data', 'appendonlydir'])
@@ -90,7 +93,7 @@ export class RealServer extends ServerProcess {
   }
 }
 
-/** Keeps what it is told, flushed once a second as usual. */
+/** A Redis server that persists writes to its append-only file, flushing once a second by default. */
 export function redisKind(...settings: readonly string[]): ServerKind {
   return {
     name: 'redis-server',
@@ -103,7 +106,7 @@ export function redisKind(...settings: readonly string[]): ServerKind {
 const SASL_PROVIDER = 'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 const SASL_USERS = 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_synod="secret"; };';
 
-/** With sessions that end soon, and a user of SASL, `synod` with the password `secret`. */
+/** A ZooKeeper server that allows short session timeouts and has the SASL user `synod` with the password `secret`. */
 export function zooKeeperKind(): ServerKind {
   return {
     name: 'zookeeper',
@@ -136,7 +139,10 @@ export function memcachedKind(): ServerKind {
   };
 }
 
-/** One Sentinel, which decides alone, after `downAfterMs` without an answer. It calls the master of this port `main`. */
+/**
+ * A single Redis Sentinel that monitors the master at `masterPort` as `main`, and fails over after `downAfterMs`
+ * without a response.
+ */
 export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind {
   return {
     ...redisKind(),
@@ -148,7 +154,7 @@ export function sentinelKind(masterPort: number, downAfterMs = 500): ServerKind 
         `sentinel down-after-milliseconds main ${String(downAfterMs)}`,
         `sentinel failover-timeout main ${String(4 * downAfterMs)}`,
       ];
-      // It writes there what it learns.
+      // Sentinel needs a real configuration file, because it saves its state there.
       writeFileSync(join(directory, 'sentinel.conf'), lines.join('\n'));
       return [join(directory, 'sentinel.conf'), '--sentinel'];
     },

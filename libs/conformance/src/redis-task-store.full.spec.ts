@@ -13,7 +13,7 @@ const found = findServer('redis-server');
 
 let names = 0;
 const open = (url: string, name = `c${String((names += 1))}`): FedTaskStore =>
-  // The conformance suite finishes jobs in 1970.
+  // Keep records for a century, because the conformance suite uses finish times in 1970.
   openRedisTaskStore({ url, name, keptForMs: 100 * 365 * DAY_MS });
 
 if ('missing' in found) {
@@ -50,7 +50,7 @@ function subject(url: string) {
   };
 }
 
-/** A Redis Cluster of one node. */
+/** Starts a Redis Cluster with a single node. */
 async function startCluster(): Promise<RealServer> {
   const [busPort = 0] = await freePorts(1);
   const started = await RealServer.start(
@@ -127,12 +127,12 @@ itself('task store (redis) that is fed', () => {
   test('Sentinels lead to the master, also after it died', async () => {
     const master = await start();
     const replica = await start('--replicaof', `127.0.0.1 ${String(master.port)}`);
-    // A stall of the machine must not look like the death of the master.
+    // Use a long timeout, so that Sentinel doesn't mistake a stall of the test machine for a dead master.
     const sentinel = await RealServer.start(sentinelKind(master.port, 5_000));
     servers.push(sentinel);
     const store = openAt(`127.0.0.1:${String(sentinel.port)}?sentinel=main`);
     await store.feed(batch(0, 5), '', '5.0');
-    // Five records, two lists and the position.
+    // Wait until the replica has all 8 keys: five records, two lists and the position.
     await until(async () => (await replica.ask('DBSIZE')).includes(':8'));
     await until(async () => (await sentinel.ask('INFO sentinel')).includes('slaves=1'));
     await master.kill();
@@ -201,7 +201,7 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
   while (!(await isSo())) if (Date.now() > endsAt) throw new Error('not in time');
 }
 
-/** The first answer of a store that comes back. */
+/** Retries a request until the store is reachable again, and returns the first successful result. */
 async function eventually<Value>(ask: () => Promise<Value>): Promise<Value> {
   for (const endsAt = Date.now() + HANG_LIMIT_MS; ;) {
     try {

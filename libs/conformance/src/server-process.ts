@@ -7,10 +7,10 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 
 const ASK_AGAIN_MS = 20;
 
-/** The path of a program, or why there is none. */
+/** The path of a program, or the reason why it is missing. */
 export type FoundProgram = { readonly path: string } | { readonly missing: string };
 
-/** A program that a script under `tools/` finds or fetches. In CI (`CI=true`) a missing one is an error. */
+/** Runs a script under `tools/` that finds or downloads a program. In CI (`CI=true`), a missing program is an error. */
 export function findProgram(tool: string, ...args: readonly string[]): FoundProgram {
   try {
     const path = execFileSync(process.execPath, [toolAbove(__dirname, tool), ...args], {
@@ -25,20 +25,22 @@ export function findProgram(tool: string, ...args: readonly string[]): FoundProg
   }
 }
 
-/** Seen from the source, or from a bundle under `dist/`. */
+/**
+ * Searches parent folders for `tools/<name>`, which works both from the source tree and from a bundle under `dist/`.
+ */
 function toolAbove(folder: string, name: string): string {
   const tool = join(folder, 'tools', name);
   return existsSync(tool) || folder === dirname(folder) ? tool : toolAbove(dirname(folder), name);
 }
 
-/** A real server of a test, which may end and start again. */
+/** A real server process that a test can start, freeze, kill and restart. */
 export abstract class ServerProcess {
   private child: ChildProcess | undefined;
 
   protected abstract launch(): ChildProcess;
   protected abstract serves(): Promise<boolean>;
 
-  /** Resolves when it serves. */
+  /** Starts the server and resolves once it is ready for requests. */
   async start(): Promise<void> {
     const child = this.launch();
     let said = '';
@@ -51,7 +53,7 @@ export abstract class ServerProcess {
     }
   }
 
-  /** It holds its connections, and answers nobody. */
+  /** Suspends the server, which keeps its connections open but stops responding. */
   freeze(): void {
     this.child?.kill('SIGSTOP');
   }
@@ -60,7 +62,7 @@ export abstract class ServerProcess {
     this.child?.kill('SIGCONT');
   }
 
-  /** By SIGKILL. */
+  /** Kills the server with SIGKILL and waits for it to exit. */
   async kill(): Promise<void> {
     const { child } = this;
     this.child = undefined;

@@ -2,14 +2,14 @@ import type { NodeRenewal, ReplicatedNodes } from '@synod/discovery';
 import { COMMAND_VERSION, createJobsStateMachine } from '@synod/jobs';
 import type { CommandReply, DeregisterNode, RegisterNode } from '@synod/jobs';
 
-/** A group of one replica, the real state machine, and as many coordinators around it as are asked for. */
+/** A fake cluster for node store tests: one real state machine, shared by any number of leader and follower views. */
 export class SingleReplica {
   private readonly machine = createJobsStateMachine();
   private readonly listeners = new Set<() => void>();
   private sequence = 0;
   private down = false;
 
-  /** The leader's view; `heard` takes what followers relay. */
+  /** The view for the leader's node store, which receives the followers' relayed renewals through `heard`. */
   leader(): ReplicatedNodes {
     return { ...this.view(), leading: () => !this.down };
   }

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TaskStore } from '@synod/task-store';
 
-/** An adapter under test, on storage of its own. */
+/** A TaskStore adapter under test, with its own empty storage. */
 export interface TaskStoreSubject {
   readonly store: TaskStore;
-  /** Closes the store and opens what it left. */
+  /** Closes the store and opens its storage again. */
   reopen(): Promise<TaskStore>;
-  /** Removes everything. */
+  /** Closes the store and deletes its storage. */
   dispose(): Promise<void>;
 }
 
@@ -23,7 +23,7 @@ const record = (
   bytes: bytes(value),
 });
 
-/** What every adapter of the TaskStore port has to do. */
+/** Registers the tests that every TaskStore adapter must pass. */
 export function taskStoreConformance(name: string, open: () => Promise<TaskStoreSubject>): void {
   describe(`task store (${name})`, () => {
     let subject: TaskStoreSubject;
@@ -155,7 +155,7 @@ function blobTests(store: () => TaskStore): void {
     for (const part of parts) yield await Promise.resolve(part);
   }
 
-  /** Not toEqual, which takes a second for each large array. */
+  /** Compares bytes directly, because `toEqual` takes a second for each large array. */
   const isEqual = (found: Uint8Array | undefined, expected: Uint8Array): boolean =>
     found !== undefined && Buffer.compare(found, expected) === 0;
   const large = Uint8Array.from({ length: 200_000 }, (_, index) => (index * 7) & 0xff);

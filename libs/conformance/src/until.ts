@@ -1,7 +1,7 @@
 import type { NodeStore, StoreHealth } from '@synod/discovery';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 
-/** Resolves with the first value for which `wanted` holds, of those that `follow` tells. */
+/** Subscribes with `follow` and resolves with the first value that satisfies `wanted`. */
 export function until<T>(
   what: string,
   follow: (listener: (value: T) => void) => () => void,
@@ -19,14 +19,14 @@ export function until<T>(
       if (done || !wanted(value)) return;
       done = true;
       clearTimeout(late);
-      // The first call may come before `follow` has returned.
+      // Unsubscribe in a microtask, because the listener may be called before `follow` has returned `end`.
       queueMicrotask(() => end?.());
       resolve(value);
     });
   });
 }
 
-/** Resolves with the store's health as soon as `wanted` holds for it, which may be at once. */
+/** Resolves with the store's health as soon as it satisfies `wanted`, which may be immediately. */
 export function untilHealth(
   store: NodeStore,
   what: string,

@@ -15,7 +15,8 @@ import type { TimingFields } from './schedule-timing.js';
 import { scheduleSpecToWire } from './schedules.js';
 import { Violations } from './violations.js';
 
-// Requests of AccessService, validated, and its answers. Each function that reads throws `invalidRequest` with all violations.
+// Validates AccessService requests and converts its responses. Each `…FromWire` function throws `invalidRequest` with
+// all violations.
 
 export const accessModes = enumCodec(WORDS.AccessMode);
 const tokenRoles = enumCodec(WORDS.TokenRole);
@@ -29,7 +30,7 @@ const ID_RULE = {
   form: 'the id of a token, as `synod token list` shows it',
 };
 
-/** A token but for its secret. */
+/** A new token, without the id and the hash of its secret. */
 export type TokenRequest = Omit<NewToken, 'tokenId' | 'hash'>;
 
 export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: number): TokenRequest {
@@ -57,7 +58,9 @@ export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: numb
   };
 }
 
-/** A secret that is given in place of its id is refused here, and so stays out of the log. */
+/**
+ * Validates a token id. A secret passed by mistake in place of the id is rejected here, so it never reaches the log.
+ */
 export function tokenIdFromWire({ id }: { readonly id: string }): string {
   const violations = new Violations();
   violations.text('', 'id', id, ID_RULE);
@@ -77,7 +80,7 @@ export function tokenToWire(token: TokenRecord, nowMs: number): WireAccessTokenI
   return writeAccessToken({ ...token, id: token.tokenId, state: tokenState(token, nowMs) });
 }
 
-/** What is empty or undefined leaves nothing out. */
+/** A filter for audit events. An empty or undefined field matches every event. */
 export interface AuditQuery {
   readonly sinceMs: number;
   readonly subject: AuditSubject | undefined;

@@ -43,7 +43,7 @@ function readRef(
   };
 }
 
-/** Throws `invalidRequest` or `fencingTokenInvalid`, as all functions of this file that read from the wire. */
+/** Throws `invalidRequest` or `fencingTokenInvalid`, like the other readers of attempts in this file. */
 export function attemptRefFromWire(wire: WireAttemptRef, field = 'attempt_ref'): AttemptRef {
   const violations = new Violations();
   const ref = readRef(wire, field, violations);
@@ -56,8 +56,8 @@ export function attemptRefToWire(ref: AttemptRef): WireAttemptRefInput {
 }
 
 /**
- * Texts for people and output tails are cut to their limits; a result beyond its limit is a violation, as half a result would
- * be a wrong one.
+ * Truncates messages and output tails to their limits. An oversized result is rejected instead, because a truncated
+ * result would be wrong.
  */
 export function attemptReportFromWire(wire: WireAttemptReport, field = 'report'): AttemptReport {
   const violations = new Violations();
@@ -66,7 +66,7 @@ export function attemptReportFromWire(wire: WireAttemptReport, field = 'report')
   return report;
 }
 
-/** The reports of one message, at most {@link REPORTS_MAX}. */
+/** Reads the attempt reports of one message, at most {@link REPORTS_MAX}. */
 export function attemptReportsFromWire(
   wires: readonly WireAttemptReport[],
   field = 'reports.reports',
@@ -129,17 +129,23 @@ export function attemptToWire(record: AttemptRecord): WireAttemptInput {
   return record.end === undefined ? wire : Object.assign(wire, writeAttemptEnd(record.end));
 }
 
-/** What a worker is told to run. */
+/** An attempt that is sent to a worker to run. */
 export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
-  /** Of the schedule that submitted the job; told with the spec, and not read back. */
+  /**
+   * The schedule firing that submitted the job. It is merged into the spec when sent; `assignmentFromWire` doesn't
+   * restore it.
+   */
   readonly firing?: Firing;
-  /** Of a step or an index; not read back either. */
+  /** The input of a workflow step or array task. `assignmentFromWire` doesn't restore it. */
   readonly input?: PartInput;
   readonly gpus?: readonly number[] | undefined;
 }
 
-/** A part has only index and item when all else is as in the attempt `before` it in the same message. */
+/**
+ * `before` is the previous assignment in the same message. If both are child jobs with the same parent, step and spec,
+ * the spec is omitted and the input is reduced to its index and item.
+ */
 export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt): WireAssignmentInput {
   const { spec, input, gpus } = assigned;
   const isAlike =
@@ -168,7 +174,7 @@ const NOT_FOR_WORKERS = [
   'constraints',
 ] as const;
 
-/** What happens before and after an attempt is none of its worker's business. */
+/** Removes the fields that only matter before or after an attempt, since the worker doesn't need them. */
 function forWorker(spec: JobSpec): JobSpec {
   if (NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
@@ -186,7 +192,7 @@ export function assignmentFromWire(wire: WireAssignment, field = 'assignment'): 
   return { jobId, attempt, fencingToken, spec };
 }
 
-/** Sequence numbers and incarnations of heartbeats. A load that is no sensible one is left out: nothing depends on it. */
+/** Reads a heartbeat. Invalid load figures are dropped rather than rejected, because nothing depends on them. */
 export function heartbeatFromWire(wire: {
   workerId: string;
   incarnation: string;
@@ -205,23 +211,23 @@ export function heartbeatFromWire(wire: {
 export interface Heartbeat {
   readonly workerId: string;
   readonly incarnation: number;
-  /** Rising within an incarnation. */
+  /** Increases with each heartbeat of one incarnation. */
   readonly sequence: number;
   readonly load?: WorkerLoad;
 }
 
-/** What a worker says of its host. */
+/** The load that a worker reports for its host. */
 export interface WorkerLoad {
   readonly running: number;
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
 }
 
-/** What the leader knows of a worker that is not in the log. */
+/** What the leader knows about a worker from its heartbeats. This is not stored in the log. */
 export interface WorkerHeard {
   readonly workerId: string;
   readonly heardAgoMs: number;
-  /** It was heard lately, and may be given new attempts. */
+  /** True if the worker sent a heartbeat recently enough to be assigned new attempts. */
   readonly eligible: boolean;
   readonly load: WorkerLoad | undefined;
 }
@@ -230,7 +236,7 @@ export function workerHeardToWire({ workerId, heardAgoMs, eligible, load }: Work
   return { workerId, heardAgoMs: Math.round(heardAgoMs), eligible, load };
 }
 
-/** A load that is no sensible one is left out. */
+/** Invalid load figures are dropped rather than rejected. */
 export function workerHeardFromWire({ workerId, heardAgoMs, eligible, load }: WireWorkerHeard): WorkerHeard {
   const ago = unsignedFromWire(heardAgoMs, 'heard_ago_ms');
   return { workerId, heardAgoMs: ago, eligible, load: loadFromWire(load) };

@@ -1,4 +1,4 @@
-/** Bytes of the wire as the base64 text that the domain holds. */
+/** Converts wire bytes to the base64 text that domain objects hold. */
 export function base64FromBytes(bytes: Uint8Array): string {
   if (bytes.length === 0) return '';
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -7,7 +7,7 @@ export function base64FromBytes(bytes: Uint8Array): string {
 
 const EMPTY = Buffer.alloc(0);
 
-/** The other way round. */
+/** Converts base64 text from a domain object to wire bytes. */
 export function bytesFromBase64(text: string): Buffer {
   return text === '' ? EMPTY : Buffer.from(text, 'base64');
 }

@@ -8,7 +8,10 @@ import { decodeStateRecord, encodeStateChange, encodeStateRecord, isReleasedChec
 const OPTIONS: Partial<JobsOptions> = { generation: 1 };
 const ALL = { states: [], queue: '' };
 
-/** The state after the golden commands: a job, a worker, a node, a key, and a reply of each kind. */
+/**
+ * The state after applying the golden commands: a job, a worker, a node, an idempotency key, and one reply of each
+ * kind.
+ */
 function goldenMachine() {
   const machine = createJobsStateMachine(OPTIONS);
   const kept = GOLDEN_COMMANDS.filter(

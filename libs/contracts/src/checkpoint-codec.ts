@@ -2,21 +2,21 @@ import type { StateChange, StateRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { parsed } from './log-damage.js';
 
-// Records of the image of applied state: one byte of format version, then the value as JSON in UTF-8, as in the log (ADR 0004);
-// the key stands apart. Golden vectors in the spec hold it still.
+// A checkpoint record is one byte of format version followed by the value as UTF-8 JSON, as in the log (ADR 0004). The
+// key is stored separately. Golden vectors in the spec file guard the format against changes.
 
 const FORMAT_VERSION = 2;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
-/** Records of the first release: another set of keys and values; see `ReleasedCheckpoint` in `@synod/jobs`. */
+/** The first release's format, which has different keys and values. See `ReleasedCheckpoint` in `@synod/jobs`. */
 const RELEASED_FORMAT_VERSION = 1;
 
-/** A record of the image as it is stored and sent. */
+/** A checkpoint record as it is stored on disk and sent to other coordinators. */
 export interface EncodedRecord {
   readonly key: string;
   readonly bytes: Uint8Array;
 }
 
-/** A change of the image; without bytes the record is gone. */
+/** A change to one checkpoint record. Undefined `bytes` deletes the record. */
 export interface EncodedChange {
   readonly key: string;
   readonly bytes: Uint8Array | undefined;
@@ -35,8 +35,8 @@ export function isReleasedCheckpointRecord({ bytes }: EncodedRecord): boolean {
 }
 
 /**
- * Throws `unknownRecord` for a format of a newer program, `damagedRecord` for bytes that are no record. What the value must hold,
- * the state machine checks when it is restored.
+ * Throws `unknownRecord` for a format written by a newer version, and `damagedRecord` for undecodable bytes. The state
+ * machine validates the value itself when it is restored.
  */
 export function decodeStateRecord({ key, bytes }: EncodedRecord): StateRecord {
   const formatVersion = bytes[0];

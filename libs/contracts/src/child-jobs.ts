@@ -5,7 +5,7 @@ import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 
 const MAX_RANGES = 100;
 
-/** How far the parts of a job are. `steps` is undefined unless it is a workflow. */
+/** Converts the progress of a workflow's steps or an array's tasks. `steps` is undefined for an array. */
 export function partsToWire(parts: ChildrenRecord, steps: readonly Step[] | undefined): WirePartsInput {
   const { size, failure } = parts;
   const states = new ChildStates(size, parts.states);

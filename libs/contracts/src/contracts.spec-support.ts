@@ -23,7 +23,7 @@ import { ContractError } from './index.js';
 
 const { messages } = loadWire();
 
-/** Over the wire and back: what the other side gets. */
+/** Serializes and deserializes a message, returning what the receiver would see. */
 export function overTheWire<Name extends keyof MessageCodecs>(
   name: Name,
   message: Parameters<MessageCodecs[Name]['serialize']>[0],
@@ -47,14 +47,16 @@ export function contractError(act: () => unknown): ContractError {
   throw new Error('nothing was thrown');
 }
 
-/** Field paths of the violations that `act` is refused for. */
+/** Runs `act`, which must throw `invalidRequest`, and returns the field paths of the violations. */
 export function violatedFields(act: () => unknown): string[] {
   const { facts } = contractError(act);
   if (facts.code !== 'invalidRequest') throw new Error(`refused with ${facts.code}`);
   return facts.violations.map(({ field }) => field);
 }
 
-/** Records like those of the code, with the prototype of objects: so `toStrictEqual` can compare. */
+/**
+ * Generates objects with the normal prototype, like those in production code, so that `toStrictEqual` can compare them.
+ */
 function plainRecord<T extends object>(model: { [Key in keyof T]: fc.Arbitrary<T[Key]> }): fc.Arbitrary<T> {
   const records: unknown = fc.record(model, { noNullPrototype: true });
   return records as fc.Arbitrary<T>;

@@ -4,15 +4,15 @@ import { DEMANDS_MAX, GPUS_MAX, LABELS_MAX, MEMORY_MIN_BYTES } from '@synod/wire
 import type { Rule } from './reader.js';
 import { shown } from './violations.js';
 
-// What a job demands of its worker, and what a worker offers, validated.
+// Validates the resources and constraints that a job requires, and the resources that a worker offers.
 
 const CONSTRAINT_RULE = { maxCharacters: 1_000, required: true };
-/** A pebibyte: sums stay exact. */
+/** The largest resource amount (one pebibyte), small enough that sums remain exact integers. */
 const AMOUNT_MAX = 2 ** 50;
 const CPUS_MAX = 100_000;
 const MEANT: Readonly<Record<string, string>> = { cpus: 'cpu', gpus: 'gpu', mem: 'memory', ram: 'memory' };
 
-/** What is wrong with this amount of a resource; undefined: nothing. */
+/** Describes what is wrong with a resource's name or amount. Returns undefined if both are valid. */
 export function resourceProblem(name: string, amount: unknown): string | undefined {
   if (!/^[A-Za-z][\w./-]{0,63}$/.test(name)) return 'needs a name of up to 64 letters, digits, ".", "_", "-" or "/"';
   if (Object.hasOwn(MEANT, name)) return `is called ${MEANT[name]}`;
@@ -32,7 +32,7 @@ export function resourceProblem(name: string, amount: unknown): string | undefin
     : `must be a whole number from 0 to ${max}, not ${String(amount)}`;
 }
 
-/** An amount of 0 says nothing; undefined when nothing is said. */
+/** A rule for a map of resource amounts. Amounts of 0 are dropped, and an empty map becomes undefined. */
 const resources =
   (most: number): Rule<Resources | undefined> =>
   (value, violations, prefix, field) => {

@@ -8,8 +8,8 @@ import type { ContractFacts, RequestRefusal } from './errors.js';
 const TOO_MANY_JOBS_RETRY_MS = 1_000;
 
 /**
- * The one table from errors to statuses: what a caller is told, over gRPC and HTTP alike. Undefined for errors that are no
- * answer to a caller; they are INTERNAL, and logged.
+ * Maps an error to the status that the caller receives, for both gRPC and HTTP. Returns undefined for errors that
+ * aren't meant for callers; those are logged and reported as INTERNAL.
  */
 export function describeError(error: unknown): StatusDescription | undefined {
   if (error instanceof ContractError) return describeContract(error.facts, error.message);
@@ -278,7 +278,7 @@ type Unready = Exclude<
   }
 >;
 
-/** The coordinator or the cluster, not the request, is why there is no answer. */
+/** Describes refusals caused by the state of the coordinator or cluster rather than by the request. */
 function describeUnready(refusal: Unready): StatusDescription {
   switch (refusal.code) {
     case 'overloaded':
@@ -337,7 +337,7 @@ type MembershipRefusal = Extract<
   { code: 'storageIdRefused' | 'snapshotUnavailable' | 'transferRefused' | 'transferTimedOut' }
 >;
 
-/** What concerns coordinators among themselves. */
+/** Describes refusals about cluster membership, snapshots and leadership transfer. */
 function describeMembership(refusal: MembershipRefusal): StatusDescription {
   switch (refusal.code) {
     case 'storageIdRefused':
@@ -390,12 +390,12 @@ function noLeader(retryAfterMs: number, unfit: Readonly<Record<string, string>>)
     'UNAVAILABLE',
     'NO_LEADER',
     `No coordinator leads at the moment${because}: try again, and see \`synod cluster status\`.`,
-    // Member ids are no names of ours: one fact holds them all.
+    // Users choose the member ids, so the ids can't be metadata keys. A single `unfit` entry lists them all.
     { retryAfterMs, metadata: reasons === '' ? {} : { unfit: members.map((id) => `${id}=${unfit[id]}`).join(',') } },
   );
 }
 
-/** What is wrong with a coordinator that isn't fit to lead, and what to do. Words that are not ours are passed on. */
+/** The problem and remedy for each reason why a coordinator can't lead. Unknown reasons are shown as they are. */
 const UNFIT_TEXTS: Readonly<Record<string, string>> = {
   disk: 'its disk is too slow or fails, look at the disk',
   diskFull: 'its disk is full, free some space',

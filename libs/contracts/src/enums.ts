@@ -1,22 +1,22 @@
 import { WORDS } from '@synod/wire';
 
-// Wire enums and domain words, both ways: wire names go no further than this library. A wire value without a domain word
-// (unspecified, or a number that a newer program sent) gives undefined, and the caller says what that means.
+// Converts between wire enums and domain strings, so that wire names don't leak beyond this library. A wire value with
+// no domain equivalent (unspecified, or sent by a newer version) becomes undefined, and the caller decides what to do.
 
 export type MemberRole = keyof typeof WORDS.MemberRole | undefined;
 
-/** How a coordinator's disk does. `low`: below the watermark of free space. `slow`: a write is under way for too long. */
+/** The health of a coordinator's disk. `low`: free space is below the watermark. `slow`: a write is taking too long. */
 export type DiskState = keyof typeof WORDS.DiskState;
 
-/** Why a job would go to a worker, or pass it over. */
+/** Why the planner would choose or skip a worker for a job. */
 export type PlacementVerdict = keyof typeof WORDS.PlacementVerdict;
 
-/** What a simulated change does with a worker. */
+/** How a placement simulation affects a worker. */
 export type WorkerChange = keyof typeof WORDS.WorkerChange;
 
 export interface EnumCodec<Wire extends string, Domain extends string> {
   readonly toWire: Readonly<Record<Domain, Wire>>;
-  /** `value` may be anything that a newer or careless program sent. */
+  /** Returns undefined for unknown values, which a newer or faulty peer may send. */
   fromWire(value: unknown): Domain | undefined;
 }
 

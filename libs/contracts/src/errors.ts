@@ -3,50 +3,50 @@ import type { CommandRefusal } from '@synod/jobs';
 import type { FieldViolation } from '@synod/wire';
 
 export type ContractFacts =
-  /** Fields of a request that can't be accepted. */
+  /** The request has invalid fields. */
   | { readonly code: 'invalidRequest'; readonly violations: readonly FieldViolation[] }
-  /** A 64-bit number that JavaScript can't hold, or no number at all. */
+  /** A 64-bit value that is not a number, or is too large for JavaScript to represent exactly. */
   | { readonly code: 'unsafeInteger'; readonly field: string; readonly value: string }
-  /** A fencing token that no cluster minted, or one beyond 64 bits. */
+  /** A fencing token that is malformed or exceeds 64 bits. */
   | { readonly code: 'fencingTokenInvalid'; readonly value: string }
-  /** Type, version or format of a log command that this program doesn't know: a newer one wrote it. The replica must stop. */
+  /** A newer version wrote a log command with an unknown type, version or format. The replica must stop. */
   | { readonly code: 'unknownCommand'; readonly type: string; readonly version: number }
-  /** Bytes that are no command at all. */
+  /** The bytes can't be decoded as a command. */
   | { readonly code: 'damagedCommand' }
-  /** A command that no log entry may hold. */
+  /** The command doesn't fit in a log entry. */
   | { readonly code: 'commandTooLarge'; readonly sizeBytes: number; readonly limitBytes: number }
   | { readonly code: 'unknownRecord'; readonly version: number }
   | { readonly code: 'damagedRecord' }
-  /** A message between replicas without a body that this program knows, or with a part missing. */
+  /** A message between replicas has an unknown body or lacks a required field. */
   | { readonly code: 'damagedMessage'; readonly part: string }
   | { readonly code: 'cursorInvalid' };
 
-/** What came over the wire or from disk is not what the contract says. */
+/** Data from the network or from disk is invalid. */
 export class ContractError extends TypedError<ContractFacts> {}
 
-/** The state machine refused a command: thrown by the code that proposed it, to answer the caller. */
+/** The state machine refused a command. The code that proposed the command throws this to answer its caller. */
 export class CommandRefusedError extends TypedError<CommandRefusal> {
   constructor(refusal: CommandRefusal) {
     super(refusal, `command refused: ${refusal.code}`);
   }
 }
 
-/** Why a coordinator does not answer a request now, or not here. */
+/** The reasons why a coordinator can refuse a request. */
 export type RequestRefusal =
-  /** Above a watermark. Reports, cancels and administration never meet it. */
+  /** Load is above a watermark. Attempt reports, cancellations and admin requests are never refused for this reason. */
   | { readonly code: 'overloaded'; readonly retryAfterMs: number }
-  /** No leader is known at the moment. `unfit`: why members say that they can't lead, by id, as far as it is known. */
+  /** No leader is known. `unfit` maps member ids to their reported reasons for being unable to lead, where known. */
   | {
       readonly code: 'noLeader';
       readonly retryAfterMs: number;
       readonly unfit?: Readonly<Record<string, string>> | undefined;
     }
-  /** Between coordinators: ask the leader; empty when unknown. */
+  /** Tells another coordinator to ask the leader instead. `leaderId` is empty if the leader is unknown. */
   | { readonly code: 'notLeader'; readonly leaderId: string }
-  /** The command may or may not have been chosen: repeat it unchanged. */
+  /** The command may or may not have been chosen. The caller should retry it unchanged. */
   | { readonly code: 'outcomeUnknown' }
   | { readonly code: 'shuttingDown' }
-  /** This coordinator can write nothing, and so answers nothing; others can. */
+  /** This coordinator's disk is full, so it refuses requests. Other coordinators may still serve them. */
   | { readonly code: 'diskFull' }
   /** This coordinator has just joined, and doesn't have the state yet. */
   | { readonly code: 'catchingUp' }
@@ -54,29 +54,31 @@ export type RequestRefusal =
   | { readonly code: 'jobUnknown'; readonly jobId: string }
   | { readonly code: 'workerUnknown'; readonly workerId: string }
   | { readonly code: 'queueUnknown'; readonly queue: string }
-  /** Only history has the job: it can't be changed any more. */
+  /** The job exists only in history and can no longer be changed. */
   | { readonly code: 'jobRetired'; readonly jobId: string }
-  /** The events behind the cursor are no longer kept; `oldestCursor` is the first that is. */
+  /** The events after the cursor are no longer retained. `oldestCursor` is the earliest cursor that still works. */
   | { readonly code: 'cursorOutdated'; readonly oldestCursor: string }
   /** A newer incarnation of a node is registered. */
   | { readonly code: 'incarnationOutdated'; readonly newest: number }
-  /** The peer belongs to another cluster or speaks another version. */
+  /** The peer belongs to another cluster or uses another protocol version. */
   | { readonly code: 'wrongCluster'; readonly clusterId: string }
-  /** The node id is known with another storage id: its data was lost, or the id is taken twice (I10). */
+  /** The node id is registered with a different storage id: the node lost its data, or two nodes share the id (I10). */
   | { readonly code: 'storageIdRefused'; readonly nodeId: string }
-  /** Between coordinators: no snapshot of a slot above this one is here. */
+  /** Tells another coordinator that this one has no snapshot newer than `aboveSlot`. */
   | { readonly code: 'snapshotUnavailable'; readonly aboveSlot: number }
-  /** `targetId` can't take over the leadership; `why` is what it says itself, empty when it says nothing. */
+  /**
+   * `targetId` can't take over leadership. `why` is the reason that the target reported, or empty if it reported none.
+   */
   | {
       readonly code: 'transferRefused';
       readonly because: 'unknownTarget' | 'unfitTarget' | 'busy';
       readonly targetId: string;
       readonly why: string;
     }
-  /** The target of a transfer didn't take over in time; the old leader goes on. */
+  /** The target of a leadership transfer didn't take over in time, so the old leader continues to lead. */
   | { readonly code: 'transferTimedOut'; readonly targetId: string };
 
-/** A request that can't be answered now or here; `describeError` says it to the caller. */
+/** This coordinator refuses a request. `describeError` converts the refusal to a status for the caller. */
 export class RequestRefusedError extends TypedError<RequestRefusal> {
   constructor(refusal: RequestRefusal, options?: { readonly cause?: unknown }) {
     super(refusal, `request refused: ${refusal.code}`, options);

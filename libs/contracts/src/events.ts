@@ -6,7 +6,7 @@ import { attemptStates, jobStates } from './enums.js';
 import { fencingTokenToWire } from './integers.js';
 import { originToWire } from './job-records.js';
 
-/** Of events that are told outside: all but those of the node store. */
+/** The event types that clients can watch: all except `nodeChanged`, which is internal to the node store. */
 const TYPES: Readonly<Record<Exclude<JobEvent['type'], 'nodeChanged'>, true>> = {
   attemptAssigned: true,
   attemptFinished: true,
@@ -30,12 +30,12 @@ const TYPES: Readonly<Record<Exclude<JobEvent['type'], 'nodeChanged'>, true>> = 
   workerSchedulingChanged: true,
 };
 
-/** The types that a watch can be asked for. */
+/** The event types that a WatchEvents request may name. */
 export const EVENT_TYPES: readonly string[] = Object.keys(TYPES);
 
 /**
- * An event as watchers get it, or undefined for one that is not told outside: of the node store. The state of a worker, and how
- * it is scheduled, stand in `message`.
+ * Converts an event for watchers. Returns undefined for node store events, which are internal. Worker events carry the
+ * worker's state or scheduling mode in `message`.
  */
 export function eventToWire(
   event: JobEvent,

@@ -27,7 +27,7 @@ const readLimits = messageReader<ExecLimits>('ExecLimits', {
   policy: word(limitsPolicies, 'require'),
 });
 
-/** Limits that limit nothing are none. */
+/** Returns undefined if the message sets no limit at all. */
 export function readExecLimits(wire: object, prefix: string, violations: Violations): ExecLimits | undefined {
   const limits = readLimits(wire, prefix, violations);
   const { umask, ulimits, memoryMaxBytes, cpuMaxPercent, pidsMax } = limits;

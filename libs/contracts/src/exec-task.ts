@@ -73,7 +73,7 @@ function secretVariableProblem(name: string): string | undefined {
   return /^[A-Za-z_]\w*$/.test(name) ? envProblem(name, '') : 'needs the name of a variable: letters, digits and "_"';
 }
 
-/** Whether a text takes more bytes in UTF-8; counted only where its length leaves a doubt. */
+/** Whether `text` exceeds `maxBytes` in UTF-8. Counts bytes only when the string's length doesn't settle it. */
 function longerThan(text: string, maxBytes: number): boolean {
   if (text.length * 3 <= maxBytes) return false;
   return text.length > maxBytes || Buffer.byteLength(text) > maxBytes;

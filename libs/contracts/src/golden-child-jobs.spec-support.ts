@@ -37,5 +37,5 @@ const BODIES: readonly Command[] = [
   { type: 'retryJob', jobId: 'j', ifRevision: 4, part: 17 },
 ];
 
-// Workflows, arrays and resources, of feature level 8; their bytes are in testdata/commands.txt.
+// Golden commands for workflows, arrays and resources (feature level 8). Their bytes are in testdata/commands.txt.
 export const GOLDEN_PARTS_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) => golden(body, JSON.stringify(body)));

@@ -2,7 +2,7 @@ import type { CommandEnvelope, ExecTask, HttpTask, JobSpec } from '@synod/jobs';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
-// What feature level 2 added to the log and to the image, byte for byte; see golden.spec-support.ts.
+// The exact bytes of the log commands and checkpoint records added in feature level 2. See golden.spec-support.ts.
 
 const HTTP: HttpTask = {
   kind: 'http',
@@ -134,13 +134,13 @@ export const GOLDEN_LEVEL_2_COMMANDS: readonly GoldenCommand[] = [
   ),
 ];
 
-/** Those in a log of their own, each with the next sequence. */
+/** Returns the commands' envelopes with consecutive sequence numbers, so that they can be applied as one log. */
 export function numbered(commands: readonly GoldenCommand[]): CommandEnvelope[] {
   const origin = { nodeId: 'c1', incarnation: 3, acknowledgedBelow: 1 };
   return commands.map(({ envelope }, at) => ({ ...envelope, origin: { ...origin, sequence: at + 1 } }));
 }
 
-/** The image after {@link GOLDEN_LEVEL_2_COMMANDS}. */
+/** The checkpoint after applying {@link GOLDEN_LEVEL_2_COMMANDS}. */
 export const GOLDEN_LEVEL_2_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
   { key: 'c', text: '[8,0,1,1763800000000,2,0,2]' },
   {

@@ -2,7 +2,7 @@ import type { JobSpec } from '@synod/jobs';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
-// What feature level 3 added to the log, byte for byte; see golden.spec-support.ts.
+// The exact bytes of the log commands added in feature level 3. See golden.spec-support.ts.
 
 const BASE: JobSpec = {
   task: { kind: 'handler', handler: 'h', payload: '' },

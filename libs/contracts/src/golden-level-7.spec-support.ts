@@ -12,7 +12,7 @@ const BODIES: readonly Command[] = [
   { type: 'noteRequest', request: 'removal', target: 'c2' },
 ];
 
-// What came with feature level 7; its bytes are in testdata/commands.txt.
+// Golden commands added in feature level 7. Their bytes are in testdata/commands.txt.
 export const GOLDEN_LEVEL_7_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

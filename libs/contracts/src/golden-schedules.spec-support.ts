@@ -2,7 +2,7 @@ import type { JobSpec } from '@synod/jobs';
 import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
-// Schedules in the log, byte for byte; see golden.spec-support.ts.
+// The exact bytes of the log commands for schedules. See golden.spec-support.ts.
 
 const job: JobSpec = {
   task: { kind: 'handler', handler: 'h', payload: '' },

@@ -9,7 +9,7 @@ const BODIES: readonly Command[] = [
   { type: 'submitJobs', specs: [PLAIN], idempotencyKey: 'k', staged },
 ];
 
-// Large submissions, of feature level 9; their bytes are in testdata/commands.txt.
+// Golden commands for large submissions (feature level 9). Their bytes are in testdata/commands.txt.
 export const GOLDEN_STAGING_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );

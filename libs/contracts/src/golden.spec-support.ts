@@ -1,7 +1,7 @@
 import type { AttemptEnd, CommandEnvelope, JobRecord, JobSpec } from '@synod/jobs';
 
-// Commands as the first release wrote them. A change here is a change of the format: logs of released versions must still
-// replay, so it needs a new version of the type and a way to read the old one.
+// Commands as the first release wrote them. Changing one changes the log format. Logs from released versions must still
+// replay, so such a change needs a new command version and a decoder for the old one.
 
 const SPEC: JobSpec = {
   task: {
@@ -128,7 +128,10 @@ export const GOLDEN_COMMANDS: readonly GoldenCommand[] = [
   golden({ type: 'setFeatureLevel', level: 2 }, '{"type":"setFeatureLevel","level":2}'),
 ];
 
-/** The image after {@link GOLDEN_COMMANDS} but those that end something, and an assignment; generation 1, feature levels to 2. */
+/**
+ * The checkpoint after applying {@link GOLDEN_COMMANDS} (except those that close or deregister something) and one
+ * assignment, in generation 1 with feature levels up to 2.
+ */
 export const GOLDEN_CHECKPOINT: readonly { readonly key: string; readonly text: string }[] = [
   { key: 'c', text: '[9,0,1,1763800000000,1,2,2]' },
   {

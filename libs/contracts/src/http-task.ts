@@ -20,7 +20,7 @@ const BODILESS: readonly string[] = ['GET', 'HEAD'];
 const HEADER_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 const HEADER_VALUE = /^[\t\u0020-\u007e\u0080-\u00ff]*$/;
 
-/** They belong to the connection, or say what only the worker knows. */
+/** Headers that a job may not set, because they control the connection or are filled in by the worker. */
 const RESERVED_HEADERS: ReadonlySet<string> = new Set([
   'connection',
   'content-length',

@@ -1,9 +1,9 @@
 import type { FencingToken } from '@synod/jobs';
 import { ContractError } from './errors.js';
 
-// The one place for 64-bit numbers. On the wire they arrive as decimal text; inside they are safe integers, or refused.
+// All conversion of 64-bit numbers happens here. They arrive as decimal text and must fit a safe integer.
 
-/** A 64-bit number from the wire as a safe integer. `field` names it in the error. */
+/** Converts a 64-bit wire number to a safe integer, or throws `unsafeInteger`. `field` names it in the error. */
 export function integerFromWire(value: string | number, field: string): number {
   const number = typeof value === 'number' ? value : value === '' ? Number.NaN : Number(value);
   if (!Number.isSafeInteger(number)) {
@@ -15,7 +15,7 @@ export function integerFromWire(value: string | number, field: string): number {
   return number;
 }
 
-/** The same for a number that can't be negative. */
+/** Like `integerFromWire`, but also rejects negative numbers. */
 export function unsignedFromWire(value: string | number, field: string): number {
   const number = integerFromWire(value, field);
   if (number < 0) {
@@ -24,19 +24,19 @@ export function unsignedFromWire(value: string | number, field: string): number 
   return number;
 }
 
-/** Bits of the counter: a token is generation * 2^48 + counter, in 64 bits. */
+/** The width of a fencing token's counter. A token is the 64-bit number generation * 2^48 + counter. */
 const COUNTER_BITS = 48n;
 const COUNTER_END = 2 ** 48;
 const GENERATION_END = 2 ** 16;
 /** Below this generation a token is a safe integer, and no BigInt is needed. */
 const SAFE_GENERATION_END = 2 ** 5;
 
-/** A fencing token as one decimal number. */
+/** Formats a fencing token as a single decimal number. */
 export function fencingTokenToString(token: FencingToken): string {
   return String(fencingTokenToWire(token));
 }
 
-/** A fencing token as a message takes it: a number where that is exact. */
+/** Encodes a fencing token as a number if it is a safe integer, and as decimal text otherwise. */
 export function fencingTokenToWire({ generation, counter }: FencingToken): string | number {
   if (!inRange(generation, GENERATION_END) || !inRange(counter, COUNTER_END)) {
     throw tokenInvalid(`${generation}/${counter}`);
@@ -45,7 +45,7 @@ export function fencingTokenToWire({ generation, counter }: FencingToken): strin
   return ((BigInt(generation) << COUNTER_BITS) | BigInt(counter)).toString();
 }
 
-/** The token of a decimal number. Throws `fencingTokenInvalid` for anything but digits of a 64-bit number. */
+/** Parses a fencing token. Throws `fencingTokenInvalid` unless the text is a decimal 64-bit number. */
 export function fencingTokenFromString(text: string): FencingToken {
   if (text.length <= 15) {
     const number = Number(text);
@@ -62,7 +62,7 @@ export function fencingTokenFromString(text: string): FencingToken {
   return { generation, counter: Number(number & ((1n << COUNTER_BITS) - 1n)) };
 }
 
-/** Order of tokens: rising with each assignment. Negative, zero or positive, for sorting. */
+/** Comparator that sorts fencing tokens from oldest to newest. Each assignment gets a higher token. */
 export function compareFencingTokens(a: FencingToken, b: FencingToken): number {
   return a.generation - b.generation || a.counter - b.counter;
 }

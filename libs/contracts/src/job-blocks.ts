@@ -3,8 +3,8 @@ import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { parsed } from './log-damage.js';
 
-// Records of finished jobs as history keeps them, many together: the format version in one byte, then their number and their columns
-// (`@synod/jobs`, `record/`) as JSON.
+// History stores finished jobs in blocks. A block is one byte of format version, followed by JSON that holds the number
+// of records and their fields by column (see `record/` in `@synod/jobs`).
 
 const FORMAT_VERSION = 1;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
@@ -15,8 +15,8 @@ export function encodeJobRecords(records: readonly JobRecord[]): Uint8Array {
 }
 
 /**
- * In the order in which they were given. Throws `unknownRecord` for a format of a newer program, `damagedRecord` for bytes that are
- * no records.
+ * Returns the records in the order they were encoded. Throws `unknownRecord` for a format written by a newer version,
+ * and `damagedRecord` for undecodable bytes.
  */
 export function decodeJobRecords(bytes: Uint8Array): readonly JobRecord[] {
   const formatVersion = bytes[0] ?? 0;
@@ -38,7 +38,7 @@ export function decodeJobRecords(bytes: Uint8Array): readonly JobRecord[] {
   }
 }
 
-/** More than any block holds: a damaged number must not take all memory. */
+/** Larger than any real block. Prevents a corrupt record count from exhausting memory. */
 const MAX_RECORDS = 2 ** 20;
 
 function damaged(part: string, cause?: unknown): ContractError {

@@ -4,10 +4,10 @@ import { jobStates } from './enums.js';
 import { readLabels } from './rules.js';
 import type { TextRule, Violations } from './violations.js';
 
-/** Any name can be asked for: a queue that never had a job has none to list. */
+/** The rule for filter values. Any name is allowed: an unknown queue, for example, simply matches no jobs. */
 export const SOUGHT_RULE: TextRule = { maxCharacters: 1_000 };
 
-/** The fields of a filter, which a list has among its own. */
+/** Reads job filter fields, either from a JobFilter message or from a list request that has the same fields. */
 export function readFilter(wire: Partial<WireJobFilter>, violations: Violations, prefix = ''): JobFilter {
   const states: JobState[] = [];
   for (const [index, wireState] of (wire.states ?? []).entries()) {

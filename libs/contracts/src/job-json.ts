@@ -3,8 +3,8 @@ import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { RepeatingJson } from './repeating-json.js';
 
-// What a record leaves out, for it is true of most jobs: over a quarter of its bytes. These values are part of the format, whatever the defaults of
-// jobs become.
+// Fields with these common values are omitted from the JSON, which saves over a quarter of its size. The values are
+// part of the format and must not change, even if the job defaults do.
 const USUAL_JOB = { cancelRequested: false, cancelReason: '', lostAttempts: 0, drainedAttempts: 0, principal: '' };
 const USUAL_SPEC = {
   ...({ placement: 'leastLoaded', placementKey: '', mode: 'oneLiveHolder' } as const),
@@ -16,17 +16,20 @@ const USUAL_SPEC = {
 
 const json = new RepeatingJson({ ...USUAL_JOB, spec: USUAL_SPEC });
 
-/** A finished job as one JSON object, with the names of the state: for stores that other programs read too, and so without its secrets. */
+/**
+ * Encodes a finished job as one JSON object with named fields. Secrets are removed, because the result goes to stores
+ * that other programs read.
+ */
 export function encodeJobJson(record: JobRecord): Uint8Array {
   return Buffer.from(json.write(jobWithoutSecrets(record)));
 }
 
-/** Throws `damagedRecord` for bytes that are no such object. What a newer program added is left out. */
+/** Throws `damagedRecord` if the bytes are not a job record. Ignores fields added by a newer version. */
 export function decodeJobJson(bytes: Uint8Array): JobRecord {
   try {
     const given = JSON.parse(Buffer.from(bytes).toString()) as JobRecord;
     const job = { ...USUAL_JOB, ...given, spec: { ...USUAL_SPEC, ...given.spec } };
-    // Once through the form that history has, which is checked when it is read.
+    // Round-trip the job through history's column format, whose reader validates every field.
     const columns = JSON.parse(JSON.stringify(jobRecord.write([job]))) as unknown;
     return readAll(jobRecord, columns, 1)[0] as JobRecord;
   } catch (cause) {

@@ -10,15 +10,15 @@ export type StreamName = keyof typeof WORDS.LogStream;
 
 export interface LinesQuery {
   readonly jobId: string;
-  /** Undefined: the last. */
+  /** Undefined selects the last attempt. */
   readonly attempt: number | undefined;
-  /** Undefined: both. */
+  /** Undefined selects both stdout and stderr. */
   readonly stream: StreamName | undefined;
-  /** Infinity: the end. */
+  /** The position in each stream to read from. Infinity means the end of the stream. */
   readonly place: Readonly<Record<StreamName, number>>;
   readonly backwards: boolean;
   readonly count: number;
-  /** In lower case; empty: all lines. */
+  /** The text to search for, in lower case. An empty string matches all lines. */
   readonly search: string;
 }
 

@@ -5,8 +5,8 @@ import { parsed } from './log-damage.js';
 const FORMAT_VERSION = 1;
 
 /**
- * A finished job as version 0.1 kept it. Throws `unknownRecord` for a format of a newer program, `damagedRecord` for bytes that are no
- * record.
+ * Decodes a finished job in the history format of version 0.1. Throws `unknownRecord` for a format written by a newer
+ * version, and `damagedRecord` for undecodable bytes.
  */
 export function decodeJobRecord(bytes: Uint8Array): JobRecord {
   const formatVersion = bytes[0];
@@ -21,7 +21,7 @@ export function decodeJobRecord(bytes: Uint8Array): JobRecord {
   if (!isObject(record) || typeof record.jobId !== 'string') throw damagedRecord('jobId');
   if (!isObject(record.spec) || !Array.isArray(record.attempts)) throw damagedRecord('spec or attempts');
   record.finishedAtMs ??= undefined;
-  // The oldest have none.
+  // The oldest records don't have this field.
   record.drainedAttempts ??= 0;
   for (const attempt of record.attempts as Record<string, unknown>[]) {
     attempt.startedAtMs ??= undefined;

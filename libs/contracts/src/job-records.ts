@@ -7,7 +7,7 @@ import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
 import { partsToWire } from './child-jobs.js';
 
-/** A job as it is shown to its users. */
+/** Converts a job for API responses, with its secrets masked. */
 export function jobToWire(record: JobRecord & { readonly skipped?: true }): WireJobInput {
   const wire: WireJobInput = {
     jobId: record.jobId,
@@ -34,14 +34,17 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   return Object.assign(wire, originToWire(record));
 }
 
-/** To write out more would hold up a coordinator at each look. `parts` has all steps, and `ID.NAME` the spec of each. */
+/**
+ * Larger workflows are returned without their step specs, because serializing them on every read would block the
+ * coordinator. `parts` still lists every step, and fetching `ID.NAME` returns one step's spec.
+ */
 const MAX_SHOWN_STEPS = 1_000;
 
 function shownSpec(spec: JobSpec): JobSpec {
   return stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
 }
 
-/** Where a job comes from, as jobs and events have it. */
+/** Converts a job's origin (its schedule firing, or its submitter and file) for job and event messages. */
 export function originToWire({ firing, source }: Pick<JobRecord, 'firing' | 'source'>): WireOrigin {
   return {
     ...(firing === undefined ? {} : { scheduleId: firing.scheduleId, nominalMs: firing.nominalMs }),
@@ -51,10 +54,10 @@ export function originToWire({ firing, source }: Pick<JobRecord, 'firing' | 'sou
 
 type WireOrigin = Pick<WireJobInput, 'scheduleId' | 'nominalMs' | 'submitter' | 'file'>;
 
-/** Of a command, in a table: more is not read there. */
+/** A job summary truncates a command's arguments to this length, since a table can't show more. */
 const MAX_SUMMARY_CHARACTERS = 1_000;
 
-/** What a table shows of a job; the rest is empty. */
+/** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
 export function summaryOf(record: JobRecord): JobRecord {
   const { onFailure: _, ...spec } = record.spec;
   const attempts = record.attempts.slice(-1).map((attempt) => {

@@ -35,7 +35,8 @@ import { specBytes, specBytesBound } from './spec-bytes.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
-// Requests of JobService as commands and queries, validated. Each function throws `invalidRequest` with all violations.
+// Validates JobService requests and converts them to commands and queries. Each function throws `invalidRequest` with
+// all violations.
 
 export function submitJobFromWire(
   request: Omit<WireSubmitJobRequest, keyof GivenSource> & GivenSource,
@@ -53,7 +54,7 @@ export function submitJobFromWire(
   return { type: 'submitJobs', specs, ...key, ...source };
 }
 
-/** A submission of several jobs; also one of SubmitStream. */
+/** A SubmitJobs request, or one message of a SubmitStream call. */
 export type WireSubmissionChunk = Pick<WireSubmitJobsRequest, 'specs' | 'idempotencyKey'> & {
   readonly idempotencyKeyLifetimeMs?: string;
 } & GivenSource;
@@ -67,18 +68,23 @@ export function submitJobsFromWire(
   return reader.finish();
 }
 
-/** Reads a submission in parts, as ten thousand jobs take too long to be read at once. Each part is a request with some of the specs. */
+/**
+ * Reads a submission in chunks, because validating ten thousand jobs at once would block for too long. Each chunk is a
+ * request that holds some of the specs.
+ */
 export class SubmissionReader {
   private readonly violations = new Violations();
   private readonly specs: JobSpec[] = [];
-  /** Of specs, those included that are too many to be read. */
+  /** The number of specs received, including those beyond the limit, which are not read. */
   private count = 0;
-  /** What the first specs take as they are stored, how many those are, and what the others take at the most. */
+  /**
+   * `sizeBytes` is the exact stored size of the first `measured` specs. `boundBytes` is an upper bound for the rest.
+   */
   private sizeBytes = 0;
   private measured = 0;
   private boundBytes = 0;
   private lastBoundBytes = 0;
-  /** Of whichever part has them. */
+  /** This field and the next three are taken from whichever chunk sets them. */
   idempotencyKey = '';
   idempotencyKeyLifetimeMs = '0';
   submitter = '';
@@ -98,14 +104,14 @@ export class SubmissionReader {
     }
   }
 
-  /** One more job that is like the last. */
+  /** Adds one more job with the same spec as the previous job. */
   addSame(): void {
     const last = this.specs.at(-1);
     this.count += 1;
     if (last !== undefined && this.count <= SUBMIT_MAX_JOBS) this.take(last);
   }
 
-  /** Measures some specs at a time, and only once there are so many that it matters. */
+  /** Adds a spec. Exact sizes are computed in batches, and only when the cheap upper bound exceeds the size limit. */
   private take(spec: JobSpec): void {
     if (spec !== this.specs.at(-1)) this.lastBoundBytes = specBytesBound(spec);
     this.specs.push(spec);
@@ -155,7 +161,7 @@ function readKey(
   return { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs };
 }
 
-/** As they are stored, with what separates them. Specs that are the same object are encoded once. */
+/** The stored size of the specs, including separators. Consecutive identical specs are encoded only once. */
 function bytesOf(specs: readonly JobSpec[]): number {
   let sum = 0;
   let bytes = 0;
@@ -192,7 +198,7 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   return { type: 'changeJob', jobId, ifRevision, ...change };
 }
 
-/** The submission, but for its job. */
+/** Returns the submit command without its specs, which the caller copies from the original job. */
 export function resubmitJobFromWire(request: WireResubmitJobRequest): Omit<SubmitJobs, 'specs'> {
   const violations = new Violations();
   const submission = {
@@ -216,13 +222,13 @@ export function readChange(
   return { priority, queue: queue === '' ? undefined : queue };
 }
 
-/** Jobs have revisions from 1: 0 means any. */
+/** Job revisions start at 1, so 0 means "any revision" and becomes undefined. */
 function readRevision(value: unknown, violations: Violations): number | undefined {
   const revision = violations.unsigned('', 'if_revision', value);
   return revision === 0 ? undefined : revision;
 }
 
-/** The id of a request that names one job. */
+/** Validates and returns the job id of a request. */
 export function jobIdFromWire(request: { readonly jobId: string }): string {
   const violations = new Violations();
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
@@ -233,9 +239,12 @@ export function jobIdFromWire(request: { readonly jobId: string }): string {
 export interface ListJobsQuery {
   readonly filter: JobFilter;
   readonly limit: number;
-  /** Only what a table shows of each. */
+  /** If true, each job is reduced to the fields that a table shows. */
   readonly summary: boolean;
-  /** Jobs below this id, newest first; undefined: from the newest. With `parent`: the index to go on from. */
+  /**
+   * Lists jobs with ids below this one, newest first. Undefined starts at the newest job. When the filter has a
+   * `parent`, this holds the child index to continue from.
+   */
   readonly beforeJobId: string | undefined;
 }
 
@@ -262,23 +271,23 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
   };
 }
 
-/** The page token behind which a listing goes on: empty at the end. */
+/** The token for the next page of a listing. It is empty after the last page. */
 export function pageTokenToWire(lastJobId: string | undefined): string {
   return lastJobId ?? '';
 }
 
 export interface WatchEventsQuery {
-  /** Events behind this position; undefined: from now. */
+  /** Streams events after this position. Undefined streams only new events. */
   readonly after: EventPosition | undefined;
-  /** Empty: all. */
+  /** An empty set matches all jobs. */
   readonly jobIds: ReadonlySet<string>;
-  /** Empty: all. */
+  /** An empty set matches all event types. */
   readonly types: ReadonlySet<string>;
-  /** Absent: of whichever. */
+  /** If absent, events of all queues match. The same holds for `schedule` and `parent`. */
   readonly queue?: string;
   readonly schedule?: string;
   readonly parent?: string;
-  /** Changes are merged for this time; absent: each is told. */
+  /** Changes within this interval are merged. If absent, every event is sent. */
   readonly everyMs?: number;
 }
 
@@ -288,7 +297,7 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
   jobIds.forEach((jobId, index) => violations.text('', `job_ids[${index}]`, jobId, JOB_ID_RULE));
   const types = violations.list('', 'types', request.types, WATCH_MAX_TYPES);
   types.forEach((type, index) => {
-    // It would be waited for in vain: misspelt, or of a newer cluster than this one.
+    // An unknown type (a typo, or one from a newer version) would never match, and the caller would wait forever.
     if (!EVENT_TYPES.includes(type as string))
       violations.add(
         '',
@@ -319,16 +328,16 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
 
 export interface JobLogsQuery {
   readonly jobId: string;
-  /** Undefined: the last attempt or, when following, all from the current one on. */
+  /** Undefined selects the last attempt or, when following, the current attempt and all later ones. */
   readonly attempt: number | undefined;
   readonly follow: boolean;
   readonly stdoutPosition: number;
   readonly stderrPosition: number;
-  /** It fails where the end can't be had, rather than be short. */
+  /** If true, the read fails when the end of the output is unavailable, instead of returning partial output. */
   readonly whole: boolean;
-  /** The job waits for this reader rather than have output dropped. */
+  /** If true, the job is slowed down to this reader's pace so that no output is dropped. */
   readonly lossless: boolean;
-  /** All but the last part of each stream may be left out. */
+  /** If true, everything but the tail of each stream may be omitted. */
   readonly endsOnly?: boolean;
 }
 

@@ -14,7 +14,8 @@ import { word } from './reader.js';
 import { JOB_ID_RULE, REASON_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-// Requests about many jobs at once, validated. Each function throws `invalidRequest` with all violations.
+// Validates requests that cover many jobs: counts, statistics and bulk actions. Each function throws `invalidRequest`
+// with all violations.
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -35,10 +36,10 @@ export function countJobsFromWire(request: WireCountJobsRequest): CountQuery {
 }
 
 export interface StatsQuery {
-  /** A multiple of the step. */
+  /** The start of the period, rounded down to a multiple of `stepMs`. */
   readonly fromMs: number;
   readonly stepMs: number;
-  /** Empty: all. */
+  /** An empty string selects all queues. */
   readonly queue: string;
 }
 
@@ -52,7 +53,7 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
   });
   if (stepMs % MINUTE_MS !== 0) violations.add('', 'step_ms', 'must be whole minutes');
   const sinceMs = violations.unsigned('', 'since_ms', request.sinceMs ?? nowMs - HOUR_MS);
-  // The caller's clock may differ.
+  // Allow an extra hour, because the caller's clock may differ from ours.
   if (sinceMs < nowMs - DAY_MS - HOUR_MS)
     violations.add('', 'since_ms', 'is more than 24 hours ago: older figures are not kept');
   const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
@@ -60,9 +61,9 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
   return { fromMs: Math.floor(Math.min(sinceMs, nowMs) / stepMs) * stepMs, stepMs, queue };
 }
 
-/** The jobs that a bulk action is for. */
+/** The jobs that a bulk action applies to. */
 export interface Selection {
-  /** Each once; none: those of the filter. */
+  /** Job ids without duplicates. If the list is empty, `filter` selects the jobs. */
   readonly jobIds: readonly string[];
   readonly filter: JobFilter;
   readonly dryRun: boolean;

@@ -36,8 +36,8 @@ import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTas
 import type { StepJobReader } from './workflow-task.js';
 
 /**
- * A spec from the wire, validated, its defaults filled in. Throws `invalidRequest` with all violations; `field` is the path
- * under which they are named. Maps and lists are taken over, not copied: the wire object must not be changed afterwards.
+ * Validates a job spec and fills in its defaults. Throws `invalidRequest` with all violations, whose paths start with
+ * `field`. Maps and lists are not copied, so the caller must not modify the wire object afterwards.
  */
 export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
   const violations = new Violations();
@@ -46,7 +46,10 @@ export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
   return spec;
 }
 
-/** What a job gets that doesn't say it, of its queue or the cluster's. How it is placed is decided later, by the planner. */
+/**
+ * Returns the defaults for jobs in a queue, from the queue's settings or else the cluster's. The default placement is
+ * not included: the planner resolves it later.
+ */
 export type SpecDefaults = (queue: string) => Pick<JobSpec, 'lostAfterMs'>;
 
 const CLUSTER_DEFAULT = { lostAfterMs: LOST_AFTER_DEFAULT_MS };
@@ -64,10 +67,10 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
       labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
     mode: word(executionModes, 'oneLiveHolder'),
-    // 0 is replaced by the default of its queue.
+    // `readJobSpec` replaces 0 with the queue's default.
     lostAfterMs: integer({ min: LOST_AFTER_MIN_MS, max: LOST_AFTER_MAX_MS, unit: 'ms', fallback: 0 }),
     startToCloseTimeoutMs: integer({ min: 0, max: TIMEOUT_MAX_MS, unit: 'ms' }),
-    // Here 0 has a meaning of its own, SIGKILL at once; unset is what the default is for.
+    // 0 means "send SIGKILL immediately", so the default applies only when the field is unset.
     killGraceMs: whenSet(integer({ min: 0, max: KILL_GRACE_MAX_MS, unit: 'ms' }), KILL_GRACE_DEFAULT_MS),
     maxLostAttempts: integer({ min: 1, max: LOST_ATTEMPTS_MAX, fallback: LOST_ATTEMPTS_DEFAULT }),
     priority: orNone(integer({ min: -PRIORITY_MAX, max: PRIORITY_MAX })),
@@ -90,7 +93,10 @@ const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
   payload: unmasked(base64(PAYLOAD_MAX_BYTES)),
 });
 
-/** The same into violations of a larger request; the result counts only if there are none. `isLoop`: it is a step with items. */
+/**
+ * Like `jobSpecFromWire`, but adds problems to the `violations` of a larger request. The result is valid only if there
+ * are none. `isLoop` is true for a workflow step that iterates over items.
+ */
 export function readJobSpec(
   wire: WireJobSpec,
   prefix: string,
@@ -101,7 +107,7 @@ export function readJobSpec(
   const task = readTask(wire, prefix, violations, defaults);
   const fields = readFields(wire, prefix, violations);
   const lostAfterMs = fields.lostAfterMs || defaults(fields.queue).lostAfterMs;
-  // Not spread together: on Node 20 that takes microseconds for each property that is new.
+  // Object.assign is faster than a spread here: on Node 20 a spread takes microseconds for each added property.
   const spec: Writable<JobSpec> = Object.assign(fields, readPlacement(wire, prefix, violations), { task, lostAfterMs });
   const onFailure = wire.onFailure ? readOnFailure(wire.onFailure, prefix, violations, defaults) : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
@@ -110,7 +116,7 @@ export function readJobSpec(
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'workflow') {
     checkWorkflow(spec, task.steps, prefix, violations);
-    // A token for the queues of all steps is then enough for the whole.
+    // Default to the first step's queue, so that a token that covers the steps' queues also covers the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
   const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
@@ -124,7 +130,7 @@ export function readJobSpec(
   return spec;
 }
 
-/** What must hold between fields. */
+/** Checks the rules that involve more than one field. */
 function checkTogether(spec: JobSpec, prefix: string, violations: Violations): void {
   const { placement, delayMs, runAtMs, expiresAtMs } = spec;
   if (delayMs !== undefined && runAtMs !== undefined) {
@@ -163,7 +169,10 @@ function stepJobReader(defaults: SpecDefaults): StepJobReader {
   return (job, prefix, violations, isLoop) => readJobSpec(job, prefix, violations, defaults, isLoop);
 }
 
-/** For callers that let others get between the steps of a large workflow: reading the spec afterwards is quick. */
+/**
+ * Validates a workflow's steps in advance, yielding after each so that the caller can let other work run. Reading the
+ * whole spec afterwards is fast.
+ */
 export function readStepsAhead(wire: WireJobSpec, defaults: SpecDefaults): Generator<void> {
   return readEachStep(wire, stepJobReader(defaults));
 }
@@ -195,7 +204,7 @@ function readOnFailure(
   return spec;
 }
 
-/** One entry more is added when the job is submitted. */
+/** Checks that a map of an on-failure job has room for one more entry, which will identify the job that failed. */
 function checkRoom(violations: Violations, prefix: string, field: string, map: object, most: number): void {
   const count = Object.keys(map).length;
   if (count > most)
@@ -207,7 +216,10 @@ function without<Labels>(name: string, given: Labels): Labels {
   return Object.fromEntries(Object.entries(given).filter(([key]) => key !== name)) as Labels;
 }
 
-/** With its secrets, as workers need it: what readers get goes through `withoutSecrets` first. */
+/**
+ * The result includes secrets, because workers need them. Pass a spec through `withoutSecrets` before showing it to
+ * users.
+ */
 export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   const { task, onFailure } = spec;
   const wire = writeJobSpec(spec);

@@ -2,11 +2,12 @@ import { SECRET_MASK } from '@synod/jobs';
 import type { ExecTask, HttpTask, JobSpec, Step } from '@synod/jobs';
 import type { WireExecTask, WireHttpTask, WireJobSpec, WireStep } from '@synod/wire';
 
-// A schedule that was read, changed and set again has masks where its secrets were. Each stands for the value that the schedule has there.
+// When a client reads a schedule, edits it and saves it, the spec contains masks in place of its secrets. These
+// functions replace each mask with the secret that the stored schedule has in the same position.
 
 const MASK_BYTES = Buffer.from(SECRET_MASK);
 
-/** Whether a job has a mask in place of a value. */
+/** Whether any value in the spec, its steps or its on-failure job is the secret mask. */
 export function hasMasks(wire: WireJobSpec): boolean {
   return [wire, wire.onFailure, ...(wire.workflow?.steps ?? []).map(({ job }) => job)].some((job) => {
     const { exec, http, handler } = job ?? {};
@@ -16,8 +17,9 @@ export function hasMasks(wire: WireJobSpec): boolean {
 }
 
 /**
- * The job with the secrets of `kept` in place of its masks. They stay marked whatever the job says, or taking a mark away would show a value.
- * A mask for which there is no secret stays, and is refused when the job is validated.
+ * Replaces the masks in `wire` with the secrets of the stored spec. Restored values stay marked as secret whatever
+ * `wire` says; otherwise removing the mark would reveal them. A mask with no stored secret is left in place, and
+ * validation rejects it.
  */
 export function withKeptSecrets(wire: WireJobSpec, { task, onFailure }: JobSpec): WireJobSpec {
   const job = { ...wire };

@@ -19,7 +19,7 @@ const timeMs = fc.integer({ min: 1, max: 4_000_000_000_000 });
 const spanMs = fc.integer({ min: 1, max: 366 * 86_400_000 });
 const word = fc.stringMatching(/^[A-Za-z][A-Za-z0-9]{0,12}$/);
 
-/** What of level 3 a spec may have, each there or not. */
+/** Generates the spec fields added in feature level 3, each randomly present or absent. */
 const additions: fc.Arbitrary<Partial<JobSpec>> = fc
   .record(
     {

@@ -28,7 +28,7 @@ const GOLDEN = [
   ...GOLDEN_PARTS_COMMANDS,
   ...GOLDEN_STAGING_COMMANDS,
 ];
-/** What `encodeCommand` gave for these when the format began, a line each. */
+/** The recorded output of `encodeCommand` for the golden commands, one per line. */
 const RECORDED = readFileSync(join(__dirname, '..', 'testdata', 'commands.txt'), 'utf8')
   .trimEnd()
   .split('\n');

@@ -6,18 +6,21 @@ import { LOG_ENTRY_MAX_BYTES } from './limits.js';
 import { damagedCommand, parsed, unknownCommand } from './log-damage.js';
 import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-codec.js';
 
-// What lies in the log: one byte of format version, the stamp in 16 decimal digits, then the rest of the envelope by column (`@synod/jobs`,
-// `record/`) as JSON in UTF-8. JSON, because encoding and decoding are native code, and because a log can be read with a pager; the stamp
-// apart, because the leader writes it into commands that others have encoded.
+// A command in the log is one byte of format version, a timestamp of 16 decimal digits, and the rest of the envelope as
+// UTF-8 JSON by column (see `record/` in `@synod/jobs`). JSON is used because Node encodes and decodes it natively, and
+// because the log stays readable in a pager. The timestamp is separate because the leader writes it into commands that
+// other coordinators have already encoded.
 
 const FORMAT_VERSION = 2;
-/** The format version as the first character: one byte in UTF-8, so that a single native call encodes the whole. */
+/**
+ * The format version as a character that takes one byte in UTF-8, so that one native call encodes the whole command.
+ */
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
-/** Enough for every safe integer. */
+/** Sixteen digits can hold any safe integer. */
 const STAMP_DIGITS = 16;
 const HEAD_BYTES = 1 + STAMP_DIGITS;
 
-/** Throws `commandTooLarge` when no log entry could hold it. */
+/** Throws `commandTooLarge` if the encoded command doesn't fit in a log entry. */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const columns = writeOne(unstampedEnvelope, envelope);
   const bytes = Buffer.from(FORMAT_PREFIX + stampText(envelope.stampMs) + JSON.stringify(columns), 'utf8');
@@ -30,7 +33,10 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   return bytes;
 }
 
-/** An encoded command with another stamp. A copy: the bytes given may already lie in a log. */
+/**
+ * Returns a copy of an encoded command with a new timestamp. The original is not modified, as it may already be in a
+ * log.
+ */
 export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
   const stamped = Buffer.from(command);
   stamped.write(stampText(stampMs), 1, 'latin1');
@@ -43,8 +49,8 @@ function stampText(stampMs: number): string {
 }
 
 /**
- * Throws `unknownCommand` for a format, type or version of a newer program: the replica must stop before it applies anything;
- * `damagedCommand` for bytes that are no command.
+ * Throws `unknownCommand` for a format, type or version from a newer release; the replica must then stop before it
+ * applies anything. Throws `damagedCommand` for undecodable bytes.
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const formatVersion = bytes[0];
@@ -63,7 +69,7 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   }
 }
 
-/** Looks where every version of the program has the version and the type of a command. */
+/** Throws unless the command's version and type are known. Every release stores these two in the same columns. */
 function stopIfUnknown(columns: unknown): void {
   const [, [version] = [], , , , [type] = []] = columns as readonly [unknown, [unknown]?, ...(readonly [unknown?][])];
   if (typeof type !== 'string' || !Number.isSafeInteger(version)) throw damagedCommand('version or type');

@@ -1,6 +1,6 @@
 import { ContractError } from './errors.js';
 
-/** What of these bytes is JSON, from here on. */
+/** Parses the bytes from offset `from` as JSON. On failure, throws the error that `damaged` creates. */
 export function parsed(bytes: Uint8Array, from: number, damaged: (part: string, cause?: unknown) => Error): unknown {
   if (bytes.byteLength < from) throw damaged('too short');
   const text = Buffer.from(bytes.buffer, bytes.byteOffset + from, bytes.byteLength - from).toString('utf8');

@@ -4,7 +4,7 @@ import type { WireSetNotificationRequest } from '@synod/wire';
 import { QUEUE_RULE, readLabels, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
-/** Where messages go. */
+/** A destination for notifications. */
 export type Receiver =
   | { readonly kind: 'mail'; readonly address: string }
   | { readonly kind: 'slack' | 'webhook'; readonly url: URL };
@@ -16,12 +16,12 @@ const KEY_RULE = {
   pattern: /^whsec_[A-Za-z0-9+/]{32,}={0,2}$/,
   form: 'whsec_ and 24 to 64 bytes in base64, as from: echo whsec_$(openssl rand -base64 32)',
 };
-/** Without a domain too, as cron takes it: a local mail server knows `root`. */
+/** The domain is optional, as in cron, because a local mail server can deliver to `root`. */
 const MAIL_ADDRESS = /^[\p{L}\p{N}._%+=/'-]+(?:@[\p{L}\p{N}.-]+)?$/u;
-/** Stands for the secret part of a URL. */
+/** Replaces the secret path of a webhook URL when the URL is displayed. */
 const HIDDEN = '/…';
 
-/** Undefined for what is none. */
+/** Parses a `mailto:`, `slack:` or webhook receiver. Returns undefined if the text is none of these. */
 export function parseReceiver(text: string): Receiver | undefined {
   if (text.startsWith('mailto:')) {
     const address = text.slice('mailto:'.length);
@@ -31,7 +31,9 @@ export function parseReceiver(text: string): Receiver | undefined {
   return URL.canParse(url) ? { kind: slack === undefined ? 'webhook' : 'slack', url: new URL(url) } : undefined;
 }
 
-/** As readers and logs get it: who knows the whole URL can post there. */
+/**
+ * Formats a receiver for API responses and logs. The URL's path is hidden, because anyone who knows it can post there.
+ */
 export function shownReceiver(text: string): string {
   const receiver = parseReceiver(text);
   if (receiver === undefined || receiver.kind === 'mail') return text;

@@ -77,7 +77,7 @@ const header = fc.record({
   storageId: fc.string(),
 });
 
-/** Bytes arrive as Buffers, which are Uint8Arrays of another class. */
+/** Decoded bytes are Buffers, which a strict comparison treats as different from plain Uint8Arrays. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return [...value];
   if (Array.isArray(value)) return value.map(plain);

@@ -28,14 +28,14 @@ import type {
 import { ContractError } from './errors.js';
 import { integerFromWire, unsignedFromWire } from './integers.js';
 
-// Messages between replicas. Commands pass through as the bytes they are: nothing is copied, and a decoded message keeps the
-// bytes that arrived alive for as long as one of its commands is held.
+// Converts Paxos messages between replicas. Commands pass through as raw bytes without copying, so a received buffer
+// stays in memory while any of its commands is referenced.
 
 export function ballotToWire(ballot: Ballot): WireBallotInput {
   return { round: ballot.round, priority: ballot.priority, nodeId: ballot.nodeId };
 }
 
-/** Throws `damagedMessage` when it is missing. */
+/** Throws `damagedMessage` if the ballot is missing. */
 export function ballotFromWire(wire: WireBallot | null, part = 'ballot'): Ballot {
   if (wire === null) throw damaged(part);
   return { round: unsignedFromWire(wire.round, part), priority: wire.priority, nodeId: wire.nodeId };
@@ -50,7 +50,7 @@ export function memberSetToWire({ version, members, inviteKey = '' }: MemberSet)
   return { version, members, inviteKey };
 }
 
-/** Throws `damagedMessage` when it is missing. */
+/** Throws `damagedMessage` if the member set is missing. */
 export function memberSetFromWire(wire: WireMemberSet | null): MemberSet {
   if (wire === null) throw damaged('members');
   const { inviteKey } = wire;
@@ -201,7 +201,7 @@ function setBody(wire: WirePaxosMessageInput, body: MessageBody): void {
   }
 }
 
-/** Throws `damagedMessage` for a message without a body that this program knows, or `unsafeInteger`. */
+/** Throws `damagedMessage` if the body is missing or unknown, and `unsafeInteger` if a number is out of range. */
 export function decodePaxosMessage(wire: WirePaxosMessage): Message {
   const { formatVersion, clusterId, groupId, from, to, storageId } = wire;
   return { header: { formatVersion, clusterId, groupId, from, to, storageId }, body: bodyFromWire(wire) };
@@ -209,7 +209,7 @@ export function decodePaxosMessage(wire: WirePaxosMessage): Message {
 
 function bodyFromWire(wire: WirePaxosMessage): MessageBody {
   const { poll, pollReply, accept, accepted, chosen, fetch, fetched, confirm, confirmed } = wire;
-  // The most frequent first.
+  // Check the most frequent message types first.
   if (accept) {
     return {
       type: 'accept',
@@ -248,7 +248,7 @@ function bodyFromWire(wire: WirePaxosMessage): MessageBody {
   return rareBodyFromWire(wire);
 }
 
-/** Of elections and of administration. */
+/** Decodes the infrequent message types, which are used in elections and administration. */
 function rareBodyFromWire(wire: WirePaxosMessage): MessageBody {
   const { prepare, promised, nacked, rejected, handOver, members } = wire;
   if (prepare) return { type: 'prepare', ballot: ballotFromWire(prepare.ballot), fromSlot: slot(prepare.fromSlot) };

@@ -10,7 +10,7 @@ const ADD_RULE = { min: 0, max: 1_000, unit: 'workers' };
 const ADD_CAPACITY_RULE = { min: 0, max: CAPACITY_MAX, unit: 'attempts' };
 const MAX_REMOVED = 1_000;
 
-/** Who owns a key? */
+/** Asks which workers a placement key maps to. */
 export interface ShowPlacementQuery {
   readonly key: string;
   readonly queue: string;
@@ -20,15 +20,15 @@ export interface ShowPlacementQuery {
   readonly ringPlaces: number;
 }
 
-/** What would change if these workers came, those went, and the queue were placed so? */
+/** Asks how placement would change if workers were added or removed, or if the queue used another policy. */
 export interface SimulatePlacementQuery {
   readonly queue: string;
   readonly add: number;
-  /** Undefined: like a worker that is there. */
+  /** The capacity of each added worker. Undefined copies it from an existing worker. */
   readonly addCapacity: number | undefined;
   readonly addLabels: Readonly<Record<string, string>> | undefined;
   readonly remove: readonly string[];
-  /** Undefined: as the jobs say. */
+  /** The policy to simulate. Undefined keeps each job's current policy. */
   readonly placement: Placement | undefined;
 }
 

@@ -18,7 +18,7 @@ const SPREAD_LABEL_RULE = {
   form: QUALIFIED_NAME_FORM,
 };
 
-/** Which policy each option is for. */
+/** The placement policy that each option belongs to. */
 const POLICY_OF: Readonly<Record<keyof PlacementOptions, PlacementPolicy>> = {
   choices: 'powerOfChoices',
   loadFactorPercent: 'boundedHash',
@@ -30,7 +30,10 @@ const WIRE_NAMES: Readonly<Record<keyof PlacementOptions, string>> = {
   spreadLabel: 'spread_label',
 };
 
-/** The placement of a job, and whether it is its own word. A policy that is not said is left to the job's queue. */
+/**
+ * Reads a job's placement. If no policy is given, the queue's policy applies later. `ownPlacement` distinguishes an
+ * explicit `leastLoaded` from that case.
+ */
 export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementWish {
   const policy = readPolicy(wire.placement, violations, prefix, 'placement');
   const options = readOptions(wire.placementOptions, policy ?? 'leastLoaded', prefix, violations);
@@ -41,7 +44,7 @@ export function readPlacement(wire: WirePlacement, prefix: string, violations: V
   };
 }
 
-/** The same where none may be given: undefined then. */
+/** Reads an optional placement. Returns undefined if no policy is given. */
 export function readGivenPlacement(wire: WirePlacement, prefix: string, violations: Violations): Placement | undefined {
   const wish = readPlacement(wire, prefix, violations);
   if (isPlacementOpen(wish)) return undefined;
@@ -51,7 +54,7 @@ export function readGivenPlacement(wire: WirePlacement, prefix: string, violatio
 
 const readPolicy = word(placementPolicies, undefined);
 
-/** Options of this policy; undefined when none is set, as then the defaults count. */
+/** Reads the options of `policy`. Returns undefined if none is set, in which case the defaults apply. */
 function readOptions(
   wire: WireOptions | null | undefined,
   policy: PlacementPolicy,
@@ -84,7 +87,7 @@ function readOptions(
   return given;
 }
 
-/** Whether the job leaves it to its queue; then it says no policy. */
+/** Whether the job names no policy and so uses its queue's placement. */
 export function isPlacementOpen({ placement, ownPlacement }: PlacementWish): boolean {
   return placement === 'leastLoaded' && ownPlacement !== true;
 }

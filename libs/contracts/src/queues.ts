@@ -32,8 +32,8 @@ import { readGivenPlacement } from './placement.js';
 import { QUEUE_RULE, REASON_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-// Requests of QueueService as commands, validated, and queues as they are shown. Each function that reads throws
-// `invalidRequest` with all violations.
+// Validates QueueService requests and converts queues for responses. Each `…FromWire` function throws `invalidRequest`
+// with all violations.
 
 const NAME_RULE = { ...QUEUE_RULE, required: true };
 

@@ -7,12 +7,19 @@ import { MESSAGE_MAX_CHARACTERS, PAYLOAD_MAX_BYTES } from '@synod/wire';
 import { pathOf, shown } from './violations.js';
 import type { IntegerRule, TextRule, Violations } from './violations.js';
 
-// Messages as domain objects, validated. A message is read by a table of rules, one for each field that has a limit or a default of its own.
+// Validates wire messages and converts them to domain objects. Each message type has a table of rules, with one rule
+// for every field that has its own limit or default.
 
-/** Reads a field: `prefix` is the path of its message, `field` its name in the proto. Undefined: the domain object has no such property. */
+/**
+ * Reads one field. `prefix` is the path of the enclosing message and `field` is the proto name. If the rule returns
+ * undefined, the property is omitted from the domain object.
+ */
 export type Rule<Value> = (value: unknown, violations: Violations, prefix: string, field: string) => Value;
 
-/** What may be absent needs no rule: then it is there when it says something, and the type of its field is all that is asked of it. */
+/**
+ * The rules for a message. An optional property needs no rule: by default only its type is checked, and it is omitted
+ * when empty.
+ */
 export type Rules<Read> = {
   readonly [Name in keyof Read]: Rule<object extends Pick<Read, Name> ? Read[Name] | undefined : Read[Name]>;
 };
@@ -20,8 +27,8 @@ export type Rules<Read> = {
 export type Reader<Read> = (wire: object, prefix: string, violations: Violations) => Read;
 
 /**
- * A rule for a property that is no field of the message gives it its value. `apart` are fields that the caller reads itself. The result counts
- * only if there are no violations.
+ * Builds a reader for a message type. A rule whose name is not a field of the message supplies an extra property.
+ * `apart` lists the fields that the caller reads itself. The reader's result is valid only if it added no violations.
  */
 export function messageReader<Read extends object>(
   message: string,
@@ -56,10 +63,10 @@ export const integer =
   (value, violations, prefix, field) =>
     violations.integer(prefix, field, value, rule);
 
-/** A 64-bit number from 0 on. */
+/** A rule for a non-negative 64-bit number. */
 export const unsigned: Rule<number> = (value, violations, prefix, field) => violations.unsigned(prefix, field, value);
 
-/** The same in milliseconds. */
+/** A rule for a duration in milliseconds, from 0 to `maxMs`. */
 export const span =
   (maxMs: number): Rule<number> =>
   (value, violations, prefix, field) => {
@@ -68,7 +75,7 @@ export const span =
     return Math.min(spanMs, maxMs);
   };
 
-/** A time in Unix milliseconds, or none. */
+/** A rule for an optional time in Unix milliseconds. */
 export const time: Rule<number | undefined> = (value, violations, prefix, field) =>
   value === undefined || value === null ? undefined : violations.unsigned(prefix, field, value, 1);
 
@@ -91,7 +98,7 @@ export const word =
     return unspecified;
   };
 
-/** Each item once, in order. */
+/** A rule for a list that is sorted and stripped of duplicates. */
 export const sortedSet =
   <Item>(maxItems: number, item: Rule<Item>, compare: (left: Item, right: Item) => number): Rule<readonly Item[]> =>
   (value, violations, prefix, field) => {
@@ -99,19 +106,19 @@ export const sortedSet =
     return [...new Set(items.map((it, at) => item(it, violations, prefix, `${field}[${at}]`)))].sort(compare);
   };
 
-/** A message inside; undefined when it is unset. */
+/** A rule for a nested message. Returns undefined if the message is unset. */
 export const inside =
   <Read>(read: Reader<Read>): Rule<Read | undefined> =>
   (value, violations, prefix, field) =>
     value ? read(value, pathOf(prefix, field), violations) : undefined;
 
-/** Unset is something else than 0 here. */
+/** Returns `unset` for an unset field and applies `rule` otherwise. For fields where 0 is a meaningful value. */
 export const whenSet =
   <Value, Unset>(rule: Rule<Value>, unset: Unset): Rule<Value | Unset> =>
   (value, violations, prefix, field) =>
     value === undefined || value === null ? unset : rule(value, violations, prefix, field);
 
-/** Nothing said is no property. */
+/** Wraps a rule so that an empty value (0, '' or false) omits the property. */
 export const orNone =
   <Value>(rule: Rule<Value>): Rule<Value | undefined> =>
   (value, violations, prefix, field) =>

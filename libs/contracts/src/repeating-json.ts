@@ -1,16 +1,17 @@
-/** Values by the name of their field; in place of a value, the same for the fields of an object. */
+/** The usual value of each field, by name. An object field has a nested map of the same kind. */
 export interface UsualValues {
   readonly [name: string]: string | number | boolean | UsualValues;
 }
 
 /**
- * `JSON.stringify` for plain values that are much like the one before, as the jobs of a batch are: only what differs is written anew. The values
- * must never change. A field that has its usual value is left out.
+ * A faster `JSON.stringify` for a series of similar plain values, such as the jobs of a batch. Only the fields that
+ * differ from the previous value are serialized again, so values must never be mutated. A field that has its usual
+ * value is omitted.
  */
 export class RepeatingJson {
   private value: unknown = null;
   private text = 'null';
-  /** By the place of each field or item in the value before. */
+  /** A cached serializer for each field or item of the previous value, by position. */
   private readonly parts: Part[] = [];
 
   constructor(private readonly usual: UsualValues = {}) {}

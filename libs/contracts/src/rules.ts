@@ -66,7 +66,7 @@ export const USER_RULE: TextRule = {
   form: 'the name or number of a user',
 };
 
-/** Labels of a job, of a worker or asked of one. */
+/** Validates a map of labels: a job's, a worker's, or those that a job requires of its worker. */
 export function readLabels(
   violations: Violations,
   prefix: string,

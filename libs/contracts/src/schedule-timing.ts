@@ -4,7 +4,7 @@ import { enumCodec } from './enums.js';
 import { word } from './reader.js';
 import type { Violations } from './violations.js';
 
-/** When a schedule is due, as a request says it. */
+/** A schedule's timing as given in a request: a cron expression or a fixed interval. */
 export type TimingFields =
   | {
       readonly kind: 'cron';
@@ -14,7 +14,7 @@ export type TimingFields =
     }
   | { readonly kind: 'every'; readonly everyMs: number; readonly offsetMs: number };
 
-/** What the request calls each part, with the whole path. */
+/** The full path of each timing field in the request, for use in error messages. */
 export type TimingNames = Readonly<Record<'expression' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs', string>>;
 
 export interface TimingQuery {
@@ -22,7 +22,7 @@ export interface TimingQuery {
   readonly names: TimingNames;
 }
 
-/** A message that says when in fields of its own, or in a Timing. */
+/** A message that gives its timing either in top-level fields or in a nested Timing message. */
 type Given = Pick<WireScheduleSpec, 'timing' | 'cron' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs'>;
 
 const UNSPECIFIED = 'DST_RULE_UNSPECIFIED';
@@ -35,14 +35,14 @@ export function saysWhen({ timing, cron, everyMs, ...given }: Given): boolean {
   return timing !== null || cron !== undefined || everyMs !== undefined || detailOf(given) !== undefined;
 }
 
-/** Something that says more of a cron or every_ms beside it. */
+/** Returns the name of a field that is set and only makes sense together with `cron` or `every_ms`, if there is one. */
 function detailOf({ timeZone, dst, offsetMs }: Pick<Given, 'timeZone' | 'dst' | 'offsetMs'>): string | undefined {
   if (timeZone !== undefined) return 'time_zone';
   if (offsetMs !== undefined) return 'offset_ms';
   return (dst ?? UNSPECIFIED) === UNSPECIFIED ? undefined : 'dst';
 }
 
-/** `path` is that of the message. */
+/** Reads a timing in either of its two forms. `path` is the path of the enclosing message. */
 export function readWhen(given: Given, path: string, violations: Violations): TimingQuery {
   const { timing, cron, timeZone, dst, everyMs, offsetMs } = given;
   const at = (field: string) => (path === '' ? field : `${path}.${field}`);

@@ -34,8 +34,8 @@ import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-// Requests of ScheduleService as commands and queries, validated; each throws `invalidRequest` with all violations. When a schedule
-// is due is checked by whoever computes times: here it is only taken apart.
+// Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`
+// with all violations. A timing is only split into fields here; the code that computes firing times validates it.
 
 const readCatchUp = word(enumCodec(WORDS.CatchUpPolicy), 'latest');
 const readOverlap = word(overlapPolicies, undefined);
@@ -44,10 +44,10 @@ const DAY_MS = 86_400_000;
 const PREVIEW_DEFAULT = 10;
 const PREVIEW_MAX = 1_000;
 
-/** A request to set a schedule, but for the text of its timing. */
+/** A validated SetSchedule request whose timing still has to be checked and serialized by the caller. */
 export interface SetScheduleQuery {
   readonly when: TimingQuery;
-  /** The command when the timing has this text. */
+  /** Builds the command, given the serialized timing. */
   command(timingText: string): SetSchedule;
 }
 
@@ -163,12 +163,12 @@ export function triggerScheduleFromWire(request: WireTriggerScheduleRequest): Tr
 }
 
 export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap'> {
-  /** Inclusive, both. */
+  /** Both `fromMs` and `toMs` are inclusive. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** `nowMs` is the wall clock: what is still to come is not for a backfill. */
+/** `nowMs` is the wall-clock time. A backfill can't cover times in the future. */
 export function backfillScheduleFromWire(request: WireBackfillScheduleRequest, nowMs: number): BackfillQuery {
   const violations = new Violations();
   const scheduleId = readId(violations, request.scheduleId);
@@ -184,7 +184,7 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest, n
 export interface PreviewQuery {
   readonly of: { readonly scheduleId: string } | { readonly when: TimingQuery };
   readonly count: number;
-  /** Undefined: now. */
+  /** Previews firings after this time. Undefined means now. */
   readonly afterMs: number | undefined;
 }
 
@@ -207,9 +207,9 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
 
 export interface CalendarQuery {
   readonly fromMs: number;
-  /** Exclusive. */
+  /** The end of the period, exclusive. */
   readonly toMs: number;
-  /** Empty: all, behind `afterScheduleId`. */
+  /** An empty string selects all schedules whose ids sort after `afterScheduleId`. */
   readonly scheduleId: string;
   readonly afterScheduleId: string;
 }
@@ -248,7 +248,10 @@ export function listSchedulesFromWire(request: { readonly pageSize: number; read
   return { limit, afterScheduleId };
 }
 
-/** `timing` undefined: this program can't read it. `jobs` undefined: for a list, without them and without the ledger. */
+/**
+ * `timing` is undefined if this version can't parse the schedule's timing. `jobs` is undefined in listings, which omit
+ * the job ids and the ledger.
+ */
 export function scheduleToWire(
   record: ScheduleRecord,
   timing: TimingFields | undefined,

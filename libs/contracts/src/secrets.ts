@@ -5,16 +5,16 @@ import type { Rule } from './reader.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
 
-// What tasks say of secrets, validated. No violation quotes a value: it may be a secret in the wrong place.
+// Validates the secret-related fields of tasks. Violations never quote a value, since it could be a misplaced secret.
 
 type Texts = Readonly<Record<string, string>>;
 
-/** One element of a path, and no hidden file. */
+/** Matches a single path segment that is not a hidden file. */
 const FILE_NAME = /^\w[\w.-]{0,254}$/;
 const NO_FILE_NAME = 'must name a file in the --secrets directory of agents: letters, digits, "_", "." or "-"';
 const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
 
-/** Variables or headers with the names of their files; undefined when there are none. */
+/** A rule for a map from variable or header names to secret file names. Returns undefined if the map is empty. */
 export const secretFiles =
   (nameProblem: (name: string) => string | undefined): Rule<Texts | undefined> =>
   (value, violations, prefix, field) => {
@@ -24,7 +24,10 @@ export const secretFiles =
     return Object.keys(files).length === 0 ? undefined : files;
   };
 
-/** Names of what is marked, sorted and once each; undefined when there are none. */
+/**
+ * A rule for the names of variables or headers that are marked secret. Returns them sorted and without duplicates, or
+ * undefined if there are none.
+ */
 export const secretNames =
   (nameProblem: (name: string) => string | undefined): Rule<readonly string[] | undefined> =>
   (value, violations, prefix, field) => {
@@ -38,7 +41,7 @@ export const secretNames =
     return [...new Set(names)].sort();
   };
 
-/** Variables or headers of a task. */
+/** A task's environment variables or HTTP headers, with the names marked secret and those read from files. */
 interface NamedValues {
   readonly field: 'env' | 'headers';
   readonly values: Texts;
@@ -46,7 +49,10 @@ interface NamedValues {
   readonly files: Texts | undefined;
 }
 
-/** A mask is refused with or without its mark, which an older client drops. */
+/**
+ * Checks values, secret marks and secret files against each other. A masked value is rejected even if it isn't marked
+ * secret, because older clients drop the mark.
+ */
 export function checkNamedValues(
   { field, values, marked, files }: NamedValues,
   prefix: string,
@@ -67,7 +73,7 @@ export function checkNamedValues(
   }
 }
 
-/** Stdin, body or payload that is no mask. */
+/** Wraps the rule for a stdin, body or payload so that it rejects the secret mask as a value. */
 export const unmasked =
   (rule: Rule<Base64>): Rule<Base64> =>
   (value, violations, prefix, field) => {

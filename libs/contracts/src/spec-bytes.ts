@@ -1,23 +1,23 @@
 import type { JobSpec } from '@synod/jobs';
 import { jobSpec, writeOne } from '@synod/jobs';
 
-/** Bytes that a spec takes in the log. */
+/** The size of a spec in the log, in bytes. */
 export function specBytes(spec: JobSpec): number {
   return Buffer.byteLength(JSON.stringify(spec.task.kind === 'workflow' ? writeOne(jobSpec, spec) : spec));
 }
 
-/** The most that JSON makes of one UTF-16 unit: \\u0000. */
+/** The most bytes that one UTF-16 code unit can take in JSON (an escape such as \\u0000). */
 const ESCAPED_BYTES = 6;
-/** Of a number, and of what stands between a name and the next one. */
+/** Upper bounds for the JSON size of a number, and of the quotes and separators around a field. */
 const NUMBER_BYTES = 24;
 const PUNCTUATION_BYTES = 6;
 
-/** An upper bound of {@link specBytes} that costs no encoding. */
+/** An upper bound for {@link specBytes} that is computed without encoding the spec. */
 export function specBytesBound(spec: JobSpec): number {
   return boundOf(spec) - savedBytes(spec);
 }
 
-/** Base64 stands in JSON as it is. */
+/** How much `boundOf` overestimates base64 fields, which need no escaping in JSON. */
 function savedBytes({ task, onFailure }: JobSpec): number {
   if (task.kind === 'workflow') return 0;
   const base64 = task.kind === 'exec' ? task.stdin : task.kind === 'handler' ? task.payload : task.body;

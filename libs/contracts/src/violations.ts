@@ -4,9 +4,9 @@ import { VIOLATIONS_MAX } from '@synod/wire';
 
 export interface TextRule {
   readonly maxCharacters: number;
-  /** What the text must match, when it isn't empty. */
+  /** A pattern that non-empty text must match. */
   readonly pattern?: RegExp;
-  /** The pattern in words: "must be …". */
+  /** Describes the pattern in the error message, following "must be". */
   readonly form?: string;
   readonly required?: boolean;
 }
@@ -14,7 +14,7 @@ export interface TextRule {
 export interface IntegerRule {
   readonly min: number;
   readonly max: number;
-  /** Used for 0 and for an unset field; without it both are checked as they are. */
+  /** The value used when the field is 0 or unset. Without a fallback, 0 is checked against the range. */
   readonly fallback?: number;
   readonly unit?: string;
 }
@@ -22,8 +22,9 @@ export interface IntegerRule {
 const NONE: Readonly<Record<string, string>> = Object.freeze({});
 
 /**
- * Collects what is wrong with a request, so that its sender hears of everything at once. The checks also look at types: what
- * comes through JSON has had no schema, and the wire library coerces silently. Each returns the value, or a harmless one.
+ * Collects all problems in a request so that the sender can fix them at once. The checks also verify types, because
+ * JSON input has no schema and the wire library coerces values silently. Each check returns the value, or a harmless
+ * substitute if the value is invalid.
  */
 export class Violations {
   readonly #found: FieldViolation[] = [];
@@ -39,7 +40,7 @@ export class Violations {
     else this.#found.push({ field: pathOf(prefix, field), description });
   }
 
-  /** Throws `invalidRequest` if anything was found. */
+  /** Throws `invalidRequest` if any violation was added. */
   throwIfAny(): void {
     if (this.#found.length === 0) return;
     const listed = this.#found.slice(0, 3).map(({ field, description }) => `${field}: ${description}`);
@@ -84,7 +85,7 @@ export class Violations {
     return value === true;
   }
 
-  /** A 64-bit number that can't be negative; on the wire it is text. */
+  /** Checks a non-negative 64-bit number, which arrives as decimal text. */
   unsigned(prefix: string, field: string, value: unknown, min = 0): number {
     const number = value === undefined || value === '' ? 0 : Number(value);
     if (!Number.isSafeInteger(number) || number < min) {
@@ -121,7 +122,7 @@ export class Violations {
     return value.length > maxItems ? [] : value;
   }
 
-  /** A list of messages. */
+  /** Checks a list whose items must be objects. */
   messages(prefix: string, field: string, value: unknown, maxItems: number): readonly object[] {
     const items = this.list(prefix, field, value, maxItems);
     const isMessage = (item: unknown): item is object => typeof item === 'object' && item !== null;
@@ -131,7 +132,7 @@ export class Violations {
     return items.filter(isMessage);
   }
 
-  /** A map of text to text, whose entries `check` looks at. The map itself is returned, not a copy. */
+  /** Checks a string-to-string map, calling `check` on each entry. Returns the map itself, not a copy. */
   map(
     prefix: string,
     field: string,
@@ -161,13 +162,13 @@ export class Violations {
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** The path of a field, as violations have it. */
+/** Joins a message path and a field name into the path that a violation reports. */
 export function pathOf(prefix: string, field: string): string {
   if (prefix === '') return field;
   return field === '' ? prefix : `${prefix}.${field}`;
 }
 
-/** A value as a message may show it: short, quoted, on one line. */
+/** Formats a value for an error message: quoted, on one line, and at most 60 characters. */
 export function shown(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;

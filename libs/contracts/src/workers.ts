@@ -26,7 +26,9 @@ import {
 import { ADDRESS_RULE, HANDLER_RULE, HOST_RULE, NODE_ID_RULE, readLabels, REASON_RULE, VERSION_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-/** What a worker says of itself; handlers come out sorted and once each. Throws `invalidRequest`. */
+/**
+ * Reads a worker's description from its Hello message. Handlers are sorted and deduplicated. Throws `invalidRequest`.
+ */
 export function workerDescriptionFromHello(hello: WireHello): WorkerDescription {
   const violations = new Violations();
   const handlers = violations.list('hello', 'handlers', hello.handlers, HANDLERS_MAX);
@@ -50,7 +52,7 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
   return description;
 }
 
-/** What a worker says it holds. Throws `invalidRequest` or `fencingTokenInvalid`. */
+/** Reads the attempts that a worker reports it still holds. Throws `invalidRequest` or `fencingTokenInvalid`. */
 export function heldFromHello(hello: WireHello): AttemptRef[] {
   const violations = new Violations();
   if (hello.held.length > HELD_MAX)
@@ -67,7 +69,9 @@ function compareCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** A worker as the scheduler knows it. `heardAgoMs` is the leader's; undefined when it never heard of it. */
+/**
+ * `heardAgoMs` is the time since the leader last received a heartbeat from the worker, or undefined if it never has.
+ */
 export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefined, load?: WorkerLoad): WireWorkerInput {
   return writeWorker({
     ...worker,
@@ -78,7 +82,7 @@ export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefine
   });
 }
 
-/** How an operator wants a worker scheduled. `nowMs` is the wall clock, from which `evict_after_ms` counts. */
+/** Reads a request to activate, cordon or drain a worker. `evict_after_ms` counts from the wall-clock time `nowMs`. */
 export function setWorkerSchedulingFromWire(
   request: WireSetWorkerSchedulingRequest,
   nowMs: number,
@@ -126,7 +130,7 @@ function readNode(wire: WireNode, ttlMs: number, prefix: string, violations: Vio
   };
 }
 
-/** A node of a listing; the wire doesn't carry its time to live. Throws `invalidRequest`. */
+/** Reads a node from a listing. The message has no TTL, so the caller supplies one. Throws `invalidRequest`. */
 export function nodeFromWire(wire: WireNode, ttlMs: number = NODE_TTL_DEFAULT_MS, field = 'node'): NodeRecord {
   const violations = new Violations();
   const node = readNode(wire, ttlMs, field, violations);

@@ -12,7 +12,7 @@ import {
 import { integer, messageReader } from './reader.js';
 import { pathOf, shown, Violations } from './violations.js';
 
-/** Reads the job of a step. `isLoop`: items give the size of its array. */
+/** Reads a step's job spec. `isLoop` is true if the step iterates over items, which then determine its array size. */
 export type StepJobReader = (wire: WireJobSpec, prefix: string, violations: Violations, isLoop: boolean) => JobSpec;
 
 const NAME_RULE = {
@@ -32,7 +32,7 @@ export const readArraySpec = messageReader<ArraySpec>('ArraySpec', {
   maxFailed: upToSize,
 });
 
-/** `wire` is the job whose task it is. The result counts only if there are no violations. */
+/** Reads the workflow of the job spec `wire`. The result is valid only if no violations were added. */
 export function readWorkflowTask(
   wire: WireJobSpec,
   prefix: string,
@@ -54,7 +54,10 @@ export function readWorkflowTask(
 
 const readAhead = new WeakMap<WireStep, Step>();
 
-/** Does most of the work of {@link readWorkflowTask} beforehand, and yields after each step. It ends at the first that is wrong. */
+/**
+ * Does most of the work of {@link readWorkflowTask} in advance, yielding after each step. Stops at the first invalid
+ * step.
+ */
 export function* readEachStep(wire: WireJobSpec, readJob: StepJobReader): Generator<void> {
   const violations = new Violations();
   const reader = inQueueOf(wire, readJob);
@@ -103,7 +106,7 @@ function readStep(wire: WireStep, prefix: string, violations: Violations, readJo
   };
 }
 
-/** A step needs those whose results it reads. */
+/** A step implicitly depends on the steps whose results its `when` and `forEach` expressions read. */
 function impliedNeeds(when: string, forEach: string, prefix: string, violations: Violations): Step['needs'] {
   const most = EXPRESSION_RULE.maxCharacters;
   const condition = parseCondition(when.slice(0, most));
@@ -146,7 +149,10 @@ function checkNames(steps: readonly Step[], prefix: string, violations: Violatio
     );
 }
 
-/** Each step without a stage needs another such step: following them leads into a cycle. */
+/**
+ * Reports a dependency cycle. A step without a stage always depends on another step without one, so following those
+ * dependencies leads into the cycle.
+ */
 function checkCycles(steps: readonly Step[], prefix: string, violations: Violations): void {
   const graph = graphOf(steps);
   const stages = stagesOf(graph);
@@ -162,7 +168,7 @@ function listed(names: readonly string[], between: string): string {
   return (names.length > MAX_SHOWN_STEPS ? [...names.slice(0, MAX_SHOWN_STEPS), '…'] : names).join(between);
 }
 
-/** What must hold of an array's size. */
+/** An array needs an explicit size, unless `forEach` or `broadcast` determines the size; then it must not have one. */
 export function checkArray(
   { array, broadcast }: JobSpec,
   isLoop: boolean,
@@ -178,7 +184,7 @@ export function checkArray(
   );
 }
 
-/** A workflow has no attempts: what is said of them belongs to its steps. */
+/** A workflow has no attempts of its own, so settings for attempts are rejected. They belong on its steps. */
 export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
   const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
   const ofAttempts = {

@@ -30,12 +30,14 @@ export const testNode = (changes: Partial<NodeRecord> = {}): NodeRecord => ({
   ...changes,
 });
 
-/** Lets promises settle: nothing here waits for anything but timers of the virtual clock. */
+/**
+ * Lets pending promises settle. That is enough here, because the code under test only ever waits for virtual timers.
+ */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
 }
 
-/** Moves the clock in steps, so that what each step starts is done before the next. */
+/** Advances the virtual clock in small steps, letting promises settle after each step. */
 export async function advance(clock: VirtualClock, durationMs: number, stepMs = 50): Promise<void> {
   for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
     clock.advance(Math.min(stepMs, durationMs - passedMs));
@@ -43,11 +45,11 @@ export async function advance(clock: VirtualClock, durationMs: number, stepMs = 
   }
 }
 
-/** Coordinators around one log whose order is that of the proposals; one of them leads, or none. */
+/** A fake group of coordinators that share one log and apply proposals immediately. At most one of them leads. */
 export class FakeGroup {
   readonly log: (RegisterNode | DeregisterNode)[] = [];
   readonly stores: EmbeddedNodeStore[] = [];
-  /** Messages between coordinators are lost. */
+  /** While true, messages between coordinators are dropped. */
   cutOff = false;
   private leader: number | undefined = 0;
   private readonly nodes = new Map<string, NodeRecord>();

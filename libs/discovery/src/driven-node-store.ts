@@ -5,18 +5,21 @@ import type { DiscoveryModules, NodeKind, NodeStore, StoreHealth } from './node-
 import { Registrations } from './registrations.js';
 import { HealthTracker } from './store-health.js';
 
-/** What one kind of store does; everything else is the same for all. */
+/** The operations that differ between node store backends. `DrivenNodeStore` implements everything else. */
 export interface StoreDriver {
-  /** Registers or renews once, for `node.ttlMs`. Rejects with a DiscoveryError, or with anything: then it is unavailable. */
+  /**
+   * Registers or renews a node once, for `node.ttlMs`. Any error other than a DiscoveryError counts as
+   * `storeUnavailable`.
+   */
   renew(node: NodeRecord): Promise<void>;
-  /** Removes this incarnation or an older one. */
+  /** Removes the node's registration if it has this incarnation or an older one. */
   remove(nodeId: string, incarnation: number): Promise<void>;
-  /** Somebody wants to see these nodes from now on. May be called again. */
+  /** Starts following nodes of this kind, or of all kinds if undefined. May be called repeatedly. */
   watching(kind: NodeKind | undefined): void;
   close(): Promise<void>;
 }
 
-/** What a driver reports to. */
+/** The shared state that a driver updates, and the dependencies that it uses. */
 export interface DriverContext {
   readonly membership: Membership;
   readonly health: HealthTracker;
@@ -24,7 +27,7 @@ export interface DriverContext {
   readonly modules: DiscoveryModules;
 }
 
-/** A NodeStore over a driver: keeps registrations alive, holds the membership, tells watchers. */
+/** A NodeStore built on a `StoreDriver`. It renews registrations, holds the membership and notifies watchers. */
 export class DrivenNodeStore implements NodeStore {
   private readonly membership = new Membership();
   private readonly tracker: HealthTracker;

@@ -1,11 +1,14 @@
 import type { Random } from '@synod/base';
 
-/** A number in [0, 1). */
+/** A random number in [0, 1). */
 export function fraction(random: Random): number {
   return random.nextUint32() / 4_294_967_296;
 }
 
-/** Doubles from `firstMs` with each failure (from 1) up to `maxMs`, and takes a random part of 50 to 100 % of it. */
+/**
+ * Exponential backoff with jitter. The delay is `firstMs` after one failure and doubles up to `maxMs`; a random 50 to
+ * 100% of it is returned.
+ */
 export function backoffMs(failures: number, firstMs: number, maxMs: number, random: Random): number {
   const full = Math.min(maxMs, firstMs * 2 ** Math.min(failures - 1, 20));
   return full * (0.5 + fraction(random) / 2);

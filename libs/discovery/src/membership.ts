@@ -5,11 +5,11 @@ import type { NodeKind } from './node-store.js';
 interface Watcher {
   readonly kind: NodeKind | undefined;
   readonly listener: (nodes: readonly NodeRecord[]) => void;
-  /** What it was told last; undefined: nothing yet. */
+  /** The JSON of the membership last sent to this watcher, or undefined before the first notification. */
   told: string | undefined;
 }
 
-/** The membership as last known, by kind, and those who watch it. Only real changes are told. */
+/** Holds the last known nodes of each kind, and notifies watchers only when the nodes really change. */
 export class Membership {
   private readonly byKind = new Map<NodeKind, readonly NodeRecord[]>();
   private readonly watchers = new Set<Watcher>();
@@ -65,7 +65,7 @@ export class Membership {
   }
 }
 
-/** Of several records of one nodeId that with the highest incarnation (of equals the last), sorted by nodeId. */
+/** Keeps the record with the highest incarnation for each node id (the last one in a tie), sorted by node id. */
 export function newestOfEach(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const newest = new Map<string, NodeRecord>();
   for (const node of nodes) {
@@ -75,14 +75,14 @@ export function newestOfEach(nodes: readonly NodeRecord[]): readonly NodeRecord[
   return [...newest.values()].map(canonical).sort((left, right) => (left.nodeId < right.nodeId ? -1 : 1));
 }
 
-/** The same record with labels in order, so that equal records have equal texts. */
+/** Copies a record with its fields and labels in a fixed order, so that equal records produce identical JSON. */
 function canonical(node: NodeRecord): NodeRecord {
   const labels = Object.fromEntries(Object.entries(node.labels).sort(([left], [right]) => (left < right ? -1 : 1)));
   const { nodeId, kind, address, incarnation, capacity, version, ttlMs } = node;
   return { nodeId, kind, address, incarnation, labels, capacity, version, ttlMs };
 }
 
-/** Whether two records say the same. */
+/** Whether two node records have equal contents. */
 export function sameNode(left: NodeRecord, right: NodeRecord): boolean {
   return JSON.stringify(canonical(left)) === JSON.stringify(canonical(right));
 }

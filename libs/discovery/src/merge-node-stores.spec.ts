@@ -6,7 +6,7 @@ import type { DriverContext } from './driven-node-store.js';
 import { mergeNodeStores } from './merge-node-stores.js';
 import { incarnationOutdated } from './node-store.js';
 
-/** A store that does as it is told. */
+/** A fake store whose membership, health and renewals the test controls. */
 function puppet(renew: (node: NodeRecord) => Promise<void> = () => Promise.resolve()) {
   let inner: DriverContext | undefined;
   const removed: string[] = [];

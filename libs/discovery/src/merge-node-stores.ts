@@ -4,8 +4,9 @@ import { asDiscoveryError, DiscoveryError, incarnationOutdated, isFinal } from '
 import type { NodeKind, NodeStore, StoreHealth } from './node-store.js';
 
 /**
- * Several stores as one: the union by nodeId, of which the newest incarnation counts. Registrations go to all of them and are
- * made when one took them and none refused them; a store that is unhealthy isn't waited for, unless all are.
+ * Combines several stores into one. The membership is their union, with the newest incarnation of each node. A
+ * registration goes to every store, and succeeds if at least one accepts it and none refuses it. Unhealthy stores are
+ * not waited for, unless all are unhealthy.
  */
 export function mergeNodeStores(stores: readonly NodeStore[]): NodeStore {
   const [only] = stores;
@@ -50,7 +51,7 @@ class MergedNodeStore implements NodeStore {
     const known = new Map<NodeStore, readonly NodeRecord[]>();
     const tell = (store: NodeStore, nodes: readonly NodeRecord[]): void => {
       known.set(store, nodes);
-      // A store that is down from the start must not hide what the others know; one that is only slower is waited for.
+      // Wait for each healthy store's first result, but don't let a store that is down hide what the others know.
       const awaited = this.stores.some((each) => !known.has(each) && each.health().healthy);
       const merged = newestOfEach([...known.values()].flat());
       const text = JSON.stringify(merged);
@@ -105,7 +106,9 @@ class MergedNodeStore implements NodeStore {
     await Promise.all(this.stores.map((store) => store.close()));
   }
 
-  /** Rejects when one refuses, or when all that were waited for are unavailable. */
+  /**
+   * Runs an action on every store. Rejects if an awaited store refuses it, or if all awaited stores are unavailable.
+   */
   private async inAll(action: (store: NodeStore) => Promise<void>): Promise<void> {
     const healthy = this.stores.filter((store) => store.health().healthy);
     const awaited = healthy.length > 0 ? healthy : this.stores;

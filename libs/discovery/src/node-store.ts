@@ -6,70 +6,81 @@ export type NodeKind = NodeRecord['kind'];
 
 export const NODE_KINDS: readonly NodeKind[] = ['coordinator', 'registry', 'worker'];
 
-/** Least, default and greatest life of a registration that isn't renewed, in milliseconds. */
+/** The minimum, default and maximum time that a registration lives without being renewed. */
 export const MIN_TTL_MS = 1_000;
 export const DEFAULT_TTL_MS = 10_000;
 export const MAX_TTL_MS = 3_600_000;
 
 export type DiscoveryFacts =
-  /** A newer incarnation of this node is registered: the older one has to stop. */
+  /** A newer incarnation of this node is registered, so the older one must stop. */
   | {
       readonly code: 'incarnationOutdated';
       readonly nodeId: string;
       readonly incarnation: number;
       readonly newest: number;
     }
-  /** The store can't be reached, or can't serve now. It is tried again by itself. */
+  /** The store is unreachable or temporarily can't serve. Registrations and watches are retried automatically. */
   | { readonly code: 'storeUnavailable'; readonly store: string; readonly reason: string }
   | { readonly code: 'storeClosed'; readonly store: string }
-  /** The store can't hold such a node. */
+  /** The node has a field value that the store can't hold. */
   | { readonly code: 'nodeInvalid'; readonly field: string };
 
 export class DiscoveryError extends TypedError<DiscoveryFacts> {}
 
 export type StoreHealth =
   | { readonly healthy: true }
-  /** What the store says is the last that was known. `sinceMs` is Unix time. */
+  /** An unhealthy store keeps returning the last known membership. `sinceMs` is Unix time. */
   | { readonly healthy: false; readonly reason: string; readonly sinceMs: number };
 
 /**
- * Who is there. Discovery only: nothing is reassigned because a node is missing here. Every adapter passes one conformance suite.
+ * Tracks which nodes exist. It is used for discovery only: no job is reassigned because a node is missing here. Every
+ * adapter passes the same conformance suite.
  *
- * Of two registrations of one nodeId that with the higher incarnation (restart number) counts; an older one is refused with
- * `incarnationOutdated`. A store that can't be reached keeps the last membership that it knew and tries again by itself.
+ * If a node id is registered twice, the higher incarnation (restart number) wins and the older one is refused with
+ * `incarnationOutdated`. An unreachable store keeps its last known membership and retries automatically.
  */
 export interface NodeStore {
   /**
-   * Registers the node and keeps it registered until `deregister`, `close`, or until a newer incarnation appears; registers it
-   * again when the store forgot it. With the nodeId of a registration of this store, it replaces that one.
+   * Registers the node and keeps renewing it until `deregister`, `close`, or a newer incarnation appears. If the
+   * backend loses the registration, it is created again. A second call with the same node id replaces the first.
    *
-   * Rejects with `incarnationOutdated` or `nodeInvalid`, and nothing is kept alive; or with `storeUnavailable`: the first attempt
-   * failed, and further ones follow by themselves. `onOutdated` is called at most once, when a newer incarnation appears later.
+   * Rejects with `incarnationOutdated` or `nodeInvalid` if the node is refused, and then stops. Rejects with
+   * `storeUnavailable` if the first attempt fails, but keeps retrying. `onOutdated` is called at most once, if a newer
+   * incarnation appears later.
    */
   register(node: NodeRecord, onOutdated?: (error: DiscoveryError) => void): Promise<void>;
-  /** Registers the node, or renews it, for `node.ttlMs` and once only: for those who relay others' renewals. Rejects as `register`. */
+  /**
+   * Registers or renews the node once, for `node.ttlMs`. Used by servers that relay other nodes' renewals. Rejects like
+   * `register`.
+   */
   renew(node: NodeRecord): Promise<void>;
-  /** Ends a registration of this incarnation or an older one; without incarnation, of the one known here. Unknown ones are fine. */
+  /**
+   * Removes the node's registration if it has this incarnation (by default the known one) or an older one. An unknown
+   * node is not an error.
+   */
   deregister(nodeId: string, incarnation?: number): Promise<void>;
   /**
-   * Calls the listener with the whole membership, sorted by nodeId: at once, or as soon as the store knows it, and after each
-   * change. Returns a function that ends it; no call follows.
+   * Calls the listener with the whole membership, sorted by node id, as soon as it is known and again after each
+   * change. Returns a function that unsubscribes; the listener is never called after that.
    */
   watch(kind: NodeKind | undefined, listener: (nodes: readonly NodeRecord[]) => void): () => void;
-  /** The membership as last known, sorted by nodeId; empty before the first answer. Of watched kinds only, if the store counts costs. */
+  /**
+   * The last known membership, sorted by node id. It is empty before the first response. Some backends only load the
+   * kinds that are being watched.
+   */
   nodes(kind?: NodeKind): readonly NodeRecord[];
   health(): StoreHealth;
-  /** Calls the listener after each change of health. Returns a function that ends it. */
+  /** Calls the listener after each change of health. Returns a function that unsubscribes. */
   onHealth(listener: (health: StoreHealth) => void): () => void;
-  /** Stops all; its registrations end by their ttl. Twice is fine. */
+  /** Stops all renewals and watches, leaving registrations to expire. Safe to call twice. */
   close(): Promise<void>;
 }
 
-/** What a store takes from outside. */
+/** The dependencies of a node store. */
 export interface DiscoveryModules {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** For jitter. */
+  /** Used to add jitter to renewals and retries. */
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -90,13 +101,13 @@ export function storeUnavailable(store: string, reason: string, cause?: unknown)
   );
 }
 
-/** Any error of a store as a {@link DiscoveryError}: one that it did not expect means that it is unavailable. */
+/** Converts any error to a {@link DiscoveryError}. Unexpected errors become `storeUnavailable`. */
 export function asDiscoveryError(store: string, error: unknown): DiscoveryError {
   if (error instanceof DiscoveryError) return error;
   return storeUnavailable(store, error instanceof Error ? error.message : String(error), error);
 }
 
-/** Whether trying again is of no use. */
+/** Whether the error is permanent, so that retrying would not help. */
 export function isFinal(error: DiscoveryError): boolean {
   return error.code !== 'storeUnavailable';
 }

@@ -5,29 +5,32 @@ import { asDiscoveryError, isFinal } from './node-store.js';
 import type { DiscoveryModules, DiscoveryError } from './node-store.js';
 import type { HealthTracker } from './store-health.js';
 
-/** First wait after a failed renewal; later ones double, up to a third of the ttl. */
+/** The delay before retrying a failed renewal. It doubles with each failure, up to a third of the TTL. */
 const FIRST_RETRY_MS = 100;
 
 interface Registration {
   readonly node: NodeRecord;
   readonly onOutdated: (error: DiscoveryError) => void;
-  /** Renewed once at least: before, errors go to the caller alone. */
+  /**
+   * True once the store has accepted the registration. Before that, a refusal only rejects `add` and doesn't call
+   * `onOutdated`.
+   */
   accepted: boolean;
   failures: number;
   cancelTimer: CancelTimer;
-  /** The renewal that is under way, or the last one. Never rejects. */
+  /** The renewal in progress, or else the last one. This promise never rejects. */
   attempt: Promise<DiscoveryError | undefined>;
 }
 
 export interface RegistrationsOptions {
   readonly store: string;
-  /** Registers or renews once. */
+  /** Registers or renews a node once. */
   readonly renew: (node: NodeRecord) => Promise<void>;
 }
 
 /**
- * Keeps registrations alive: renews each at a third of its ttl (less up to a tenth, so that thousands don't come together), and
- * after a failure with backoff. Two renewals of one node are never under way at once.
+ * Keeps registrations alive. Each is renewed after a third of its TTL, minus up to 10% jitter so that thousands don't
+ * renew together. Failed renewals are retried with backoff. Renewals of the same node never overlap.
  */
 export class Registrations {
   private readonly byId = new Map<string, Registration>();
@@ -38,7 +41,7 @@ export class Registrations {
     private readonly health: HealthTracker,
   ) {}
 
-  /** Rejects when the first attempt fails; goes on by itself unless the failure is final. */
+  /** Starts renewing a node. Rejects if the first attempt fails, but keeps retrying unless the error is permanent. */
   async add(node: NodeRecord, onOutdated: (error: DiscoveryError) => void): Promise<void> {
     const replaced = this.byId.get(node.nodeId);
     if (replaced !== undefined) this.forget(replaced);
@@ -63,7 +66,7 @@ export class Registrations {
     return this.byId.get(nodeId)?.node;
   }
 
-  /** Stops renewing; resolves with what was registered, when no renewal is under way any more. */
+  /** Stops renewing a node. Resolves with its record once any renewal in progress has finished. */
   async remove(nodeId: string): Promise<NodeRecord | undefined> {
     const registration = this.byId.get(nodeId);
     if (registration === undefined) return undefined;

@@ -16,13 +16,16 @@ import type { services } from '@synod/wire';
 import type { NodeKind, NodeStore } from './node-store.js';
 import { toRpc } from './remote/remote-errors.js';
 
-/** Most WatchNodes streams of one server; above, RESOURCE_EXHAUSTED. A stream holds one message at most that isn't sent. */
+/**
+ * The most WatchNodes streams per server; further calls get RESOURCE_EXHAUSTED. Each stream buffers at most one unsent
+ * message.
+ */
 const MAX_STREAMS = 10_000;
 const STREAMS_RETRY_MS = 1_000;
 
 /**
- * RegistryService over a node store, as registries and coordinators serve it. When `closing` aborts, its streams end with
- * UNAVAILABLE, so that their clients go elsewhere at once and the server has nothing to wait for.
+ * The RegistryService handlers for a node store, served by registries and coordinators. When `closing` aborts, open
+ * streams end with UNAVAILABLE, so that clients fail over immediately and the server can shut down without waiting.
  */
 export function registryServiceHandlers(
   store: NodeStore,
@@ -58,13 +61,18 @@ export function registryServiceHandlers(
 
 const CHANGES = ['/synod.v1.RegistryService/RegisterNode', '/synod.v1.RegistryService/DeregisterNode'];
 
-/** The guard of its methods, by their paths: anybody may look, and processes of the cluster register. */
+/**
+ * Returns the access guard for a RegistryService method path. Anyone may read, but only cluster processes may register
+ * or deregister.
+ */
 export function registryGuard(security: RpcSecurity): (path: string) => Guard | undefined {
   const guard = onlyFor(['coordinator', 'agent', 'registry'], security);
   return (path) => (CHANGES.includes(path) ? guard : undefined);
 }
 
-/** Registries pass on what others told them; who else names itself names nobody else. */
+/**
+ * A caller may only register or deregister itself. Registries are exempt, because they relay requests for other nodes.
+ */
 function checkOwnNode(nodeId: string, call: CallContext): void {
   if (call.identity?.role !== 'registry') checkSpeaksAs(nodeId, call);
 }
@@ -77,7 +85,7 @@ async function answered(action: () => Promise<void>): Promise<void> {
   }
 }
 
-/** One watch of the store for all streams. */
+/** Shares a single watch of the store among all WatchNodes streams. */
 class Members {
   private latest: readonly NodeRecord[] | undefined;
   private readonly streams = new Map<() => void, () => void>();
@@ -101,8 +109,8 @@ class Members {
   }
 
   /**
-   * Sends what is known now, and again after each change that this kind has. A slow reader gets the latest membership only, not
-   * all that were in between. `onClose` is called when the server closes. Returns a function that ends it.
+   * Sends the current nodes of a kind, and sends them again after each change. A slow reader skips intermediate states
+   * and gets only the latest. `onClose` is called when the server closes. Returns a function that unsubscribes.
    */
   push(
     kind: NodeKind | undefined,

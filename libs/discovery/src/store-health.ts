@@ -1,7 +1,10 @@
 import type { Clock, Logger } from '@synod/base';
 import type { StoreHealth } from './node-store.js';
 
-/** Health of a store, from its parts (renewals, watches): unhealthy while one of them fails. */
+/**
+ * Derives a store's health from its components (renewals and watches). The store is unhealthy while any component is
+ * failing.
+ */
 export class HealthTracker {
   private readonly failing = new Map<string, string>();
   private readonly listeners = new Set<(health: StoreHealth) => void>();
@@ -27,12 +30,12 @@ export class HealthTracker {
     this.update();
   }
 
-  /** The part works again, or is no more. */
+  /** Records that a component works again or has been stopped. */
   recovered(part: string): void {
     if (this.failing.delete(part)) this.update();
   }
 
-  /** From now on nothing changes: parts that end are no recovery. */
+  /** Freezes the health status, so that components stopping during shutdown are not reported as a recovery. */
   close(): void {
     this.closed = true;
     this.listeners.clear();

@@ -1,43 +1,43 @@
 import { Heap } from '@synod/base';
 import type { ReadyClass, ReadyJob } from '@synod/jobs';
 
-/** A ready class with the first of its jobs that has not been looked at. */
+/** A position in one class of ready jobs. `head` is the next job to consider. */
 interface Cursor {
   readonly readyClass: ReadyClass;
-  /** Behind the head; undefined until it is asked for. */
+  /** Iterates over the jobs after `head`. Created lazily. */
   rest: Iterator<ReadyJob> | undefined;
   head: ReadyJob;
 }
 
 /**
- * Jobs of many classes in the order in which they are to be assigned, higher priorities first, then by job id: by a heap of the
- * classes' heads. It looks at no job behind a head before the head is done with, and at no class before its turn comes: the backlog
- * costs nothing, and classes cost as they are met.
+ * Merges the classes of ready jobs into assignment order: higher priority first, then by job id. It keeps a heap of
+ * each class's next job. Jobs and classes are read only when their turn comes, so the cost doesn't depend on the size
+ * of the backlog.
  */
 export class ClassMerge {
   private readonly cursors = new Heap<Cursor>((left, right) => isFirst(left.head, right.head));
   private readonly unopened: Iterator<ReadyClass>;
-  /** The first that is not in the heap. */
+  /** The next class to add to the heap. */
   private next: Cursor | undefined;
 
-  /** `classes` come in the order of their first jobs. */
+  /** `classes` must be sorted by their first jobs. */
   constructor(classes: IterableIterator<ReadyClass>) {
     this.unopened = classes;
     this.next = this.nextUnopened();
     this.open();
   }
 
-  /** The class of the first head. */
+  /** The class of the current job. */
   get readyClass(): ReadyClass | undefined {
     return this.cursors.first?.readyClass;
   }
 
-  /** The first head. */
+  /** The current job, which is the next one in assignment order. */
   get job(): ReadyJob | undefined {
     return this.cursors.first?.head;
   }
 
-  /** Goes on to the next job of the class of the first head. */
+  /** Moves past the current job. */
   advance(): void {
     const cursor = this.cursors.first;
     if (cursor === undefined) return;
@@ -55,13 +55,13 @@ export class ClassMerge {
     }
   }
 
-  /** Leaves out all further jobs of the class of the first head. */
+  /** Skips the current job and all remaining jobs of its class. */
   dropClass(): void {
     this.cursors.pop();
     this.open();
   }
 
-  /** Classes whose first job comes before the first head have their turn. */
+  /** Adds to the heap every class whose first job comes before the current job. */
   private open(): void {
     while (this.next !== undefined) {
       const first = this.cursors.first;

@@ -129,7 +129,8 @@ describe('what is due', () => {
     due.changed(id);
     due.answered(id);
     due.settle(view, 20);
-    // What follows behind it, to see whether that is due as well; and once it is decided.
+    // Two more computations: one to check whether the following firing is also due, and one after the firing is
+    // applied.
     expect([computed, read]).toEqual([10_002, 10_002]);
   });
 

@@ -2,10 +2,10 @@ import { firingTimeMs } from '@synod/jobs';
 import type { DueSchedule, JobsView, ScheduleRecord } from '@synod/jobs';
 import { Heap, type NominalTimes } from '@synod/base';
 
-/** What of the state it reads. */
+/** The part of the replicated state that `DueSchedules` reads. */
 export type ScheduleView = Pick<JobsView, 'schedule'>;
 
-/** The next time of one schedule, as computed from what was seen of it. */
+/** A schedule's next firing, with the revision and `decidedThroughMs` (`afterMs`) that it was computed from. */
 interface Upcoming {
   readonly scheduleId: string;
   readonly revision: number;
@@ -14,42 +14,44 @@ interface Upcoming {
   readonly fireMs: number;
 }
 
-/** Of one schedule in one command: one with a long past leaves room for the others. */
+/**
+ * The most firings of one schedule in one command, so that a schedule that is far behind leaves room for the others.
+ */
 const MAX_PER_SCHEDULE = 250;
 
 /**
- * Which schedules are due, on the leader. It keeps the next time of each, in order; a schedule costs a computation when it changes and
- * when it fires, and nothing in between. What it says is a proposal: the state machine decides only what was computed from its present
- * state, so that whatever is here may be thrown away and made again.
+ * Tracks on the leader which schedules are due. It keeps each schedule's next firing in time order, and recomputes it
+ * only when the schedule changes or fires. Its output is only a proposal: the state machine rejects firings computed
+ * from outdated state, so this cache can be discarded and rebuilt at any time.
  */
 export class DueSchedules {
   private readonly upcoming = new Map<string, Upcoming>();
-  /** By time; entries that are no longer in `upcoming` are passed over. */
+  /** Upcoming firings by time. Entries that are no longer in `upcoming` are stale and are skipped. */
   private heap = new Heap<Upcoming>(isBefore);
   private readonly unsettled = new Set<string>();
 
-  /** `timesOf` gives undefined for a timing that can't be read. */
+  /** `timesOf` parses a schedule's timing, and returns undefined if it is invalid. */
   constructor(private readonly timesOf: (timing: string) => NominalTimes | undefined) {}
 
-  /** Knows nothing any more. */
+  /** Forgets all schedules. */
   reset(): void {
     this.upcoming.clear();
     this.heap = new Heap(isBefore);
     this.unsettled.clear();
   }
 
-  /** The schedule came, went, changed or was decided. */
+  /** Call when a schedule is created, deleted or changed, or when its firings have been applied. */
   changed(scheduleId: string): void {
     this.upcoming.delete(scheduleId);
     this.unsettled.add(scheduleId);
   }
 
-  /** What was proposed of it has an answer, or never will have. */
+  /** Call when the proposal for a schedule has been answered or abandoned. */
   answered(scheduleId: string): void {
     if (!this.upcoming.has(scheduleId)) this.unsettled.add(scheduleId);
   }
 
-  /** Computes the next time of up to `limit` schedules that changed. True: of more the next time is not yet known. */
+  /** Computes the next firing of up to `limit` changed schedules. Returns true if more remain to be computed. */
   settle(view: ScheduleView, limit: number): boolean {
     let count = 0;
     for (const scheduleId of this.unsettled) {
@@ -62,7 +64,7 @@ export class DueSchedules {
     return false;
   }
 
-  /** When the first is due, of those whose next time is known. */
+  /** The time of the earliest firing that has been computed so far. */
   get nextFireMs(): number | undefined {
     for (;;) {
       const { first } = this.heap;
@@ -72,8 +74,8 @@ export class DueSchedules {
   }
 
   /**
-   * What is due at this time, at most `limit` nominal times. Each schedule in it is forgotten until {@link answered} is called for it,
-   * which has to happen whatever becomes of the proposal.
+   * Takes the firings that are due at `nowMs`, at most `limit` in total. Each returned schedule is untracked until
+   * {@link answered} is called for it, so the caller must do that whatever happens to the proposal.
    */
   take(view: ScheduleView, nowMs: number, limit: number): DueSchedule[] {
     const due: DueSchedule[] = [];
@@ -84,7 +86,7 @@ export class DueSchedules {
       const upcoming = this.heap.pop() as Upcoming;
       this.upcoming.delete(upcoming.scheduleId);
       const record = view.schedule(upcoming.scheduleId);
-      // Whatever it was computed from is gone: it is in `unsettled`, or not there at all.
+      // Skip a stale entry: the schedule was deleted, or it changed and is waiting in `unsettled`.
       if (record === undefined || record.paused || !isSeen(record, upcoming)) continue;
       const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
       room -= one.nominalMs.length;
@@ -125,7 +127,7 @@ function isSeen(record: ScheduleRecord, { revision, afterMs }: Upcoming): boolea
   return record.revision === revision && record.decidedThroughMs === afterMs;
 }
 
-/** Total: by time, then by id. */
+/** A total order: by firing time, then by schedule id. */
 function isBefore(left: Upcoming, right: Upcoming): boolean {
   if (left.fireMs !== right.fireMs) return left.fireMs < right.fireMs;
   return left.scheduleId < right.scheduleId;

@@ -10,10 +10,10 @@ export interface NaiveModules {
   readonly firstOfEquals: number;
 }
 
-/** Policies that need no memory of plans before; the others are tested by what they promise. */
+/** The policies that don't depend on earlier plans. The other policies are tested by their properties instead. */
 export const NAIVE_POLICIES = ['leastLoaded', 'consistentHash', 'boundedHash', 'binPack', 'spread'] as const;
 
-/** The same plan by looking at every worker for every job. */
+/** A reference implementation that computes the same plan as `Planner` by checking every worker for every job. */
 export function naivePlan(modules: NaiveModules, limit: number): ProposedAssignment[] {
   const { view, outstanding } = modules;
   const plan: ProposedAssignment[] = [];

@@ -1,33 +1,43 @@
 import type { Ring } from '@synod/hashing';
 import type { Resources, WorkerRecord } from '@synod/jobs';
 
-/** Loads and weights of all workers by their place in the sorted list, shared by all pools of one plan. */
+/**
+ * The loads and weights of all workers, in arrays that follow the sorted worker list. All pools of one plan share them.
+ */
 export interface WorkerLoads {
-  /** Active attempts and reservations; within a plan they only rise. */
+  /** Each worker's active attempts plus its reservations. Loads only increase within a plan. */
   readonly loads: Int32Array;
   readonly capacities: Int32Array;
-  /** Capacity times measured speed. */
+  /** Each worker's capacity multiplied by its measured speed. */
   readonly weights: Float64Array;
-  /** 1: slow so far as is known, but not tried lately: idle, it counts as any other, for one job. */
+  /**
+   * 1 for a slow worker that has no recent measurement. While idle it counts as full speed, so that it gets a trial
+   * job.
+   */
   readonly trials: Uint8Array;
-  /** Place that wins ties; the places after it come next, around. */
+  /**
+   * The index of the worker that wins ties. The following workers come next, wrapping around at the end of the list.
+   */
   readonly firstOfEquals: number;
 }
 
-/** What one plan knows of the workers. */
+/** The state of the workers during one plan. */
 export interface PlanRound extends WorkerLoads {
   readonly roundNumber: number;
-  /** Sorted by id; a worker's index here is its place. */
+  /** All workers, sorted by id. Worker indexes throughout the planner refer to this list. */
   readonly workers: readonly WorkerRecord[];
   readonly workersRevision: number;
   readonly placeOf: ReadonlyMap<string, number>;
-  /** Whether the caller lets the worker have work; asked once for each worker and plan. */
+  /** Whether the planner's caller considers the worker eligible for new work. The answer is cached for the plan. */
   readonly accepts: (place: number) => boolean;
-  /** Whether the worker has this much beside what is held and reserved; within a plan, a no stays a no. */
+  /**
+   * Whether the worker has the `wanted` resources free, after held and reserved ones. Once false, it stays false for
+   * the plan.
+   */
   readonly hasFree: (place: number, wanted: Resources) => boolean;
-  /** Ring of all online workers. */
+  /** Returns the hash ring of all online workers. */
   readonly ring: () => Ring;
-  /** By place, the active attempts and reservations of one queue. */
+  /** Returns one queue's active attempts plus reservations, by worker index. */
   readonly queueLoads: (queue: string) => Int32Array;
 }
 
@@ -35,14 +45,15 @@ export function hasRoom(round: WorkerLoads, place: number): boolean {
   return (round.loads[place] as number) < (round.capacities[place] as number);
 }
 
-/** Whether a job may be placed there now, given that the worker fits it. */
+/** Whether the worker has room and is eligible. The caller has already checked that the worker fits the job. */
 export function isFree(round: PlanRound, place: number): boolean {
   return hasRoom(round, place) && round.accepts(place);
 }
 
 /**
- * The part of the worker in use once it has one job more; what measured speed it lacks counts as capacity that it lacks. It rises
- * with the load. Equal fractions of small integers are equal quotients.
+ * The fraction of the worker's capacity that would be in use with one more job. A slow worker counts as having less
+ * capacity. Results can be compared exactly, because equal fractions of small integers give identical floating-point
+ * values.
  */
 export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads, place: number): number {
   const load = loads[place] as number;
@@ -50,7 +61,7 @@ export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads
   return (load + 1) / (weights[place] as number);
 }
 
-/** Where the place stands among equals: from `firstOfEquals` on, around. */
+/** The worker's rank for breaking ties: its distance from `firstOfEquals`, wrapping around at the end of the list. */
 export function turnOf({ loads, firstOfEquals }: WorkerLoads, place: number): number {
   return place >= firstOfEquals ? place - firstOfEquals : place - firstOfEquals + loads.length;
 }

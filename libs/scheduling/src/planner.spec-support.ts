@@ -15,7 +15,7 @@ import { createJobsStateMachine, MAX_FEATURE_LEVEL } from '@synod/jobs';
 
 export const everyone = () => true;
 
-/** A real state machine, so that what is planned is what the log accepts. */
+/** A test cluster backed by the real state machine, so that plans are validated just as they are in production. */
 export class Cluster {
   readonly machine = createJobsStateMachine();
   /** Finished jobs that are no longer in the state. */
@@ -23,7 +23,7 @@ export class Cluster {
   private sequence = 0;
   private nowMs = 1_000;
 
-  /** Whatever waits for a time has waited. */
+  /** Advances time by an hour, so that delays and retry backoffs expire. */
   waitLong(): void {
     this.nowMs += 3_600_000;
     this.command({ type: 'advanceTime' });
@@ -51,12 +51,12 @@ export class Cluster {
     });
   }
 
-  /** All that this program can do. */
+  /** Raises the feature level to the newest one that this version supports. */
   newestLevel(): void {
     this.command({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
   }
 
-  /** As an operator wants it. */
+  /** Activates, cordons or drains a worker, as an operator would. */
   schedule(workerId: string, scheduling: WorkerScheduling): void {
     if (this.machine.featureLevel < MAX_FEATURE_LEVEL) {
       this.command({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
@@ -75,18 +75,18 @@ export class Cluster {
     return reply.type === 'jobsSubmitted' ? reply.jobIds : [];
   }
 
-  /** Applies a plan; the number of refusals. */
+  /** Applies a plan and returns the number of refused assignments. */
   assign(assignments: readonly ProposedAssignment[]): number {
     const reply = this.command({ type: 'assignJobs', assignments });
     return reply.type === 'jobsAssigned' ? reply.refusals.filter((refusal) => refusal !== undefined).length : -1;
   }
 
-  /** Ends all that the worker runs. */
+  /** Reports the worker's active attempts as succeeded, at most `most` of them. */
   finishAll(workerId: string, most = Infinity): void {
     this.endAll(workerId, 'succeeded', most);
   }
 
-  /** What is assigned to the worker runs there from now on. */
+  /** Reports all attempts that are assigned to the worker as started. */
   startAll(workerId: string): void {
     this.reportAll(workerId, { startedAtMs: 1_000, finishedAtMs: undefined, end: undefined });
   }
@@ -125,7 +125,7 @@ export function aSpec(changes: Partial<JobSpec>): JobSpec {
   };
 }
 
-/** The same view, counting how many ready jobs were looked at. */
+/** Wraps a view to count how many ready jobs the planner reads. */
 export function counting(view: JobsView): { readonly view: JobsView; readonly steps: () => number } {
   let steps = 0;
   function* counted(jobs: Iterable<ReadyJob>): IterableIterator<ReadyJob> {

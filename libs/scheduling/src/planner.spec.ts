@@ -6,7 +6,7 @@ import { Planner } from './planner.js';
 const workersOf = (plan: readonly ProposedAssignment[]) => plan.map((it) => it.workerId);
 const jobsOf = (plan: readonly ProposedAssignment[]) => plan.map((it) => it.jobId);
 
-/** How often each is there. */
+/** Counts the occurrences of each value. */
 function tally(values: readonly string[]): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const value of values) counts[value] = (counts[value] ?? 0) + 1;
@@ -175,7 +175,7 @@ describe('planner', () => {
       const third = runOnce();
       expect([first, second, third].sort()).toEqual(['w1', 'w2', 'w3']);
       lose();
-      // Nobody else is left.
+      // No other worker is left to choose.
       expect(['w1', 'w2', 'w3']).toContain(runOnce());
       lose();
       cluster.schedule(first, 'cordoned');

@@ -10,29 +10,35 @@ import { WorkerPools } from './worker-pools.js';
 import { WorkerRing } from './worker-ring.js';
 import type { SpeedView } from './worker-speeds.js';
 
-/** What the planner reads of the state. */
+/** The part of the replicated state that the planner reads. */
 export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 >;
 
 export interface PlannerOptions {
-  /** Ring for `consistentHash` and `boundedHash`; the same in all coordinators, or keys move at a change of leader. */
+  /**
+   * The hash ring for `consistentHash` and `boundedHash`. All coordinators must use the same options, or keys move when
+   * the leader changes.
+   */
   readonly ring: Partial<RingOptions>;
-  /** Which workers are slow, as the leader measures it; default: none. */
+  /** The leader's measurements of which workers are slow. By default no worker is. */
   readonly speeds: SpeedView;
 }
 
-/** A few microseconds each, with the dearest policy at 2,000 workers. */
+/**
+ * How many assignments to make between calls to `shouldContinue`. Each takes a few microseconds, even with the slowest
+ * policy and 2,000 workers.
+ */
 const ASSIGNMENTS_PER_LOOK = 16;
 
 /**
- * Proposes which ready job runs on which worker: state in, plan out. The log decides, and may refuse each item.
+ * Proposes which ready job runs on which worker: state in, plan out. The state machine may refuse any assignment.
  *
- * It lives on the leader, and keeps nothing that matters: reservations for what the log has not answered, and lists that
- * can be computed again. It looks at the first jobs only, class by class, and leaves a class at the first job for which its
- * queue or no worker has room. So a plan costs by what it assigns, by what is outstanding, and by the number of workers and of classes;
- * not by the backlog.
+ * The planner runs on the leader and holds no durable state, only reservations for unanswered proposals and caches that
+ * can be rebuilt. It reads each class of jobs from the front, and abandons a class at the first job for which the queue
+ * or the workers have no room. The cost of a plan therefore depends on the number of assignments, outstanding
+ * proposals, workers and classes, but not on the size of the backlog.
  */
 export class Planner {
   private readonly options: PlannerOptions;
@@ -43,9 +49,11 @@ export class Planner {
   private lastView: PlannerView | undefined = undefined;
   private workersRevision = -1;
   private roundNumber = 0;
-  /** The worker after the one that was chosen last: equal workers take turns, also over many plans of one job. */
+  /**
+   * The index of the worker after the last one chosen. It wins ties, so equally loaded workers take turns across plans.
+   */
   private firstOfEquals = 0;
-  /** Of the plan that is made. */
+  /** The per-queue loads of the current plan. */
   private queueLoads: QueueLoads | undefined = undefined;
 
   constructor(options: Partial<PlannerOptions> = {}) {
@@ -53,15 +61,18 @@ export class Planner {
     this.ring = new WorkerRing(this.options.ring);
   }
 
-  /** Proposals that are neither settled nor reset. */
+  /** The number of proposed assignments that have not been settled yet. */
   get outstandingCount(): number {
     return this.reservations.size;
   }
 
   /**
-   * At most `limit` assignments, in the order of jobs, as many as their queues have room for, to workers that are online, fit,
-   * have room beyond what is reserved, and are `eligible`: the caller knows who is heard from. Each is reserved until it is settled.
-   * `goesOn` is asked after every few assignments; once it says no, the plan ends there, and the next one goes on behind it.
+   * Proposes at most `limit` assignments, in job order and within each queue's limits. A chosen worker is online, fits
+   * the job, has unreserved room, and is `eligible` (the caller tracks heartbeats). Each assignment stays reserved
+   * until it is settled.
+   *
+   * `shouldContinue` is called every few assignments. If it returns false the plan ends early, and the next plan picks
+   * up the remaining jobs.
    */
   plan(
     view: PlannerView,
@@ -98,12 +109,15 @@ export class Planner {
     return plan;
   }
 
-  /** The log has answered these, made or refused: what was reserved for them is free. To be called once it is applied. */
+  /**
+   * Releases the reservations of these assignments. Call it once their log entry is applied, whether they were accepted
+   * or refused.
+   */
   settled(assignments: readonly ProposedAssignment[]): void {
     for (const assignment of assignments) this.reservations.free(assignment);
   }
 
-  /** Forgets all reservations: at a change of leadership. */
+  /** Forgets all reservations. Call it when leadership changes. */
   reset(): void {
     this.reservations.clear();
     this.forgetWorkers();
@@ -141,7 +155,7 @@ export class Planner {
     };
   }
 
-  /** Whether the queue's limits let one more start, beyond what is proposed. */
+  /** Whether the queue's limits allow one more job to start, on top of those already proposed. */
   private hasQueueRoom(view: PlannerView, queue: string): boolean {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
@@ -150,7 +164,7 @@ export class Planner {
     const placement = placementOf(job, this.lastView?.queuePlacement(readyClass.queue));
     const { jobId, revision, placementKey } = job;
     const placed = { jobId, revision, queue: readyClass.queue, placementKey };
-    // Who lost it may lose it again: any other that fits and has room comes first.
+    // A worker that lost this job may lose it again, so prefer any other worker that fits and has room.
     const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId)) ?? [];
     const elsewhere =
       avoided.length === 0 ? undefined : this.pools.of(round, readyClass, avoided).choose(round, placement, placed);
@@ -181,8 +195,8 @@ export class Planner {
 }
 
 /**
- * Whether the worker could be chosen at all. One that died need not be avoided, and that would be dear: each set of workers to avoid has a
- * pool of all the others.
+ * Whether the worker could be chosen at all. There is no need to avoid a dead worker explicitly, and doing so is
+ * expensive: each set of avoided workers needs its own pool of all the other workers.
  */
 function isOpen({ workers, placeOf, accepts }: PlanRound, workerId: string): boolean {
   const place = placeOf.get(workerId);

@@ -11,7 +11,7 @@ const OPTIONS: Partial<Record<PlacementPolicy, PlacementOptions>> = {
   spread: { spreadLabel: 'zone' },
 };
 
-/** With the policy's options, or without any. */
+/** Builds a job spec for the policy, with or without placement options. */
 function specOf(policy: PlacementPolicy, withOptions: boolean, changes: Partial<JobSpec> = {}): Partial<JobSpec> {
   const placementOptions = withOptions ? OPTIONS[policy] : undefined;
   return {
@@ -38,7 +38,7 @@ function tally(plan: readonly ProposedAssignment[]): Readonly<Record<string, num
   return counts;
 }
 
-/** A job at a time, each in a plan of its own and applied; where they went. */
+/** Submits, plans and assigns `count` jobs one at a time. Returns the id of the worker chosen for each. */
 function oneByOne(cluster: Cluster, planner: Planner, count: number, spec: Partial<JobSpec>): string[] {
   const chosen: string[] = [];
   for (let at = 0; at < count; at += 1) {
@@ -137,7 +137,7 @@ describe('random', () => {
     cluster.submit(1_000, specOf('random', false));
     const plan = new Planner().plan(cluster.machine, everyone, 1_000);
     for (const { workerId } of plan) counts.set(workerId, (counts.get(workerId) ?? 0) + 1);
-    // Chi-square of 9 degrees of freedom: above 27.9 with a probability of 0.001.
+    // With 9 degrees of freedom, chi-square exceeds 27.9 with a probability of 0.001.
     const chiSquare = [...counts.values()].reduce((sum, count) => sum + (count - 100) ** 2 / 100, 0);
     expect(counts.size).toBe(10);
     expect(chiSquare).toBeLessThan(27.9);
@@ -166,7 +166,7 @@ describe('weightedRoundRobin', () => {
     const planner = new Planner();
     const chosen = Array.from({ length: 7 }, () => {
       const [workerId = ''] = oneByOne(cluster, planner, 1, specOf('weightedRoundRobin', false));
-      // Or the small ones would be full, and passed over.
+      // Finish each job right away. Otherwise the small workers would fill up and be skipped.
       cluster.finishAll(workerId);
       return workerId;
     });
@@ -229,7 +229,8 @@ describe('powerOfChoices', () => {
       cluster.submit(1_000, specOf(policy, false));
       return Math.max(...Object.values(tally(new Planner().plan(cluster.machine, everyone, 1_000))));
     };
-    // Ten jobs a worker. log2(log2(100)) = 2.7 and a constant; by pure chance the most is some 20.
+    // The mean is ten jobs per worker. Two choices add about log2(log2(100)) = 2.7 plus a constant; purely random
+    // placement peaks at about 20.
     expect(most('powerOfChoices')).toBeLessThanOrEqual(13);
     expect(most('random')).toBeGreaterThanOrEqual(17);
   });
@@ -256,7 +257,7 @@ describe('boundedHash', () => {
   it('keeps a key at its owner while that is below its bound', () => {
     const cluster = clusterOf(Array.from({ length: 10 }, () => 100));
     const planner = new Planner();
-    // A base load that leaves everyone room below the bound.
+    // Add a base load that leaves every worker below its bound.
     oneByOne(cluster, planner, 100, specOf('leastLoaded', false));
     const home = oneByOne(cluster, planner, 2, specOf('boundedHash', false, { placementKey: 'customer-1' }));
     const sticky = oneByOne(cluster, planner, 1, specOf('consistentHash', false, { placementKey: 'customer-1' }));

@@ -21,7 +21,10 @@ const step = fc.oneof(
 );
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** A cluster whose policy and workers change at any time; plans reach the log late, in any order, also those of leaders before. */
+/**
+ * A cluster whose policy and workers can change at any time. Plans, including those of former leaders, are applied late
+ * and in any order.
+ */
 class ChangingCluster {
   readonly cluster = new Cluster();
   readonly submitted: string[] = [];
@@ -61,13 +64,13 @@ class ChangingCluster {
         this.cluster.schedule(`w${it.worker}`, 'cordoned');
         break;
       case 'leader':
-        // What the one before proposed may still be applied.
+        // Plans proposed by the previous leader may still be applied later.
         this.planner = new Planner();
         break;
     }
   }
 
-  /** Lets all that there is come to its end, with one worker that is sure to stay. */
+  /** Runs all remaining jobs to completion, using one worker that never leaves. */
   drain(): void {
     while (this.plans.length > 0) this.apply(0);
     this.cluster.open('steady', { capacity: 50 });

@@ -8,7 +8,10 @@ interface Reserved {
   readonly resources: Resources | undefined;
 }
 
-/** Proposals that the log has not answered: their jobs are taken, and their workers' capacity and their queues' limits are held. */
+/**
+ * Tracks proposed assignments that the log has not answered yet. Each reserves its job, capacity on its worker, and
+ * room in its queue.
+ */
 export class Reservations {
   private readonly byJob = new Map<JobId, Reserved>();
   private readonly byWorker = new Map<string, number>();
@@ -31,7 +34,10 @@ export class Reservations {
     this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
   }
 
-  /** Nothing happens when this very proposal is not outstanding: it may be one of a leadership before. */
+  /**
+   * Releases a reservation. Does nothing unless this exact proposal is outstanding, as it may date from an earlier
+   * leadership.
+   */
   free(settled: ProposedAssignment): void {
     const reserved = this.byJob.get(settled.jobId);
     if (reserved === undefined) return;
@@ -49,12 +55,12 @@ export class Reservations {
     else this.resources.set(workerId, held);
   }
 
-  /** Whether the worker has this much beside what it holds and what is proposed. */
+  /** Whether the worker has the `wanted` resources free, after those that are held or reserved. */
   hasFree({ workerId, labels, heldResources }: WorkerRecord, wanted: Resources): boolean {
     return hasResources(labels, wanted, withResources(heldResources, this.resources.get(workerId), 1));
   }
 
-  /** Jobs of this queue that are proposed. */
+  /** The number of outstanding proposals for jobs in this queue. */
   ofQueue(queue: string): number {
     return this.byQueue.get(queue) ?? 0;
   }
@@ -66,12 +72,12 @@ export class Reservations {
     this.resources.clear();
   }
 
-  /** Workers of the proposals for jobs of this queue, one for each proposal. */
+  /** Yields the worker id of each outstanding proposal for this queue. */
   *workersOf(queue: string): IterableIterator<string> {
     for (const reserved of this.byJob.values()) if (reserved.queue === queue) yield reserved.proposed.workerId;
   }
 
-  /** Held capacity by worker. */
+  /** The number of outstanding proposals for each worker id. */
   counts(): ReadonlyMap<string, number> {
     return this.byWorker;
   }

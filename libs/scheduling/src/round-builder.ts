@@ -3,7 +3,7 @@ import type { PlanRound } from './plan-round.js';
 import type { Reservations } from './reservations.js';
 import type { SpeedView } from './worker-speeds.js';
 
-/** Loads, capacities and weights by place: what workers do by the state, and what is reserved besides. */
+/** Builds the per-worker arrays for a plan. A worker's load is its active attempts plus its reservations. */
 export function loadsOf(
   workers: readonly WorkerRecord[],
   placeOf: ReadonlyMap<string, number>,
@@ -33,7 +33,9 @@ export function loadsOf(
   return { loads, capacities, weights, trials };
 }
 
-/** Attempts and reservations of single queues by place, counted when a plan first asks for a queue. */
+/**
+ * Counts each queue's attempts and reservations per worker. A queue is counted the first time that a plan asks for it.
+ */
 export class QueueLoads {
   private readonly byQueue = new Map<string, Int32Array>();
 
@@ -57,14 +59,14 @@ export class QueueLoads {
     return loads;
   }
 
-  /** The plan placed a job of this queue there. */
+  /** Records that the plan assigned a job of this queue to the worker. */
   placed(queue: string, place: number): void {
     const loads = this.byQueue.get(queue);
     if (loads !== undefined) loads[place] = (loads[place] as number) + 1;
   }
 }
 
-/** Asks once for each place. */
+/** Caches a predicate so that it is evaluated at most once per worker index. */
 export function memoize(size: number, ask: (place: number) => boolean): (place: number) => boolean {
   const answers = new Int8Array(size);
   return (place) => {

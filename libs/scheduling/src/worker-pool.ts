@@ -11,25 +11,26 @@ interface KeptStrategy {
   roundNumber: number;
 }
 
-/** Strategies kept for one kind of needs; above, those that the last plan did not use are dropped. */
+/** The most strategies cached per pool. At this size, those that the current plan has not used are dropped. */
 const MAX_STRATEGIES = 64;
-/** Workers whose scores are kept beside that of the chosen one. */
+/** How many runner-up workers have their scores recorded, besides the chosen worker. */
 const OTHERS_SCORED = 3;
 
 /**
- * The workers that can run jobs with the same needs, and the strategies that choose among them. The list is kept while no worker comes,
- * goes, describes itself or is scheduled otherwise; what a strategy needs for one plan is made when a job first asks for it.
+ * The workers that can run jobs with the same requirements, and the strategies that choose among them. The worker list
+ * is cached until a worker joins, leaves, or changes its description or scheduling mode. Each strategy prepares for a
+ * plan only when a job first uses it.
  */
 export class WorkerPool {
   private workersRevision = -1;
-  /** Places of online workers that fit and are neither cordoned nor draining, rising. */
+  /** The ascending indexes of the online workers that fit and are neither cordoned nor draining. */
   private fitting: readonly number[] = [];
   private readonly strategies = new Map<string, KeptStrategy>();
   private roundNumber = -1;
 
   constructor(
     private readonly needs: WorkerNeeds,
-    /** Workers that are left out though they fit. */
+    /** The ids of workers to exclude even though they fit. */
     private readonly without: ReadonlySet<string> = new Set(),
   ) {}
 
@@ -50,7 +51,7 @@ export class WorkerPool {
     this.fitting = fitting;
   }
 
-  /** The place that the policy chooses among those that have room; undefined when none has. */
+  /** Returns the index of the worker that the policy chooses, or undefined if no worker has room. */
   choose(round: PlanRound, placement: Placement, job: PlacedJob): number | undefined {
     const place = this.strategyOf(round, placement).choose(job);
     assert(
@@ -61,7 +62,7 @@ export class WorkerPool {
     return place;
   }
 
-  /** How the chosen worker stands among those that have room, before it is given the job. */
+  /** Scores the chosen worker and the least loaded alternatives. Call it before adding the job to the worker's load. */
   scores(round: PlanRound, chosen: number): Omit<WorkerChoice, 'policy'> {
     const narrowed = this.narrowed(round);
     const others = this.fitting.filter((place) => place !== chosen && isFree(narrowed, place));
@@ -73,7 +74,10 @@ export class WorkerPool {
     return { candidates: others.length + 1, scores };
   }
 
-  /** To policies, a worker whose resources are taken is one that isn't accepted. */
+  /**
+   * Returns a view of the round in which workers without enough free resources are ineligible, so policies can ignore
+   * resources.
+   */
   private narrowed(round: PlanRound): PlanRound {
     const { resources } = this.needs;
     if (resources === undefined) return round;
@@ -95,7 +99,7 @@ export class WorkerPool {
     return kept.strategy;
   }
 
-  /** Jobs may come with any options: what they made is not kept for ever. */
+  /** Bounds the strategy cache, which could otherwise grow forever because jobs can have arbitrary options. */
   private dropUnused(): void {
     if (this.strategies.size < MAX_STRATEGIES) return;
     for (const [key, { roundNumber }] of this.strategies) {

@@ -3,10 +3,13 @@ import type { ReadyClass, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
 import { WorkerPool } from './worker-pool.js';
 
-/** Classes and pools kept from plan to plan; above, those that the last plan did not use are dropped. */
+/** The most pools cached across plans. Above this size, those that the last plan did not use are dropped. */
 const MAX_KEPT = 1_024;
 
-/** Pools by what jobs need; classes that differ by queue only share one, unless the token of a worker names the queue. */
+/**
+ * Caches worker pools by job requirements. Classes that differ only by queue share a pool, unless a worker's token
+ * names that queue.
+ */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
   private readonly byClass = new Map<string, WorkerPool>();
@@ -19,7 +22,7 @@ export class WorkerPools {
     this.namedQueues = named;
   }
 
-  /** `without`: the workers to leave out. */
+  /** Returns the pool for a class of jobs. `without` lists the ids of workers to exclude. */
   of(round: PlanRound, readyClass: ReadyClass, without: readonly string[] = []): WorkerPool {
     const key = without.length === 0 ? readyClass.classKey : JSON.stringify([readyClass.classKey, without]);
     let pool = this.byClass.get(key);
@@ -43,12 +46,15 @@ export class WorkerPools {
     this.byClass.clear();
   }
 
-  /** Takes what it needs from the class, which is a view of the state and holds until the next entry only. */
+  /**
+   * Finds or creates the pool for a class. The requirements are copied, because the class is only valid until the next
+   * log entry.
+   */
   private withNeeds(
     { task, workerLabels, queue, resources, constraints }: ReadyClass,
     without: readonly string[],
   ): WorkerPool {
-    // No queue has an empty name: it stands for all that no token names.
+    // The empty string, which is never a real queue name, stands for every queue that no worker token names.
     const needs = { task, workerLabels, resources, constraints, queue: this.namedQueues.has(queue) ? queue : '' };
     const key = needsKey(needs, without);
     const known = this.byNeeds.get(key);

@@ -2,25 +2,28 @@ import { Ring } from '@synod/hashing';
 import type { RingOptions } from '@synod/hashing';
 import type { WorkerRecord } from '@synod/jobs';
 
-/** The ring is built anew rather than changed one by one when more workers than this came, went or changed. */
+/** If more workers than this joined, left or changed, the ring is rebuilt instead of updated one worker at a time. */
 const MAX_CHANGES = 16;
-/** Attempts at a time that make a weight of 1. A fixed number: one that followed the workers would move keys of all when one joins. */
+/**
+ * The capacity that corresponds to weight 1. It is fixed, because deriving it from the workers would move everyone's
+ * keys whenever one joins.
+ */
 const CAPACITY_OF_WEIGHT_1 = 16;
 const MIN_WEIGHT = 0.5;
 const MAX_WEIGHT = 4;
 
 /**
- * A worker's share of the keys: by capacity, from 8 to 64 attempts at a time. Below, the few points would make shares uneven;
- * above, they would cost memory, and what a worker has room for beyond its share comes to it as overflow of others. Measured speed has no
- * part in it: keys stay where they are.
+ * A worker's weight on the ring, proportional to its capacity between 8 and 64. A smaller weight would give too few
+ * ring points for even shares. A larger one would waste memory, and a big worker fills its spare capacity with overflow
+ * from others anyway. Measured speed is ignored, so that keys don't move.
  */
 export function ringWeight(capacity: number): number {
   return Math.min(MAX_WEIGHT, Math.max(MIN_WEIGHT, capacity / CAPACITY_OF_WEIGHT_1));
 }
 
 /**
- * The ring of all online workers. One serves all kinds of jobs: the ring of some workers is the ring of all with the points
- * of the others passed over.
+ * The hash ring of all online workers. One ring serves every kind of job, because skipping the points of unsuitable
+ * workers is equivalent to a ring without them.
  */
 export class WorkerRing {
   private ring: Ring;

@@ -1,13 +1,13 @@
 import { WorkerSpeeds } from './worker-speeds.js';
 
-/** Attempts of one task on several workers, each at its own pace, for some time. */
+/** Simulates several workers that run the same task, each at its own speed. */
 class Fleet {
   readonly speeds = new WorkerSpeeds();
   nowMs = 0;
 
   constructor(private readonly usualMs = 100) {}
 
-  /** `times` by worker: how many times as long as usual it takes; 20 attempts a second each. */
+  /** `times` maps each worker to its slowdown factor. Every worker completes 20 attempts per second. */
   run(forMs: number, times: Readonly<Record<string, number>>, taskKey = 'task'): void {
     const endMs = this.nowMs + forMs;
     for (; this.nowMs < endMs; this.nowMs += 50) {

@@ -1,78 +1,83 @@
 /** A worker that takes longer than others for the same tasks. */
 export interface SlowWorker {
   readonly workerId: string;
-  /** Relative to the usual speed; above 0, below 1. */
+  /** The worker's speed relative to the usual speed, between 0 and 1 (exclusive). */
   readonly speed: number;
-  /** Nothing was heard of its speed lately, so it is to be tried. */
+  /** True if the worker has no recent measurement and should get a trial job. */
   readonly trial: boolean;
 }
 
-/** What the planner asks of measured load. */
+/** The speed measurements that the planner uses. */
 export interface SpeedView {
-  /** Those to be given less than their capacity says; others are as fast as usual, or not known. */
+  /** The workers that should get less work than their capacity suggests. All others are of normal or unknown speed. */
   slowWorkers(): Iterable<SlowWorker>;
 }
 
 /** An attempt that succeeded. */
 export interface ObservedAttempt {
   readonly workerId: string;
-  /** Equal for attempts that should take equally long. */
+  /** Identifies the kind of task. Attempts with the same key are expected to take equally long. */
   readonly taskKey: string;
   readonly durationMs: number;
 }
 
-/** Usual duration of a kind of task. */
+/** The mean duration of one kind of task. */
 interface TaskMean {
   meanMs: number;
   samples: number;
 }
 
 interface WorkerMean {
-  /** Mean of its durations over the usual ones. */
+  /** The moving average of the worker's attempt durations, each divided by the mean for its kind of task. */
   ratio: number;
   samples: number;
   lastMs: number;
   isSlow: boolean;
 }
 
-/** Added to both sides of a ratio: whether a task took 1 ms or 3 says nothing about a worker. */
+/** Added to both durations in a ratio, because the difference between 1 ms and 3 ms says nothing about a worker. */
 const FLOOR_MS = 5;
-/** One attempt counts as at most so many times slower or faster than usual. */
+/** One attempt counts as at most this many times slower or faster than the mean. */
 const MAX_RATIO = 8;
-/** Time over which a worker's mean is taken, and the bounds of one sample's part in it. */
+/** The time window of a worker's moving average, followed by the bounds on one sample's weight in that average. */
 const WINDOW_MS = 2_000;
 const MIN_PART = 1 / 32;
 const MAX_PART = 1 / 4;
 /**
- * The same of a sample that is better than the mean. A slow worker gets few attempts, so each must tell more: one a second, or one in
- * several, has to bring it back in less than half a minute. To be taken for faster than it is costs a slow worker little.
+ * The maximum weight of a sample that is faster than the worker's average. A slow worker gets only one attempt every
+ * second or few seconds, so each must count for more if the worker is to recover within half a minute. Overestimating a
+ * slow worker's speed costs little.
  */
 const MAX_PART_OF_BETTER = 1 / 2;
-/** Part of one sample in the usual duration of a task, once there are many. */
+/** The weight of one sample in a task's mean duration, once there are many samples. */
 const TASK_PART = 1 / 64;
-/** A worker counts as slow from so many times the usual on, and until it is below the other: noise changes nothing. */
+/**
+ * A worker becomes slow at `SLOW_FROM` times the usual duration and recovers below `SLOW_UNTIL`. The gap absorbs noise.
+ */
 const SLOW_FROM = 1.5;
 const SLOW_UNTIL = 1.25;
-/** Fewer samples say nothing about a worker. */
+/** A worker's speed is unknown until it has this many samples. */
 const MIN_SAMPLES = 3;
-/** A slow worker that is idle gets a job to try when its last sample is this old. */
+/** An idle slow worker gets a trial job once its last sample is this old. */
 const TRIAL_AFTER_MS = 1_000;
-/** Samples older than this don't count when the usual speed is looked for. */
+/** Workers whose last sample is older than this are ignored when computing the usual speed. */
 const STALE_AFTER_MS = 60_000;
-/** How long the answer to `slowWorkers` may be repeated. */
+/** How long the result of `slowWorkers` is cached. */
 const ANSWER_MS = 200;
 const MAX_TASKS = 1_024;
 const MAX_WORKERS = 20_000;
 
 /**
- * How fast workers are, by how long their attempts take next to those of others: the measured load that weights follow. A host
- * may be slow because of what runs beside the agent, which no capacity says and every attempt shows.
+ * Estimates each worker's speed by comparing its attempt durations with those of other workers. The planner's weights
+ * follow these estimates. A host can be slow because of other processes on it, which shows in every attempt but not in
+ * its capacity.
  *
- * Durations are compared with the mean of their own kind of task, so that long jobs make nobody slow; ratios are averaged over two
- * seconds or so; the usual speed is that of the worker at the end of the fastest quarter. Between 1.25 and 1.5 times the usual a
- * worker stays what it was, so that shares don't swing. Only success counts: a worker whose attempts fail at once is not fast.
+ * Each duration is divided by the mean for its kind of task, so long jobs don't make a worker look slow. The ratios are
+ * averaged over about two seconds. The usual speed is that of the worker at the boundary of the fastest quartile.
+ * Between 1.25 and 1.5 times the usual duration a worker keeps its current status, so that shares don't oscillate. Only
+ * successful attempts count, because a worker whose attempts fail immediately is not fast.
  *
- * Pure and not replicated: the leader's own observation, lost with it. Times are of one monotonic clock.
+ * The measurements are local to the leader and are not replicated. All times must come from one monotonic clock.
  */
 export class WorkerSpeeds {
   private readonly tasks = new Map<string, TaskMean>();
@@ -95,7 +100,7 @@ export class WorkerSpeeds {
     worker.lastMs = nowMs;
   }
 
-  /** A worker that starts anew is measured anew. */
+  /** Discards a worker's measurements, so that it is measured from scratch after a restart. */
   forget(workerId: string): void {
     this.workers.delete(workerId);
     this.answer = undefined;
@@ -123,7 +128,7 @@ export class WorkerSpeeds {
     return slow;
   }
 
-  /** Of the worker at the end of the fastest quarter. */
+  /** The baseline duration ratio: that of the worker at the boundary of the fastest quartile. */
   private usualRatio(nowMs: number): number {
     const ratios: number[] = [];
     for (const { ratio, samples, lastMs } of this.workers.values()) {

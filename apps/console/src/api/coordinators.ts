@@ -4,11 +4,13 @@ import type { Member } from './types.js';
 const PROBE_TIMEOUT_MS = 4_000;
 const LOOPBACK = /^(127(\.\d+){3}|\[::1\]|(.+\.)?localhost)$/;
 
-/** Origin of the coordinator that the page talks to. */
+/** The origin of the coordinator that the page currently sends its requests to. */
 export const current = signal(location.origin);
-/** Origins by member. One that can't be reached tells no address, and keeps the last that it told. */
+/**
+ * Each coordinator's origin, by member id. An unreachable member reports no address, so its last known origin is kept.
+ */
 export const origins = signal<ReadonlyMap<string, string>>(new Map());
-/** No coordinator answered the last search. */
+/** True if no coordinator responded during the last search. */
 export const isCutOff = signal(false);
 
 let search: Promise<void> | undefined;
@@ -25,9 +27,9 @@ function originOf(httpAddress: string): string | undefined {
   const text = `${location.protocol}//${httpAddress}`;
   if (!URL.canParse(text)) return undefined;
   const url = new URL(text);
-  // To a browser on another host, loopback is that host: no token may go there.
+  // In a remote browser a loopback address means the user's own machine, and a token must never be sent there.
   if (LOOPBACK.test(url.hostname) && !LOOPBACK.test(location.hostname)) return undefined;
-  // Cookies go by name.
+  // Cookies are scoped by host name, so keep using `localhost` if the page was loaded from there.
   if (url.hostname === '127.0.0.1' && location.hostname === 'localhost') url.hostname = 'localhost';
   return url.origin;
 }
@@ -36,7 +38,10 @@ export function otherOrigins(): string[] {
   return [...new Set([location.origin, ...origins.peek().values()])].filter((origin) => origin !== current.peek());
 }
 
-/** Stays with the current coordinator if it is ready, and else goes on with a better one. All callers share one search. */
+/**
+ * Keeps the current coordinator if it is ready, and otherwise switches to the best available one. Concurrent callers
+ * share one search.
+ */
 export function findCoordinator(): Promise<void> {
   return (search ??= choose().finally(() => (search = undefined)));
 }
@@ -44,7 +49,7 @@ export function findCoordinator(): Promise<void> {
 async function choose(): Promise<void> {
   const own = await probe(current.peek());
   const others = own.answer === 'ready' ? [] : await Promise.all(otherOrigins().map(probe));
-  // One without a leader still tells what is wrong with the cluster.
+  // An unready coordinator is still useful, because it can report what is wrong with the cluster.
   const [best] = ['ready', 'unready', 'foreign'].flatMap((wanted) =>
     [own, ...others].filter(({ answer }) => answer === wanted),
   );
@@ -53,7 +58,10 @@ async function choose(): Promise<void> {
   else if (best !== undefined) current.value = best.origin;
 }
 
-/** `foreign`: it lives, but this page's origin or cookie doesn't count there, so only its own page can talk to it. */
+/**
+ * Checks one coordinator. `foreign` means that it is up but rejects this page's origin or cookie, so the browser must
+ * load the console from there.
+ */
 async function probe(origin: string): Promise<{ origin: string; answer: 'ready' | 'unready' | 'foreign' | 'none' }> {
   const deadline = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   const statusOf = (path: string, mode: RequestMode = 'cors') =>

@@ -1,4 +1,4 @@
-/** A request that failed, in words for people. `status` is 0 when nobody answered. */
+/** A failed request, with a message for the user. `status` is the HTTP status, or 0 if there was no response. */
 export class Problem extends Error {
   constructor(
     readonly status: number,
@@ -12,7 +12,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The same request may succeed a little later. */
+/** Whether the error is temporary, so that a retry may succeed. */
 export function isPassing(error: unknown): boolean {
   return error instanceof Problem && [0, 429, 502, 503, 504].includes(error.status);
 }

@@ -3,20 +3,28 @@ import { current, findCoordinator, isCutOff } from './coordinators.js';
 import { isPassing, Problem } from './problem.js';
 import { turns } from './turns.js';
 
-/** A coordinator that hangs breaks no connection: after this long without an answer it is probed. */
+/**
+ * How long a read may go unanswered before the coordinator is probed. A hung coordinator causes no connection error.
+ */
 const SUSPECT_AFTER_MS = 3_000;
-/** Above the 30 s for which a coordinator waits for a leader. */
+/** The request timeout. It exceeds the 30 s that a coordinator waits for a leader. */
 const TIMEOUT_MS = 45_000;
 
-/** Without a leader reads wait. Of a browser's six connections some must stay free for the stream, probes, and the status that says why. */
+/**
+ * Limits concurrent reads, which block while there is no leader. Some of the browser's six connections must stay free
+ * for the event stream, probes and the cluster status.
+ */
 const inTurn = turns(3);
 
-/** The cluster wants a token, and the browser has none that counts. */
+/** True if the cluster requires a token and the browser has no valid session. */
 export const needsToken = signal(false);
-/** Rises with each change that this tab has asked for. */
+/** Counts the changes that this tab has requested. Pages refresh when it increases. */
 export const changesSent = signal(0);
 
-/** Changes nothing, so it is repeated at another coordinator. With a body it is a POST. @throws Problem */
+/**
+ * Sends a read-only request, and retries it on another coordinator if needed. With a body it is sent as a POST. @throws
+ * Problem
+ */
 export async function read<Answer>(path: string, stop?: AbortSignal, body?: object): Promise<Answer> {
   const origin = current.peek();
   const left = new AbortController();
@@ -33,7 +41,8 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   } catch (error) {
     if (stop?.aborted || !isPassing(error)) throw error;
     const search = findCoordinator();
-    // A refusal is told at once: the search may wait for a member that hangs.
+    // Wait for the search only if there was no response. An error response is reported at once, since the search may
+    // stall on a hung member.
     if ((error as Problem).status === 0) await search;
     if (current.peek() === origin) throw error;
     return await ask(current.peek(), stops);
@@ -43,7 +52,10 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   }
 }
 
-/** Sent once, to a coordinator that has just answered: a change whose answer is lost may have been made. @throws Problem */
+/**
+ * Sends a change to a coordinator that has just passed a probe. It is never retried, because the change may have been
+ * applied even if the response was lost. @throws Problem
+ */
 export async function change<Answer>(method: string, path: string, body?: object): Promise<Answer> {
   await findCoordinator();
   if (isCutOff.peek()) throw new Problem(0, 'No coordinator answers. Nothing was changed.');
@@ -61,7 +73,7 @@ function withBody(method: string, body: object): RequestInit {
   return { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
 }
 
-/** One request to one coordinator. @throws Problem */
+/** Sends one request to one coordinator, without retries. @throws Problem */
 export async function send<Answer>(
   url: string,
   init: RequestInit,
@@ -76,7 +88,7 @@ export async function send<Answer>(
   isCutOff.value = false;
   if (response.ok) return JSON.parse(text || '{}') as Answer;
   if (response.status === 401) needsToken.value = true;
-  // A proxy in between answers in a form of its own.
+  // An error from a proxy has a different body format than the coordinator's errors.
   const isOurs = response.headers.get('content-type')?.includes('problem+json');
   const detail = isOurs ? (JSON.parse(text) as { detail: string }).detail : `The answer had status ${response.status}.`;
   throw new Problem(response.status, detail);

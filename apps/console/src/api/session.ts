@@ -6,20 +6,26 @@ import type { Caller, Cluster } from './types.js';
 const OTHERS_TIMEOUT_MS = 5_000;
 
 export const caller = signal<Caller | undefined>(undefined);
-/** Coordinators that did not take the last sign-out: the browser may still have their cookies. */
+/** The origins of coordinators where the last sign-out failed. The browser may still have their session cookies. */
 export const notSignedOutAt = signal<readonly string[]>([]);
 
 const tabs = new BroadcastChannel('synod-session');
 tabs.onmessage = ({ data }) => setSignedIn(data === true);
 
-/** Whether the caller may do this, by its `operationId`. It only decides what is shown: the coordinator checks. */
+/**
+ * Whether the user may call the API method with this `operationId`. This only decides which controls are shown; the
+ * coordinator enforces access.
+ */
 export function may(method: string, queue?: string): boolean {
   const queues = caller.value?.token?.queues ?? [];
   const coversQueue = queue === undefined || queues.length === 0 || queues.includes(queue || 'default');
   return coversQueue && caller.value?.methods.includes(method) === true;
 }
 
-/** Trades the token for a cookie of each member, now, as it is kept nowhere for later. */
+/**
+ * Exchanges the token for a session cookie from every coordinator. All are contacted now, because the token is not
+ * stored.
+ */
 export async function signIn(token: string): Promise<void> {
   if (!/^[!-~]+$/.test(token)) throw new Error('That is no token: copy it again, without anything around it.');
   const init = { method: 'POST', headers: { authorization: `Bearer ${token}` } };
@@ -35,7 +41,7 @@ export async function signIn(token: string): Promise<void> {
 export async function signOut(): Promise<void> {
   await findCoordinator();
   await send(`${current.peek()}/v1/session`, { method: 'DELETE' });
-  // Cookies go by host, whatever the port.
+  // Cookies are scoped by host and ignore the port, so coordinators on the current host are already signed out.
   const { hostname } = new URL(current.peek());
   notSignedOutAt.value = (await atOthers({ method: 'DELETE' })).filter((it) => new URL(it).hostname !== hostname);
   tabs.postMessage(false);
@@ -47,7 +53,7 @@ function setSignedIn(isSignedIn: boolean): void {
   needsToken.value = !isSignedIn;
 }
 
-/** Returns the origins at which it failed. */
+/** Sends a session request to all other coordinators, and returns the origins where it failed. */
 async function atOthers(init: RequestInit): Promise<string[]> {
   const others = otherOrigins();
   const stops = [AbortSignal.timeout(OTHERS_TIMEOUT_MS)];

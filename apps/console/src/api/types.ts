@@ -7,7 +7,10 @@ type WordOf<Name> = {
   }[keyof Words[Enum]];
 }[keyof Words];
 
-/** A message as HTTP answers it: enums are words, bytes base64, 64-bit numbers text, and what is unset is absent. */
+/**
+ * The JSON form of a wire message in HTTP responses: enums are short names, bytes are base64, 64-bit numbers are
+ * strings, and unset fields are absent.
+ */
 export type Json<Value> = Value extends null | `${string}_UNSPECIFIED`
   ? undefined
   : Value extends `${string}_${string}`

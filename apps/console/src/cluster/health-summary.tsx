@@ -5,7 +5,10 @@ import type { Live } from '../live/use-live.js';
 const WELL = 'all well: ';
 const TITLES = { good: 'The cluster is well', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
 
-/** An error goes before the last answer: where tokens are needed, a cluster without a leader refuses even its status. */
+/**
+ * The cluster's health as a colour tone. An error overrides the last response, because a cluster that requires tokens
+ * refuses even status requests while it has no leader.
+ */
 export function toneOfCluster({ data, error }: Live<Cluster>): keyof typeof TITLES | undefined {
   if (error !== undefined || data?.leaderId === '') return 'bad';
   return data && (data.verdict.startsWith(WELL) ? 'good' : 'warn');

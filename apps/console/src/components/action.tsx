@@ -3,10 +3,10 @@ import { useState } from 'preact/hooks';
 import { messageOf } from '../api/problem.js';
 import { tell } from './toast.js';
 
-/** A text that it resolves with is told to the reader. */
+/** An asynchronous user action. If it resolves to a string, that string is shown as a toast. */
 export type Work = () => Promise<unknown>;
 
-/** Work that a second click doesn't start again while it runs. */
+/** Runs an action and tracks its busy and error state. Further clicks are ignored while it runs. */
 export function useWork(work: Work) {
   const [state, setState] = useState<{ isBusy: boolean; error?: string }>({ isBusy: false });
   const run = async () => {
@@ -22,7 +22,10 @@ export function useWork(work: Work) {
   return { ...state, start: () => void (state.isBusy || run()) };
 }
 
-/** A button that does its work without asking. While busy it keeps the focus, which `disabled` would drop. */
+/**
+ * A button that runs an action without confirmation. While busy it uses `aria-disabled`, because `disabled` would lose
+ * the focus.
+ */
 export function Action({ run, ...others }: { run: Work; class?: string | undefined; children: Children }) {
   const { start, isBusy } = useWork(() => run().catch((error: unknown) => tell(messageOf(error), 'bad')));
   return <button {...others} type="button" aria-disabled={isBusy} onClick={start} />;

@@ -17,27 +17,30 @@ export function closeDialog(): void {
   open.value = null;
 }
 
-/** The dialog keeps what it was given at the click, revision included, whatever the page learns meanwhile. */
+/**
+ * A button that opens a dialog. The dialog keeps the props that it had at the click, including any revision, even if
+ * the page refreshes.
+ */
 export function Opens({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
   return <button {...others} type="button" aria-haspopup="dialog" onClick={() => (open.value = dialog)} />;
 }
 
 interface Props {
   readonly title: string;
-  /** Text of the button that does `run`; without it there is none. */
+  /** The label of the button that calls `run`. Without a label the dialog has no such button. */
   readonly confirm?: string | undefined;
   readonly run?: Work;
   readonly isDangerous?: boolean;
   readonly children: Children;
 }
 
-/** Closes when its work has succeeded, and else says why not. */
+/** A modal dialog that closes when `run` succeeds and shows the error when it fails. */
 export function Dialog({ title, confirm, run, isDangerous, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = () => {
     if (dialog.current === null) return;
-    // Gives the focus back to what opened it.
+    // The native close() returns the focus to the element that opened the dialog.
     dialog.current.close();
     closeDialog();
   };

@@ -8,7 +8,7 @@ export interface Bound {
   readonly set: (value: string) => void;
 }
 
-/** The texts of a form, and what binds a field to one of them. */
+/** Holds a form's text values. Returns the values, a function that binds a field to one of them, and a setter. */
 export function useFields<Name extends string>(initial: Readonly<Record<Name, string>>) {
   const [values, setValues] = useState(initial);
   const bind = (name: Name): Bound => ({
@@ -18,7 +18,7 @@ export function useFields<Name extends string>(initial: Readonly<Record<Name, st
   return [values, bind, setValues] as const;
 }
 
-/** The value as it was when typing last paused. */
+/** Debounces a value: returns it as it was when the user last paused typing. */
 export function useSettled<Value>(value: Value): Value {
   const [settled, setSettled] = useState(value);
   useEffect(() => {
@@ -75,7 +75,7 @@ export function Field({ label, hint, set, type = 'text', suggestions, ...others 
 
 interface ChoiceProps extends Bound {
   readonly label: string;
-  /** Texts by value. */
+  /** The label of each option, keyed by its value. */
   readonly options: Readonly<Record<string, string>>;
 }
 
@@ -95,7 +95,7 @@ export function Select({ label, options, value, set }: ChoiceProps) {
   );
 }
 
-/** One of a few, all in sight. */
+/** A row of toggle buttons for choosing one of a few options. */
 export function Choice({ label, options, value, set }: ChoiceProps) {
   return (
     <div class="choice" role="group" aria-label={label}>
@@ -108,7 +108,7 @@ export function Choice({ label, options, value, set }: ChoiceProps) {
   );
 }
 
-/** The list with the item if it lacked it, and else without. */
+/** Returns a copy of the list with the item added if it was missing, or removed if it was present. */
 export function toggled(list: readonly string[], item: string): string[] {
   return list.includes(item) ? list.filter((it) => it !== item) : [...list, item];
 }

@@ -11,7 +11,7 @@ interface Titled {
 
 let isFirstPage = true;
 
-/** Its heading takes the focus, which tells a screen reader that another page has come. */
+/** The frame of a page. The heading takes the focus after navigation, so that screen readers announce the new page. */
 export function Page({ title, badge, actions, children }: Titled & { badge?: Children }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => {
@@ -79,7 +79,7 @@ export function Loaded<Data>({
   );
 }
 
-/** Names and values; those without a value are left out. `figures` are large, and side by side. */
+/** A list of names and values that omits empty values. The `figures` variant shows them large and side by side. */
 export function Facts({ of, look = 'facts' }: { of: Readonly<Record<string, Children>>; look?: 'facts' | 'figures' }) {
   return (
     <dl class={look}>

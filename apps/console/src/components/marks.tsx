@@ -9,7 +9,7 @@ export function Badge({ word = 'unknown' }: { word: string | undefined }) {
   return <span class={`badge ${toneOf(word)}`}>{spaced(word)}</span>;
 }
 
-/** From now, and it keeps counting. */
+/** Shows a time relative to now, such as "5 s ago", and keeps it up to date. */
 export function Ago({ timeMs }: { timeMs: TimeMs }) {
   return (
     <span class="whole" title={timeOf(timeMs)}>
@@ -18,7 +18,7 @@ export function Ago({ timeMs }: { timeMs: TimeMs }) {
   );
 }
 
-/** Without an end it keeps counting. */
+/** Shows a duration. Without `toMs` it counts up to the current time. */
 export function Took({ fromMs, toMs }: { fromMs: TimeMs; toMs: TimeMs | undefined }) {
   return <span class="whole">{roughly(Number(toMs ?? nowMs.value) - Number(fromMs))}</span>;
 }
@@ -42,7 +42,7 @@ export function LinkTo({ section, id }: { section: 'jobs' | 'schedules' | 'queue
   );
 }
 
-/** Words by the class that has their colour. */
+/** A chart legend. `of` maps each colour's CSS class to its label. */
 export function Legend({ of }: { of: Readonly<Record<string, string>> }) {
   return (
     <p class="row legend">

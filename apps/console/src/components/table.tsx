@@ -7,7 +7,10 @@ const ROWS_AT_ONCE = 100;
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => Children;
-  /** On a phone a row is a block: `lead` is its first line, `bare` needs no title there, and `extra` is left out. */
+  /**
+   * The column's style. On a phone each row becomes a block: `lead` is its first line, `bare` has no title, and `extra`
+   * is hidden.
+   */
   readonly look?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
 }
 

@@ -5,7 +5,7 @@ const SHOWN_MS = 8_000;
 const message = signal<{ text: string; tone: 'good' | 'bad' } | undefined>(undefined);
 let timer: ReturnType<typeof setTimeout> | undefined;
 
-/** Says what became of an action. Bad news stays until it is dismissed. */
+/** Shows the result of an action. Success messages disappear after a few seconds; errors stay until dismissed. */
 export function tell(text: string, tone: 'good' | 'bad' = 'good'): void {
   clearTimeout(timer);
   message.value = { text, tone };

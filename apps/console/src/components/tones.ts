@@ -1,4 +1,4 @@
-/** Classes that give a colour, the most urgent first. */
+/** The CSS classes that set a status colour, most urgent first. */
 export const TONES = ['bad', 'warn', 'busy', 'good', 'idle'] as const;
 export type Tone = (typeof TONES)[number];
 
@@ -21,7 +21,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
   idle: [],
 };
 
-/** Of any state that the API has a word for. */
+/** The colour tone for any state name in the API, such as that of a job, worker or coordinator. */
 export function toneOf(word = ''): Tone {
   return TONES.find((tone) => WORDS[tone].includes(word)) ?? 'idle';
 }

@@ -8,7 +8,10 @@ import { here } from '../shell/router.js';
 import { endOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 
-/** Each attempt as a bar on the job's time from submission to end, so that the gaps are its waits. */
+/**
+ * Draws each attempt as a bar on a timeline from the job's submission to its end. The gaps show when the job was
+ * waiting.
+ */
 export function Attempts({ job, shown }: { job: Job; shown: number }) {
   const startMs = Number(job.submittedAtMs);
   const endMs = Number(job.finishedAtMs ?? nowMs.value);

@@ -14,7 +14,7 @@ export function JobActions({ job }: { job: Job }) {
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
     await change('POST', `${at}:retry`, { ifRevision: revision });
-    // A part may run again as another job, which its name finds.
+    // A retried child job may get a new id, so navigate by its name within the parent.
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
   };
   const resubmit = async () => {

@@ -16,19 +16,20 @@ const MOST_NAMED = 6;
 interface Props {
   readonly verb: (typeof VERBS)[number];
   readonly filter: JobFilter;
-  /** None: all that the filter finds. */
+  /** The ids of the selected jobs. If empty, the action applies to all jobs that match the filter. */
   readonly ids: readonly string[];
   readonly onDone?: () => void;
 }
 
-/** Shows what would be touched, and then touches no other job. */
+/** Previews which jobs a bulk action would affect, and on confirmation applies it to only those jobs. */
 export function BulkDialog({ verb, filter, ids, onDone }: Props) {
   const at = `/v1/jobs:${verb.toLowerCase()}`;
   const [{ reason, priority, queue }, bind] = useFields({ reason: '', priority: '', queue: '' });
   const changes = { ...(priority !== '' && { priority: Number(priority) }), ...(queue !== '' && { queue }) };
   const settled = useSettled(changes);
   const isComplete = verb !== 'Change' || Object.keys(settled).length > 0;
-  // A filter without states retries only failures; who selects a cancelled or waiting job means it.
+  // A retry without a state filter covers only failed jobs. Widen it when the user explicitly selected jobs, which may
+  // be cancelled or waiting.
   const isWidened = verb === 'Retry' && ids.length > 0 && filter.states.length === 0;
   const request = {
     filter: filterBody(isWidened ? { ...filter, states: ['failed', 'expired', 'cancelled', 'waiting'] } : filter),
@@ -72,7 +73,7 @@ export function BulkDialog({ verb, filter, ids, onDone }: Props) {
   );
 }
 
-/** Never refreshed: what is confirmed must be what was read. */
+/** Loads a dry run of the bulk action. It is never refreshed, so the user confirms exactly the jobs that were shown. */
 function usePreview(at: string, request: object | undefined): Live<BulkResult> {
   const [preview, setPreview] = useState<Live<BulkResult>>({});
   useEffect(() => {

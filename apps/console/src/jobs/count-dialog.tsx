@@ -10,7 +10,10 @@ import type { JobFilter } from './job-filter.js';
 
 const GROUPS = { state: 'By state', queue: 'Queue', schedule: 'Schedule', worker: 'Worker' };
 
-/** Counting reads history, so it is done when asked for and follows no events. */
+/**
+ * Shows job counts for a filter. Counting scans the job history, so the counts are loaded on demand and don't update
+ * live.
+ */
 export function CountDialog({ filter }: { filter: JobFilter }) {
   const [groupBy, setGroupBy] = useState('state');
   const counts = useLive<JobCounts>(withQuery('/v1/jobs:count', { ...filter, groupBy }), [], { idleMs: Infinity });

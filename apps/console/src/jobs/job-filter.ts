@@ -1,4 +1,4 @@
-/** As it stands in the address, under the names of `GET /v1/jobs`. Times are in ISO 8601. */
+/** The job filter in the page's URL, using the parameter names of `GET /v1/jobs`. Times are in ISO 8601. */
 export type JobFilter = ReturnType<typeof filterOf>;
 
 export function filterOf(parameters: URLSearchParams) {
@@ -15,13 +15,16 @@ export function filterOf(parameters: URLSearchParams) {
   };
 }
 
-/** Read in one place, so that a list and an action on it mean the same time. What is no time stays, for the coordinator to refuse. */
+/**
+ * Normalizes a time to ISO 8601, so that the job list and bulk actions interpret it identically. Invalid text is
+ * returned unchanged for the coordinator to reject.
+ */
 export function isoOf(text: string): string {
   const date = new Date(/^\d+$/.test(text) ? Number(text) * (text.length <= 10 ? 1_000 : 1) : text);
   return Number.isNaN(date.getTime()) ? text : date.toISOString();
 }
 
-/** As bulk requests have it in their bodies. */
+/** Converts a filter to the form that the body of a bulk request uses. */
 export function filterBody({ labels, since, until, ...others }: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);

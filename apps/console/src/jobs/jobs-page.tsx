@@ -27,7 +27,7 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
   const live = useLive<JobList>(withQuery('/v1/jobs', { ...filter, pageToken, view: 'summary', pageSize: 50 }), [
     'jobs',
   ]);
-  // While some are selected the list stands still, so that no row moves under the pointer.
+  // Freeze the list while any jobs are selected, so that rows don't move under the pointer.
   const [{ ids, held }, select] = useState<{ ids: readonly string[]; held?: JobList | undefined }>({ ids: [] });
   const shown = ids.length > 0 ? { data: held } : live;
   const verbs = VERBS.filter((verb) => may(`${verb.toLowerCase()}Jobs`));

@@ -7,22 +7,25 @@ import type { Topic } from './topics.js';
 const TICK_MS = 1_000;
 
 const isVisible = signal(!document.hidden);
-/** The reader has asked the page to stand still. */
+/** True while the user has frozen the view. */
 export const isPaused = signal(false);
-/** While this is false, the tab asks for nothing by itself. */
+/** While this is false, the tab makes no automatic requests. */
 export const isWatching = computed(() => isVisible.value && !isPaused.value && !needsToken.value);
 export const isStreaming = signal(false);
 export const nowMs = signal(Date.now());
 
 const listeners = new Set<(topics: readonly Topic[]) => void>();
 
-/** Returns what ends it. */
+/** Subscribes to change notifications and returns a function that unsubscribes. */
 export function onChanges(listener: (topics: readonly Topic[]) => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-/** Joins this tab to the stream that all share; where there is no SharedWorker it has its own while it is visible. */
+/**
+ * Connects this tab to the event stream that all tabs share. Without SharedWorker support, the tab opens its own stream
+ * while it is visible.
+ */
 export function followChanges(): void {
   document.addEventListener('visibilitychange', () => (isVisible.value = !document.hidden));
   setInterval(() => isWatching.peek() && (nowMs.value = Date.now()), TICK_MS);

@@ -1,16 +1,22 @@
 const MIN_GAP_MS = 400;
-/** An answer that took long was dear: the next is asked for after this many times as long, up to the bound. */
+/**
+ * A slow response was expensive for the coordinator, so the next refresh waits this many times its duration, up to
+ * `MAX_REST_MS`.
+ */
 const REST_FACTOR = 10;
 const MAX_REST_MS = 15_000;
 
 export interface Pace {
-  /** Time between two runs while changes don't stop. */
+  /** The interval between refreshes while changes keep arriving. */
   readonly busyMs: number;
-  /** Time between two runs without any change. */
+  /** The interval between refreshes when nothing changes. */
   readonly idleMs: number;
 }
 
-/** Runs a refresh soon after a single change, and less and less often while changes go on. Never two at a time. */
+/**
+ * Schedules refreshes: quickly after a single change, then less and less often while changes continue. Refreshes never
+ * overlap.
+ */
 export class Pacer {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private gapMs = MIN_GAP_MS;
@@ -20,13 +26,13 @@ export class Pacer {
   private isRunning = false;
   private isActive = true;
 
-  /** `refresh` never rejects; it resolves with false when it is to be tried again. */
+  /** `refresh` must not reject. It resolves to false to request a retry. */
   constructor(
     private readonly refresh: () => Promise<boolean>,
     private readonly pace: Pace,
   ) {}
 
-  /** Something has changed. */
+  /** Schedules a refresh after a change. */
   soon(): void {
     if (this.wanted !== 'idle') return;
     if (!this.isRunning && performance.now() - this.endedAtMs > 2 * this.gapMs) this.gapMs = MIN_GAP_MS;
@@ -34,7 +40,7 @@ export class Pacer {
     this.plan();
   }
 
-  /** Much has changed, and will go on changing. */
+  /** Schedules a refresh at the slow, busy pace. Used when changes are flooding in. */
   later(): void {
     if (this.wanted === 'now') return;
     this.gapMs = this.pace.busyMs;
@@ -42,7 +48,7 @@ export class Pacer {
     this.plan();
   }
 
-  /** The reader waits for it: runs also while not active. */
+  /** Refreshes immediately, even while the pacer is inactive, because the user is waiting for the result. */
   now(): void {
     this.wanted = 'now';
     this.gapMs = MIN_GAP_MS / 2;
@@ -70,7 +76,8 @@ export class Pacer {
 
   private async run(): Promise<void> {
     this.gapMs = this.wanted === 'idle' ? MIN_GAP_MS : Math.min(2 * this.gapMs, this.pace.busyMs);
-    // A single slow answer, as during an election, is no reason to rest.
+    // Back off for slow responses only under sustained load. A single slow response, as during an election, doesn't
+    // count.
     const isBusy = this.gapMs === this.pace.busyMs;
     this.wanted = 'idle';
     this.isRunning = true;

@@ -1,4 +1,4 @@
-// Runs once for all tabs: browsers allow six connections to a host, and a stream holds one.
+// This SharedWorker holds one event stream for all tabs, because browsers allow only six connections per host.
 import { StreamHub } from './stream-hub.js';
 
 const hub = new StreamHub();

@@ -1,13 +1,15 @@
 import { topicReader, TOPICS, type Topic } from './topics.js';
 
-/** A tab repeats its wish this often; one that crashed is forgotten after three times as long. */
+/**
+ * How often a tab renews its subscription. A tab that misses three renewals is assumed to have crashed and is dropped.
+ */
 export const WISH_EVERY_MS = 20_000;
 const GATHER_MS = 100;
 const RECONNECT_MS = 1_000;
-/** Coordinators send a comment every 15 s. */
+/** A stream that is silent for this long is considered broken. Coordinators send a keepalive comment every 15 s. */
 const SILENCE_MS = 40_000;
 
-/** For this long after a flood of events the stream is a slower one, which costs the coordinator less. */
+/** How long to use a slower, cheaper event stream after a flood of events. */
 const FLOOD_MS = 15_000;
 
 export interface News {
@@ -15,14 +17,17 @@ export interface News {
   readonly topics: readonly Topic[];
 }
 
-/** One event stream for any number of tabs, and none while nobody looks. */
+/** Shares one event stream among any number of tabs, and closes it while no tab is watching. */
 export class StreamHub {
   private readonly tabs = new Map<MessagePort, { origin: string; heardAtMs: number }>();
   private readonly gathered = new Set<Topic>();
   private stream: { url: string; stop: AbortController; isOpen: boolean } | undefined;
   private floodAtMs = -Infinity;
 
-  /** The tab sends the origin of its coordinator, or an empty text when it wants no news. It gets {@link News}. */
+  /**
+   * Adds a tab. The tab posts its coordinator's origin to subscribe, or an empty string to unsubscribe. It receives
+   * {@link StreamUpdate} messages.
+   */
   connect(port: MessagePort): void {
     port.onmessage = ({ data: origin }: MessageEvent<string>) => {
       const before = this.tabs.get(port)?.origin;
@@ -73,7 +78,7 @@ export class StreamHub {
   }
 }
 
-/** Until the stream ends, breaks or falls silent. */
+/** Reads server-sent events and reports their topics until the stream ends, fails or goes silent. */
 async function readEvents(url: string, stop: AbortController, tell: (topics: readonly Topic[]) => void): Promise<void> {
   const watch = () => setTimeout(() => stop.abort(), SILENCE_MS);
   let silence = watch();
@@ -84,7 +89,7 @@ async function readEvents(url: string, stop: AbortController, tell: (topics: rea
       signal: stop.signal,
     });
     if (!ok || body === null) return;
-    // Anything may have changed while there was no stream; so no cursor is needed.
+    // Anything may have changed while disconnected, so report every topic. This is why no cursor is needed.
     tell(TOPICS);
     const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     const topicsOf = topicReader();

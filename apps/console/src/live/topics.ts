@@ -1,5 +1,8 @@
 export const TOPICS = ['jobs', 'schedules', 'queues', 'workers'] as const;
-/** What an event is about; `flood`: more happens than is told. Pages take no more from events than this, and ask for the state itself. */
+/**
+ * The kind of data that an event affects. `flood` means that the coordinator omitted events. Pages use only the topic
+ * of an event, and then fetch the current state.
+ */
 export type Topic = (typeof TOPICS)[number] | 'flood';
 
 const SIGNS: Readonly<Record<Topic, RegExp>> = {
@@ -10,7 +13,10 @@ const SIGNS: Readonly<Record<Topic, RegExp>> = {
   workers: /^event: (?:worker|changesOmitted)/m,
 };
 
-/** Reads server-sent events in chunks that may end anywhere, and tells the topics of each. No event is parsed. */
+/**
+ * Returns a function that takes arbitrary chunks of a server-sent event stream and returns their topics. It matches
+ * patterns instead of parsing events.
+ */
 export function topicReader(): (chunk: string) => Topic[] {
   let rest = '';
   return (chunk) => {

@@ -6,18 +6,24 @@ import { isWatching, onChanges } from './changes.js';
 import { Pacer, type Pace } from './pacer.js';
 import type { Topic } from './topics.js';
 
-/** With both, the data is from before the error. */
+/** The result of a live query. If both fields are set, `data` is from the last success before the error. */
 export interface Live<Data> {
   readonly data?: Data | undefined;
   readonly error?: string | undefined;
 }
 
 interface Options<Data> extends Partial<Pace> {
-  /** For what is more than one GET. The key must then name all that it depends on. */
+  /**
+   * A custom loader for data that needs more than a single GET. The key must then include everything that the loader
+   * depends on.
+   */
   readonly load?: (stop: AbortSignal) => Promise<Data>;
 }
 
-/** The answer for a path, kept fresh while the tab is looked at. Without a key nothing is asked. */
+/**
+ * Fetches the API path `key` and keeps the result up to date while the tab is visible. An undefined key fetches
+ * nothing.
+ */
 export function useLive<Data>(
   key: string | undefined,
   topics: readonly Topic[],
@@ -42,7 +48,7 @@ export function useLive<Data>(
     };
     const pacer = new Pacer(refresh, { busyMs, idleMs });
     let origin = current.peek();
-    // A subscriber is called at once, which makes the first request.
+    // `subscribe` calls its listener immediately, and that triggers the first request.
     const ends = [
       changesSent.subscribe(() => pacer.now()),
       isWatching.subscribe((isActive) => pacer.setActive(isActive)),
@@ -65,7 +71,7 @@ export function useLive<Data>(
   return state.key === key ? state : {};
 }
 
-/** The same for a POST that changes nothing. Without a body nothing is asked. */
+/** Like `useLive`, for a read-only POST request. An undefined body fetches nothing. */
 export function useAsked<Data>(path: string, body: object | undefined, topics: readonly Topic[] = []): Live<Data> {
   return useLive(body && path + JSON.stringify(body), topics, {
     idleMs: Infinity,

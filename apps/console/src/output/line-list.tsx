@@ -5,9 +5,9 @@ import { readable, splitAt } from './line-text.js';
 import { keyOf, linesOf, type Direction, type OutputWindow } from './output-window.js';
 import type { View } from './use-output.js';
 
-/** More is read when the reader comes this near to an edge. */
+/** More lines are loaded when the user scrolls within this distance of the top or bottom. */
 const NEAR_PIXELS = 200;
-/** Left above a line that was jumped to. */
+/** The space left above a line that the user jumped to. */
 const CONTEXT_PIXELS = 80;
 
 interface Props {
@@ -16,11 +16,11 @@ interface Props {
   readonly marked: string;
   readonly extend: (direction: Direction) => void;
   readonly showAround: (line: Line) => void;
-  /** `top`: the first line in sight. */
+  /** Called when the scroll position changes. `top` is the first visible line. */
   readonly onMoved: (top: Line | undefined, isAtBottom: boolean) => void;
 }
 
-/** Scrolls through a window that moves, and keeps the line that is being read where it is. */
+/** A scrolling list of output lines. It keeps the visible lines in place while others are added or dropped. */
 export function LineList({ view, window, marked, extend, showAround, onMoved }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const held = useRef<{ view?: View; row?: HTMLElement | undefined; rowTop: number; sticks: boolean }>({

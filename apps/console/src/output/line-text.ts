@@ -1,9 +1,11 @@
 /* eslint-disable no-control-regex -- control characters are the subject */
 const ESCAPES = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|\([A-Z0-9])/g;
-/** With those that turn the direction of text, by which a line could read as another. */
+/** Control characters, including the bidirectional overrides that could make a line appear to say something else. */
 const CONTROLS = /[\x00-\x08\x0b-\x1f\x7f\u202a-\u202e\u2066-\u2069]/g;
 
-/** Without a terminal's escapes; of a progress bar that overwrites itself, the last state. */
+/**
+ * Removes terminal escape sequences from a line. For a progress bar that overwrites itself, keeps only the last state.
+ */
 export function readable(text: string): string {
   const last = text
     .replace(ESCAPES, '')
@@ -12,7 +14,7 @@ export function readable(text: string): string {
   return (last ?? '').replace(CONTROLS, '\ufffd');
 }
 
-/** The text in parts, of which every second one is a match, in upper or lower case. */
+/** Splits the text at case-insensitive matches of `search`. The elements at odd indexes are the matches. */
 export function splitAt(text: string, search: string): string[] {
   return search === '' ? [text] : text.split(new RegExp(`(${search.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')})`, 'i'));
 }

@@ -2,11 +2,14 @@ import type { Query } from '../api/paths.js';
 import type { Line, Lines } from '../api/types.js';
 
 export const PAGE_LINES = 200;
-/** What the browser holds of an output of any size; the far end is dropped. */
+/**
+ * The most output lines held in the browser. Beyond this, lines are dropped from the end that the user is scrolling
+ * away from.
+ */
 export const MAX_LINES = 800;
 
 export type Stream = 'stdout' | 'stderr';
-/** In bytes of each stream. */
+/** A position in the output, as a byte offset into each stream. */
 export type Place = Readonly<Record<Stream, number>>;
 
 interface Stretch {
@@ -15,14 +18,14 @@ interface Stretch {
   readonly to: Place;
 }
 
-/** Lines that follow each other, somewhere in the output of an attempt. */
+/** A contiguous range of lines from an attempt's output. */
 export interface OutputWindow {
   readonly stretches: readonly Stretch[];
   readonly size: Place;
   readonly hasEarlier: boolean;
   readonly hasLater: boolean;
   readonly hasEnded: boolean;
-  /** Output before these lines is no longer kept. */
+  /** True if the output before these lines is no longer stored. */
   readonly isTruncated: boolean;
 }
 
@@ -36,7 +39,10 @@ export function edgeOf({ stretches }: OutputWindow, direction: Direction): Place
   return direction === 'earlier' ? stretches[0]?.from : stretches.at(-1)?.to;
 }
 
-/** Without a place: from the end backwards, or from the start on. */
+/**
+ * Builds the query for one page of lines. Without a position it reads backwards from the end, or forwards from the
+ * start.
+ */
 export function queryFrom(place: Place | undefined, direction: Direction): Query {
   return {
     stdoutPosition: place?.stdout,
@@ -45,7 +51,7 @@ export function queryFrom(place: Place | undefined, direction: Direction): Query
   };
 }
 
-/** The window of one answer. `isAtEdge`: it was read from the very end, or the very start. */
+/** Creates a window from one response. `isAtEdge` means that the read began at the very end or start of the output. */
 export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean): OutputWindow {
   const place = (field: 'from' | 'to' | 'sizeBytes') => ({
     stdout: Number(answer.stdout?.[field] ?? 0),
@@ -61,7 +67,7 @@ export function windowOf(answer: Lines, direction: Direction, isAtEdge: boolean)
   };
 }
 
-/** With the answer that was read on from one of its edges. */
+/** Returns the window extended by a response that was read from its first or last position. */
 export function extended(before: OutputWindow, answer: Lines, direction: Direction): OutputWindow {
   const added = windowOf(answer, direction, false);
   const isLater = direction === 'later';
@@ -76,12 +82,12 @@ export function extended(before: OutputWindow, answer: Lines, direction: Directi
       hasEarlier: before.hasEarlier || dropped,
       isTruncated: before.isTruncated || added.isTruncated,
     };
-  // Only reading on can tell that the last line is there.
+  // Keep `hasEnded` unchanged: only a forward read can confirm that the window contains the last line.
   return { ...added, stretches, hasLater: before.hasLater || dropped, hasEnded: before.hasEnded };
 }
 
 function joined(first: readonly Stretch[], second: readonly Stretch[]): Stretch[] {
-  // A line that was still growing comes again.
+  // A line that was still incomplete is returned again by the next read, so drop the older copy.
   const again = new Set(linesOf({ stretches: second }).map(keyOf));
   const kept = first.map((stretch) => ({ ...stretch, lines: stretch.lines.filter((line) => !again.has(keyOf(line))) }));
   const left = kept.at(-1);

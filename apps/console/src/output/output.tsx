@@ -13,7 +13,7 @@ const STREAMS = { '': 'Both', stdout: 'stdout', stderr: 'stderr' };
 const STEPS = 1_000;
 const NOWHERE: Place = { stdout: 0, stderr: 0 };
 
-/** The output of one attempt, opened at its last lines. */
+/** The output viewer for one attempt. It opens at the last lines. */
 export function Output({ jobId, attempt, title }: { jobId: string; attempt: number; title: string }) {
   const [view, setView] = useState<View>({ stream: '', search: '', at: 'end' });
   const [typed, setTyped] = useState('');
@@ -26,7 +26,7 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
     setTyped(text);
     if (text === '' && view.search !== '') setView({ ...view, search: '', at: 'end' });
   };
-  // A line has a place in its own stream only.
+  // A line's position is only meaningful in its own stream, so switch the view to that stream.
   const showAround = ({ stream = 'stdout', position }: Line) =>
     setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
@@ -79,7 +79,8 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
 }
 
 function Places({ share, sizes, go }: { share: number; sizes: Place; go: (at: View['at']) => void }) {
-  // While it is in use it shows what was chosen: in a short output the next step leads to the same line.
+  // While focused, the slider shows the chosen value. Otherwise it would snap back in short output, where adjacent
+  // steps reach the same line.
   const [chosen, setChosen] = useState<number | undefined>(undefined);
   const value = chosen ?? Math.round(share * STEPS);
   const jump = (step: number) => {

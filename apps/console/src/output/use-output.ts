@@ -9,22 +9,22 @@ import type { Direction, OutputWindow, Place } from './output-window.js';
 
 const POLL_MS = 1_000;
 
-/** What is looked at. Each new object is read anew. */
+/** The part of the output that the user asked to see. Passing a new object always reloads the lines. */
 export interface View {
-  /** Empty: both. */
+  /** `stdout`, `stderr`, or an empty string for both. */
   readonly stream: string;
   readonly search: string;
   readonly at: 'start' | 'end' | Place;
 }
 
 interface State {
-  /** `view` is the one that these lines were read for. */
+  /** The loaded lines, and the view that they were loaded for. */
   readonly shown?: { readonly view: View; readonly window: OutputWindow };
   readonly error?: unknown;
   readonly isBusy: boolean;
 }
 
-/** Reads the output of an attempt by place, and follows it while its end is in sight. */
+/** Loads an attempt's output page by page, and polls for new lines while the user is scrolled to the bottom. */
 export function useOutput(jobId: string, attempt: number, view: View, isAtBottom: boolean) {
   const [state, setState] = useState<State>({ isBusy: true });
   const stop = useRef(new AbortController());
@@ -54,7 +54,7 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
   const follow = (before: OutputWindow) =>
     run(async (ask) => {
       const answer = await ask(edgeOf(before, 'later'), 'later');
-      // More comes than anyone can read: stay at the end.
+      // Output is arriving faster than a page per poll, so skip ahead to the end.
       if (answer.more && view.search === '') return windowOf(await ask(undefined, 'earlier'), 'earlier', true);
       return extended(before, answer, 'later');
     });
@@ -64,7 +64,7 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
     return () => stop.current.abort();
   }, [view]);
 
-  // One call looks through a part only, so a search goes on until it has a page of lines.
+  // Each request searches only part of the output, so keep requesting until a full page of matches is found.
   const hasMore = onwards === 'earlier' ? window?.hasEarlier : window?.hasLater;
   const isSearching =
     view.search !== '' && window !== undefined && hasMore === true && linesOf(window).length < PAGE_LINES;

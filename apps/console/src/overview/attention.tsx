@@ -12,13 +12,15 @@ import { MINUTE_MS, roughly } from '../text/durations.js';
 import { outcomeOf, taskOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 
-/** A queue whose oldest ready job has waited longer is worth a look. */
+/** A queue is listed as backlogged once its oldest ready job has waited this long. */
 const BACKLOG_MS = 5 * MINUTE_MS;
 const MOST_LISTED = 5;
 
 type Trouble = readonly [word: string, text: Children];
 
-/** What is failed, late or stuck. */
+/**
+ * The overview card that lists the newest failure, late or failing schedules, unsent notifications and stuck queues.
+ */
 export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
   const failedId = stats.data?.lastFailedJobId;
   const failure = useLive(stats.data && `failure ${failedId}`, [], { load: (stop) => newestFailure(failedId, stop) });
@@ -57,7 +59,10 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   );
 }
 
-/** The statistics name it, unless it lies before their time or has been retried since. */
+/**
+ * Finds the newest failed job. The statistics supply its id; if they have none, or that job was retried, the job list
+ * is searched.
+ */
 async function newestFailure(jobId: string | undefined, stop: AbortSignal): Promise<Job | undefined> {
   const named = jobId ? await read<Job>(path`/v1/jobs/${jobId}`, stop) : undefined;
   if (toneOf(named?.state) === 'bad') return named;

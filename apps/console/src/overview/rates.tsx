@@ -44,7 +44,10 @@ export function Rates({ stats }: { stats: Live<Stats> }) {
 
 const sumOf = (point: StatsPoint): number => point.succeeded + point.failed + point.expired + point.cancelled;
 
-/** The figures are of the whole time, or of the step that is pointed at. An unseen slider does the pointing for keys and screen readers. */
+/**
+ * A bar chart of finished jobs. The figures cover the whole period, or the bar under the pointer. A hidden slider
+ * selects bars for keyboard and screen reader users.
+ */
 function Chart({ points, total, partial }: Stats) {
   const [index, setIndex] = useState(-1);
   const pointed = points[index];

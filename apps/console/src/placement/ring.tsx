@@ -3,7 +3,7 @@ import { percent } from '../text/format.js';
 
 const RADIUS = 84;
 const MOST_NAMED = 12;
-/** Hues this far apart differ well, however many follow. */
+/** Stepping the hue by the golden angle keeps colours distinct for any number of workers. */
 const GOLDEN_ANGLE = 137.5;
 
 function pointAt(place: number): string {
@@ -11,7 +11,7 @@ function pointAt(place: number): string {
   return `${(RADIUS * Math.sin(angle)).toFixed(2)} ${(-RADIUS * Math.cos(angle)).toFixed(2)}`;
 }
 
-/** Who owns each place of the ring; the arcs of the key's owner stand out. */
+/** Draws the hash ring with one colour per worker, highlighting the arcs of the worker that owns the key. */
 export function Ring({ ringOwners, keyPlace, owner }: Placement) {
   const { length } = ringOwners;
   if (length === 0) return <p class="empty">No worker is online, so the ring is empty.</p>;

@@ -7,7 +7,9 @@ import { POLICIES } from '../placement/policies.js';
 import { navigate } from '../shell/router.js';
 import { durationField, parseDuration } from '../text/durations.js';
 
-/** Without a queue it makes one. Settings that it doesn't show stay as they are. */
+/**
+ * A dialog that edits a queue, or creates one if `queue` is absent. Settings that the form doesn't show are preserved.
+ */
 export function QueueEditor({ queue }: { queue?: Queue }) {
   const before = queue?.settings;
   const rate = before?.rate;
@@ -31,7 +33,7 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
         form.tokens === ''
           ? undefined
           : { tokens: Number(form.tokens), perMs: parseDuration(form.per, 'In'), burst: Number(form.burst) },
-      // Options belong to one policy.
+      // Placement options belong to one policy, so clear them when the policy changes.
       ...(placement !== before?.placement && { placement, placementOptions: undefined }),
     };
     await change('PUT', path`/v1/queues/${form.name}`, { settings, ifRevision: queue?.revision ?? 0 });

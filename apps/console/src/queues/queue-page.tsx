@@ -34,7 +34,7 @@ export function QueuePage({ name }: { name: string }) {
   );
 }
 
-/** A queue needs no setting up: one that the cluster doesn't know is empty and has no limits. */
+/** Loads a queue. Queues don't have to be created first, so an unknown queue is shown as empty and unlimited. */
 async function loadQueue(queue: string, stop: AbortSignal): Promise<Queue> {
   try {
     return await read<Queue>(path`/v1/queues/${queue}`, stop);

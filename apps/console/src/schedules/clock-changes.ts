@@ -4,15 +4,15 @@ const STEP_MS = 7 * DAY_MS;
 const STEPS = 53;
 
 export interface ClockChange {
-  /** The first moment with the new offset. */
+  /** The first instant with the new UTC offset. */
   readonly atMs: number;
   readonly isForward: boolean;
 }
 
-/** The changes of a zone's clock within the next year. */
+/** Finds a time zone's UTC offset changes, such as daylight saving time, in the year after `fromMs`. */
 export function clockChanges(timeZone: string, fromMs: number): ClockChange[] {
   const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
-  // +05:30 reads as 530, which is enough to compare.
+  // An offset of +05:30 becomes the number 530, which is good enough for comparisons.
   const offsetAt = (timeMs: number) => Number(format.format(timeMs).split('GMT')[1]?.replace(':', ''));
   return Array.from({ length: STEPS }, (_, step) => fromMs + step * STEP_MS).flatMap((startMs) => {
     let low = startMs;

@@ -14,7 +14,10 @@ import { TimesPreview } from './times-preview.js';
 
 const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };
 
-/** Without a schedule it makes one. It never replaces what somebody else has set meanwhile. */
+/**
+ * A dialog that edits a schedule, or creates one if `schedule` is absent. Saving fails if someone else changed the
+ * schedule meanwhile.
+ */
 export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
   const [form, bind] = useFields({ ...formOf(schedule?.spec), name: schedule?.scheduleId ?? '' });
   const save = async () => {

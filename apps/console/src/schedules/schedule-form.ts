@@ -5,7 +5,7 @@ import { ownZone } from '../text/times.js';
 
 export type ScheduleForm = Readonly<Record<keyof ReturnType<typeof formOf>, string>>;
 
-/** The texts of the editor; without a spec, those of a new schedule. */
+/** The editor's field values for a schedule. Without a spec, returns the defaults for a new schedule. */
 export function formOf(spec: ScheduleSpec | undefined) {
   const { cron, interval } = spec?.timing ?? {};
   const job = spec?.job;
@@ -27,13 +27,15 @@ export function formOf(spec: ScheduleSpec | undefined) {
   };
 }
 
-/** @throws Error for a text that is no duration */
+/** Builds a schedule's timing from the form. @throws Error if a duration is invalid */
 export function timingOfForm({ by, expression, timeZone, dst, every, offset }: ScheduleForm) {
   if (by === 'cron') return { cron: { expression, timeZone, dst } };
   return { interval: { everyMs: parseDuration(every, 'Every'), offsetMs: parseDuration(offset, 'Offset') } };
 }
 
-/** The spec with what the form says. All that the form doesn't show stays as it is. @throws Error for a text that is no duration */
+/**
+ * Applies the form to a spec, preserving the fields that the form doesn't show. @throws Error if a duration is invalid
+ */
 export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): object {
   const { queue, overlap, catchUp } = form;
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);

@@ -52,7 +52,7 @@ export function standingOf({ lateSinceMs, paused, nextNominalMs }: Schedule): st
   return paused ? 'paused' : nextNominalMs === undefined ? 'ended' : 'active';
 }
 
-/** A nominal time, or several in a row, and in one word what became of it. */
+/** One scheduled time, or a run of consecutive ones, with its outcome (a job state, a firing outcome or `coming`). */
 export interface CalendarTime {
   readonly fromMs: number;
   readonly throughMs: number;

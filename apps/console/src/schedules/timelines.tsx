@@ -15,7 +15,7 @@ import { timesOf, type CalendarTime } from './schedule-text.js';
 const CELLS = 96;
 const REACHES = new Map(Object.entries({ hour: HOUR_MS, week: 7 * DAY_MS }));
 
-/** All schedules on one axis, with now in the middle. */
+/** Shows the firings of all schedules on one time axis, centred on the current time. */
 export function Timelines() {
   const reachMs = REACHES.get(parameter('range')) ?? DAY_MS;
   const pageToken = parameter('pageToken');
@@ -73,7 +73,7 @@ export function Timelines() {
 function Timeline({ row, startMs, spanMs }: { row: CalendarRow; startMs: number; spanMs: number }) {
   const cellOf = (timeMs: number) => Math.max(1, Math.min(CELLS, Math.ceil((CELLS * (timeMs - startMs)) / spanMs)));
   const urgency = ({ word }: CalendarTime) => -TONES.indexOf(toneOf(word));
-  // Of the times that share a cell, the worst is shown.
+  // When several firings fall into one cell, show the one with the worst outcome.
   const cells = new Map<number, CalendarTime>();
   const counts = new Map<string, number>();
   for (const time of timesOf(row).sort((left, right) => urgency(left) - urgency(right))) {

@@ -5,7 +5,10 @@ import { HOUR_MS } from '../text/durations.js';
 import { ownZone } from '../text/times.js';
 import { clockChanges } from './clock-changes.js';
 
-/** From how long before a change times are asked for: the nearer, the more often a schedule may be due. */
+/**
+ * How far before a clock change to start the preview, tried in order. Frequent schedules need a shorter lead for
+ * `ASKED` firings to reach past the change.
+ */
 const LEADS_MS = [48 * HOUR_MS, HOUR_MS, 90_000];
 const ASKED = 100;
 
@@ -14,7 +17,9 @@ interface Timing {
   readonly interval?: unknown;
 }
 
-/** The next times as the coordinator computes them, and those around each change of the zone's clock. */
+/**
+ * Previews a schedule's next firings, as computed by the coordinator, and its firings around upcoming clock changes.
+ */
 export function TimesPreview({ timing }: { timing: Timing }) {
   const live = useLive(JSON.stringify(timing), [], { idleMs: 60_000, load: (stop) => loadGroups(timing, stop) });
   return (
@@ -42,7 +47,7 @@ async function loadGroups(timing: Timing, stop: AbortSignal) {
     (await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, count, afterMs })).nominalMs.map(
       Number,
     );
-  // First, so that a wrong zone is told in the coordinator's words.
+  // Ask the coordinator first, so that an invalid time zone produces its error message rather than the browser's.
   const groups = [{ title: 'Next times', times: await ask(4) }];
   const timeZone = timing.cron ? timing.cron.timeZone || 'UTC' : ownZone();
   for (const { atMs, isForward } of timing.cron ? clockChanges(timeZone, Date.now()).slice(0, 2) : []) {
@@ -57,7 +62,7 @@ async function loadGroups(timing: Timing, stop: AbortSignal) {
       break;
     }
   }
-  // The Swedish form is that of ISO 8601.
+  // The Swedish locale formats dates as ISO 8601.
   const format = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'long' });
   return groups.map(({ title, times }) => ({ title, times: times.map((timeMs) => format.format(timeMs)) }));
 }

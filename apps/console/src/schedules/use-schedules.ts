@@ -4,7 +4,7 @@ import type { Schedule, ScheduleList } from '../api/types.js';
 import type { Pace } from '../live/pacer.js';
 import { useLive, type Live } from '../live/use-live.js';
 
-/** All of them: the one that is late may be the last. */
+/** Loads every page of schedules, because a late schedule could be on any page. */
 export function useSchedules(pace: Partial<Pace> = {}): Live<Schedule[]> {
   return useLive('schedules', ['schedules'], { ...pace, load: loadAll });
 }

@@ -8,10 +8,10 @@ import { dayOf, shortClockOf } from '../text/times.js';
 import { number, spaced } from '../text/format.js';
 import { timesOf, type CalendarTime } from './schedule-text.js';
 
-/** Of a day's past times, and of its coming ones: those nearest to now. */
+/** How many past and how many upcoming firings each day shows. Those further from now are collapsed. */
 const MOST_SHOWN = 3;
 
-/** Seven days of one schedule, at first with today in the middle. */
+/** A seven-day calendar of one schedule, initially centred on today. */
 export function Week({ scheduleId }: { scheduleId: string }) {
   const week = Math.trunc(Number(parameter('week'))) || 0;
   const today = new Date();

@@ -29,7 +29,7 @@ export function App() {
 
 function Console() {
   const { pathname } = address.value;
-  // This answer takes a call to each member, so a busy cluster is asked less often than a quiet one.
+  // The cluster status takes a call to each member, so poll a busy cluster less often than a quiet one.
   const cluster = useLive('cluster', ['jobs', 'workers'], { idleMs: 6_000, busyMs: 15_000, load: loadCluster });
   useLive('me', [], { idleMs: 60_000, load: async (stop) => (caller.value = await read<Caller>('/v1/me', stop)) });
   useEffect(() => closeDialog, [pathname]);
@@ -59,7 +59,7 @@ interface RouteProps {
   readonly cluster: Live<Cluster>;
 }
 
-/** A page that fails leaves the others usable. */
+/** An error boundary around the current page, so that a rendering error leaves the other pages usable. */
 function Guarded(props: RouteProps) {
   const [error] = useErrorBoundary((thrown) => reportError(thrown)) as [unknown, unknown];
   return error === undefined ? <Route {...props} /> : <Page title="This page can’t be shown">{messageOf(error)}</Page>;

@@ -35,7 +35,7 @@ export function Brand() {
 export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
   const [, section] = address.value.pathname.split('/');
   const shown = Object.entries(SECTIONS).filter(([, to]) => to !== 'placement' || may('showPlacement'));
-  // On a phone the sections scroll sideways.
+  // On a phone the navigation bar scrolls sideways, so bring the current section into view.
   useLayoutEffect(() => {
     const link = document.querySelector<HTMLElement>('.top [aria-current]');
     link?.parentElement?.scrollTo(link.offsetLeft - innerWidth / 2, 0);
@@ -78,7 +78,10 @@ function Connection() {
   );
 }
 
-/** A page may only talk to the members that there were when it was loaded; links lead to later ones too. */
+/**
+ * The banner shown when no coordinator responds. The page may only call the members that existed when it loaded, so it
+ * offers links, which reach newer members too.
+ */
 export function CutOff() {
   if (!isCutOff.value) return null;
   const { pathname, search } = address.value;

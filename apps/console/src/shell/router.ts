@@ -9,19 +9,22 @@ export function navigate(to: string): void {
   address.value = new URL(location.href);
 }
 
-/** Of the address; empty when it has none. */
+/** Returns a query parameter of the current URL, or an empty string if it is absent. */
 export function parameter(name: string): string {
   return address.value.searchParams.get(name) ?? '';
 }
 
-/** This page's address with some parameters changed. */
+/** Returns the current page's URL with some query parameters changed. */
 export function here(changes: Query): string {
   const { pathname, searchParams } = address.value;
   const kept = Object.fromEntries([...searchParams.keys()].map((name) => [name, searchParams.getAll(name)]));
   return withQuery(pathname, { ...kept, ...changes });
 }
 
-/** Links to paths load nothing, so they work after the coordinator that served the page has died. */
+/**
+ * Handles internal links without a page load, so that navigation still works if the coordinator that served the page
+ * dies.
+ */
 export function followLinks(): void {
   addEventListener('popstate', () => (address.value = new URL(location.href)));
   document.addEventListener('click', (event) => {

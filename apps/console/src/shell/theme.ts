@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 
 const KEY = 'synod-theme';
 
-/** `system`, `light` or `dark`. */
+/** The selected colour theme: `system`, `light` or `dark`. */
 export const theme = signal('system');
 
 export function followTheme(): void {
@@ -11,6 +11,6 @@ export function followTheme(): void {
     theme.value = localStorage.getItem(KEY) ?? 'system';
     theme.subscribe((name) => (name === 'system' ? localStorage.removeItem(KEY) : localStorage.setItem(KEY, name)));
   } catch {
-    // Storage is forbidden: the choice lasts as long as the tab.
+    // The browser blocks localStorage, so the chosen theme lasts only until the tab is closed.
   }
 }

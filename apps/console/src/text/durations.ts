@@ -4,7 +4,7 @@ export const DAY_MS = 24 * HOUR_MS;
 
 const UNITS = new Map(Object.entries({ d: DAY_MS, h: HOUR_MS, m: MINUTE_MS, s: 1_000, ms: 1 }));
 
-/** To be read at a glance: `340 ms`, `2.5 s`, `3 min`, `5 h 10 min`. */
+/** Formats a duration approximately, for example `340 ms`, `2.5 s`, `3 min` or `5 h 10 min`. */
 export function roughly(durationMs: number | string): string {
   const ms = Math.max(0, Math.round(Number(durationMs)));
   if (ms < 1_000) return `${ms} ms`;
@@ -16,19 +16,22 @@ export function roughly(durationMs: number | string): string {
   return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 || ms >= 10 * HOUR_MS ? '' : ` ${minutes % 60} min`}`;
 }
 
-/** As job files have it, in the largest unit without a rest: `90s`. */
+/** Formats a duration as in job files, using the largest unit that divides it evenly, for example `90s`. */
 export function exactly(durationMs: number | string): string {
   const ms = Number(durationMs);
   const [unit, unitMs] = [...UNITS].find(([, size]) => ms >= size && ms % size === 0) ?? ['ms', 1];
   return `${ms / unitMs}${unit}`;
 }
 
-/** For a field of a form, which is empty for none. */
+/** Formats a duration for a form field. Zero or undefined gives an empty string. */
 export function durationField(durationMs: number | string | undefined): string {
   return Number(durationMs ?? 0) === 0 ? '' : exactly(durationMs ?? 0);
 }
 
-/** Milliseconds of `1h30m`; undefined of an empty text. @throws Error that names the field */
+/**
+ * Parses a duration such as `1h30m` to milliseconds. Returns undefined for empty text. @throws Error that names the
+ * field
+ */
 export function parseDuration(text: string, field: string): number | undefined {
   if (text.trim() === '') return undefined;
   const part = /(\d+(?:\.\d+)?)\s*(ms|[smhd])/g;

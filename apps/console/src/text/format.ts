@@ -1,4 +1,4 @@
-/** `12,345`. */
+/** Formats an integer with thousands separators, as in `12,345`. */
 export function number(value: number | string): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 }
@@ -16,7 +16,7 @@ export function size(bytes: number | string): string {
   return `${Math.round((10 * Number(bytes)) / 1_024 ** power) / 10} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
-/** `timed out` of `timedOut`. */
+/** Splits camel case into words: `timedOut` becomes `timed out`. */
 export function spaced(word: string): string {
   return word.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
@@ -27,7 +27,7 @@ export function pairs(labels: Readonly<Record<string, string>> = {}): string {
     .join(', ');
 }
 
-/** Text where the bytes are UTF-8, else the bytes. */
+/** Decodes base64 to a string if it is valid UTF-8, and to raw bytes otherwise. */
 export function decoded(base64: string): string | Uint8Array {
   const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   try {

@@ -3,7 +3,8 @@ import type { JobSpec, Queue, Schedule } from '../api/types.js';
 import { exactly } from './durations.js';
 import { decoded } from './format.js';
 
-// The API's messages as `synod submit` reads them. Fields that are not named here keep their names, so that a new one is never left out.
+// Converts API messages to the YAML job files that `synod submit` reads. Fields without special handling keep their
+// names, so a newly added field is never dropped.
 
 type Fields = Record<string, unknown>;
 
@@ -16,9 +17,9 @@ const NAMES: Readonly<Record<string, string>> = {
   catchUpWindowMs: 'window',
   loadFactorPercent: 'loadFactor',
 };
-/** Fields whose 0 is not the same as leaving them out. */
+/** Fields for which 0 means something different from being omitted. */
 const ZERO_COUNTS = ['killGraceMs', 'initialMs', 'jitterPercent'];
-/** Later years have no text that a file may hold. */
+/** Job files can't express dates from the year 10000 on as text, so such times stay numeric. */
 const LAST_TIME_MS = Date.UTC(10_000, 0);
 
 export function scheduleFile({ scheduleId, spec, paused }: Schedule): string {
@@ -90,7 +91,7 @@ function httpFields({ expectedStatuses, body, ...others }: NonNullable<JobSpec['
   return fieldsOf({ ...others, body: decoded(body), expectStatus });
 }
 
-/** The fields that say something, with the names and units of files. */
+/** Drops a message's empty fields, and converts the rest to the names and units of job files. */
 function fieldsOf(message: object = {}): Fields {
   const told = Object.entries(message as Fields).filter(([name, value]) => {
     if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;

@@ -1,7 +1,7 @@
 import type { Attempt, Job, JobSpec } from '../api/types.js';
 import { spaced } from './format.js';
 
-/** What a job runs. A command is written so that a shell would run the same. */
+/** A one-line description of what a job runs. Commands are quoted so that they can be pasted into a shell. */
 export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
@@ -10,7 +10,7 @@ export function taskOf(spec: JobSpec | undefined): string {
   return shellLineOf(spec) ?? [command, ...args].map(quoted).join(' ');
 }
 
-/** The line of a job that is `sh -c LINE`, or the same with another shell. */
+/** Returns LINE if the job's command is `sh -c LINE`, or the same with another shell. */
 export function shellLineOf(spec: JobSpec | undefined): string | undefined {
   const { command = '', args = [] } = spec?.exec ?? {};
   return /(^|\/)(ba|da|z)?sh$/.test(command) && args.length === 2 && args[0] === '-c' ? args[1] : undefined;
@@ -24,13 +24,13 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
-/** The state, or a word that says more. */
+/** The job's state for display, including the derived states `skipped` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.skipped) return 'skipped';
   return job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state;
 }
 
-/** How an attempt ended; empty while it runs. */
+/** Describes how an attempt ended. Returns an empty string while it is still running. */
 export function endOf({ state, exitCode, signal, errorType, message, finishedAtMs }: Attempt): string {
   if (finishedAtMs === undefined) return '';
   const status = exitCode === undefined ? signal || errorType : `exit status ${exitCode}`;
@@ -38,7 +38,7 @@ export function endOf({ state, exitCode, signal, errorType, message, finishedAtM
   return [saysIt ? '' : status, message].filter(Boolean).join(': ') || spaced(state ?? '');
 }
 
-/** Why a job ended as it did. */
+/** Describes the reason for a job's outcome, such as its cancel reason or last exit status. */
 export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string {
   if (state === 'expired') return 'no worker started it in time';
   const last = attempts.at(-1);

@@ -1,6 +1,8 @@
 import { MINUTE_MS, roughly } from './durations.js';
 
-/** Unix milliseconds, as a number or as the API's text. All here is by the browser's zone. */
+/**
+ * Unix milliseconds, as a number or as the API's decimal string. This module formats times in the browser's time zone.
+ */
 export type TimeMs = number | string;
 
 const two = (value: number): string => String(value).padStart(2, '0');
@@ -15,7 +17,7 @@ export function clockOf(timeMs: TimeMs): string {
   return [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
 }
 
-/** Without seconds where they are 0. */
+/** Formats the time of day, omitting the seconds if they are zero. */
 export function shortClockOf(timeMs: TimeMs): string {
   return clockOf(timeMs).replace(/:00$/, '');
 }
@@ -24,7 +26,7 @@ export function timeOf(timeMs: TimeMs): string {
   return `${dayOf(timeMs)} ${clockOf(timeMs)}`;
 }
 
-/** For an input of the type `datetime-local`. */
+/** Formats a time as the value of a `datetime-local` input. */
 export function timeField(timeMs: TimeMs): string {
   return `${dayOf(timeMs)}T${clockOf(timeMs).slice(0, 5)}`;
 }

@@ -3,7 +3,9 @@ import { HOUR_MS, roughly } from '../text/durations.js';
 import { timeOf } from '../text/times.js';
 import { counted } from '../text/format.js';
 
-/** Heartbeats come every one or two seconds. */
+/**
+ * A worker is shown as silent after this long without a heartbeat. Heartbeats normally arrive every one or two seconds.
+ */
 const SILENT_MS = 4_000;
 
 export function standingOf({ state, scheduling, activeAttempts }: Worker): string | undefined {
@@ -11,7 +13,7 @@ export function standingOf({ state, scheduling, activeAttempts }: Worker): strin
   return scheduling === 'draining' && activeAttempts === 0 ? 'drained' : scheduling;
 }
 
-/** Why it gets no new jobs, or may soon get none; empty when nothing is against it. */
+/** Explains why the worker gets no new jobs, or may soon get none. Empty if there is no such reason. */
 export function whyAvoided(worker: Worker): string {
   const { lostAtMs, evictAtMs, heardAgoMs = '0', activeAttempts } = worker;
   if (lostAtMs) return `Given up at ${timeOf(lostAtMs)}; ${counted(worker.movedJobs, 'job')} moved`;
@@ -24,7 +26,7 @@ export function whyAvoided(worker: Worker): string {
   return activeAttempts >= worker.capacity ? 'Gets no jobs: all its capacity is in use' : '';
 }
 
-/** Those that were just lost come first, those that are long gone last. */
+/** The sort rank of a worker: recently lost workers first, then online ones, then all others. */
 export function rankOf({ state, lostAtMs }: Worker): number {
   if (state === 'online') return 1;
   return Date.now() - Number(lostAtMs) < HOUR_MS ? 0 : 2;

@@ -35,7 +35,7 @@ const COLUMNS: readonly Column<Job>[] = [
     ),
   },
   { title: 'Worker', cell: ({ attempts }) => attempts.at(-1)?.workerId },
-  // A summary has the last attempt alone.
+  // A job summary contains only the last attempt, so that is the first element of `attempts`.
   {
     title: 'Took',
     look: 'number',
@@ -43,7 +43,7 @@ const COLUMNS: readonly Column<Job>[] = [
   },
 ];
 
-/** How far a workflow or an array is. */
+/** Shows the progress of a workflow or an array. */
 export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
   const { size, waiting, ready, running, steps, failedIndexes } = parts;
   const present = STATES.filter((state) => parts[state] > 0);
@@ -78,7 +78,10 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
   );
 }
 
-/** The whole has no output, and whoever comes for its failure wants that of the part which failed. */
+/**
+ * Shows the output of a failed child job. A parent has no output of its own, and this is what a user needs to see when
+ * it fails.
+ */
 export function FailedPart({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const live = useLive<JobList>(withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 }), [
     'jobs',

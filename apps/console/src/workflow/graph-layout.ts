@@ -7,8 +7,9 @@ const LANE_HEIGHT = 4;
 type Needing = Pick<Step, 'name' | 'needs' | 'stage'>;
 
 /**
- * Steps in columns by their stage, each near those that it needs. Edges that pass a column get a lane in it, one for each source, so that none runs
- * behind a box. `y` is the middle of a box, and 0 that of the drawing.
+ * Lays out workflow steps in one column per stage, placing each step near the steps that it depends on. Edges that
+ * cross a column get their own lane, one per source step, so that no edge runs behind a box. `y` is a box's vertical
+ * centre, measured from the centre of the drawing.
  */
 export function layOut<Item extends Needing>(steps: readonly Item[]) {
   const stages = Math.max(0, ...steps.map(({ stage }) => stage)) + 1;

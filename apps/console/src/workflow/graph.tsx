@@ -5,7 +5,7 @@ import { BOX, layOut } from './graph-layout.js';
 
 const MOST_DRAWN = 200;
 const NAME_CHARACTERS = 16;
-/** Leaves room for the outline of the focus. */
+/** A margin around the graph that leaves room for the focus outline. */
 const MARGIN = 4;
 
 export function Graph({ jobId, steps }: { jobId: string; steps: readonly Step[] }) {

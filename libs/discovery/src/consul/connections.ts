@@ -4,25 +4,31 @@ import { Agent as SecureAgent, type AgentOptions } from 'node:https';
 import { storeUnavailable } from '../node-store.js';
 
 export interface ConsulAddress {
-  /** Such as `http://127.0.0.1:8500`: this host's own agent. */
+  /** The URL of the Consul agent on this host, such as `http://127.0.0.1:8500`. */
   readonly url: string;
-  /** PEM authority for https. */
+  /** Path of the PEM certificate authority that is trusted for https. */
   readonly caFile?: string | undefined;
-  /** PEM certificate and key for an https Consul that verifies its callers: both or none. */
+  /** Paths of the PEM client certificate and key, for a Consul that verifies its clients. Set both or neither. */
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
 }
 
-/** Connections to a Consul agent: `max` at most, of which one is kept when there is little to do, as that is enough for renewals. */
+/**
+ * Creates a pool of at most `max` connections to a Consul agent. One idle connection stays open, which is enough for
+ * renewals.
+ */
 export function connectionsTo(address: ConsulAddress, max: number): Agent {
   const { protocol, hostname } = new URL(address.url);
-  // The `consul` package asks for an IPv6 address in its brackets, which is no name to look up. A host that is given here comes first.
+  // The `consul` package passes an IPv6 address with its brackets, which can't be resolved. A `host` set on the HTTP
+  // agent overrides it.
   const host = hostname.replace(/^\[|\]$/g, '');
   const settings = { keepAlive: true, maxSockets: max, maxFreeSockets: 1, host };
   return protocol === 'https:' ? new SecureAgent({ ...settings, ...certificatesOf(address) }) : new Agent(settings);
 }
 
-/** Nothing: the system's own authorities, and no certificate to show. */
+/**
+ * Loads the configured TLS files. Without any, the system's authorities are trusted and no client certificate is sent.
+ */
 function certificatesOf({ caFile, certFile, keyFile }: ConsulAddress): AgentOptions {
   return {
     ...(caFile === undefined ? {} : { ca: readPem(caFile) }),

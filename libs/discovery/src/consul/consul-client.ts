@@ -9,18 +9,21 @@ import { shareRuns } from './share-runs.js';
 
 export interface ConsulOptions extends ConsulAddress {
   readonly token?: string | undefined;
-  /** Where to look for nodes; the agent's own if not given. Registration always is at the agent. */
+  /**
+   * The datacenter in which to look for nodes. Defaults to the Consul agent's own. Registrations always go to the local
+   * agent.
+   */
   readonly datacenter?: string | undefined;
-  /** Longest wait for an answer that is due at once. Default 2,000 ms, 100 to 60,000. */
+  /** The timeout for non-blocking requests. Default 2,000 ms, range 100 to 60,000. */
   readonly requestTimeoutMs?: number | undefined;
 }
 
 export interface ConsulService {
   readonly id: string;
   readonly name: string;
-  /** Empty: that of the Consul agent's node. */
+  /** If empty, Consul uses the address of its agent's node. */
   readonly address: string;
-  /** 0: none. */
+  /** 0 means that the service has no port. */
   readonly port: number;
   readonly tags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
@@ -39,33 +42,39 @@ export interface ServicesAnswer {
 const DEFAULT_TIMEOUT_MS = 2_000;
 
 /**
- * Most connections of one store: for what is answered at once, and for watches, one for each kind of node. Consul refuses an address
- * that has more than 200 (`http_max_conns_per_client`), and a host may run many agents.
+ * Connection limits for one store: `MAX_CONNECTIONS` for ordinary requests, and `MAX_WATCHES` for blocking queries, one
+ * per kind of node. Consul refuses a client address with more than 200 connections (`http_max_conns_per_client`), and
+ * one host may run many worker agents.
  */
 const MAX_CONNECTIONS = 5;
 const MAX_WATCHES = 3;
 
-/** What a blocking query may take longer than its wait: Consul adds up to a sixteenth by itself. */
+/** The fraction by which a blocking query may exceed its wait time. Consul adds up to a sixteenth as jitter. */
 const BLOCKING_SLACK = 1 / 16;
 
-/** Of Consul's texts, which quote what they were sent. */
+/** Consul's error messages are truncated to this length, because they can quote the whole request. */
 const MAX_TEXT_CHARACTERS = 500;
 
-/** Older Consuls close such a connection without a word. */
+/**
+ * The hint for exceeding Consul's connection limit. Older versions just close the connection instead of returning 429.
+ */
 const TOO_MANY = "; if this host has many connections to it, raise http_max_conns_per_client in Consul's configuration";
 
-/** What to do about a refusal. */
+/** Advice to append to an error message, by HTTP status. */
 const HINTS: Readonly<Record<number, string>> = {
   403: '; check --consul-token',
   429: TOO_MANY,
 };
 
-/** What Consul says of a service or check that it doesn't know (any more): with status 404, or 500 in versions before 1.11. */
+/** Matches Consul's error for an unknown service or check. The status is 404, or 500 in versions before 1.11. */
 const UNKNOWN_ID = /does not have associated TTL|does not exist|unknown (check|service)/i;
 
 type Answer = readonly [response: { readonly headers: Readonly<Record<string, string | undefined>> }, body?: unknown];
 
-/** An error of the package. It has a status when Consul answered; its message has Consul's words only when they are short. */
+/**
+ * An error from the `consul` package. `statusCode` is set if Consul responded. `message` includes Consul's text only if
+ * that is short.
+ */
 interface Failure extends NodeJS.ErrnoException {
   readonly statusCode?: number;
   readonly response?: { readonly body?: unknown };
@@ -73,21 +82,28 @@ interface Failure extends NodeJS.ErrnoException {
 }
 
 /**
- * What a node store needs of Consul. The one place that calls the `consul` package: a request is cancelled by an event on its context,
- * and `includeResponse` there gives the headers too, of which its types know nothing.
+ * The Consul operations that the node store needs. This is the only code that calls the `consul` package. It relies on
+ * two features missing from the package's types: a `cancel` event on a request's context aborts the request, and
+ * `includeResponse` on the context also returns the headers.
  */
 export class ConsulClient {
   private readonly consul: Consul;
-  /** Has connections of its own, so that news never wait behind thousands of registrations. */
+  /**
+   * A second client for blocking queries, with its own connections, so that updates never queue behind thousands of
+   * registrations.
+   */
   private readonly watching: Consul;
   private readonly host: string;
   private readonly timeoutMs: number;
   private readonly turnstile = new ConcurrencyLimiter(MAX_CONNECTIONS);
-  /** All that is on this Consul agent: a registry has thousands there, and asks for each of them. */
+  /**
+   * Lists all checks on this Consul agent. Callers share requests, because a registry has thousands of checks and needs
+   * the list for each.
+   */
   private readonly localChecks = shareRuns(() => this.ask((common) => this.consul.agent.check.list(common)));
-  /** Requests under way, to be cancelled at close. */
+  /** The contexts of requests in flight, which `close` cancels. */
   private readonly open = new Set<EventEmitter>();
-  /** When a request last ended otherwise than by its time-out. */
+  /** When a request last finished with anything other than a timeout. */
   private heardAtMs = -Infinity;
   private closed = false;
 
@@ -102,7 +118,7 @@ export class ConsulClient {
     this.watching = new Consul({ ...settings, agent: connectionsTo(options, MAX_WATCHES) });
   }
 
-  /** Registers, or replaces what has this id; passing at once. */
+  /** Registers a service, replacing any with the same id. Its check starts out as passing. */
   async register(service: ConsulService, check: ConsulCheck): Promise<void> {
     const { id, name, port, address, tags, meta } = service;
     const body = {
@@ -120,7 +136,7 @@ export class ConsulClient {
         deregistercriticalserviceafter: `${check.deregisterAfterMs}ms`,
       },
     };
-    // The types want a time-out for each check, which one with a ttl doesn't have.
+    // The package's types require a timeout for every check, but TTL checks don't have one.
     await this.ask((common) => this.consul.agent.service.register({ ...body, ...common } as never));
   }
 
@@ -128,12 +144,12 @@ export class ConsulClient {
     await this.askKnown((common) => this.consul.agent.service.deregister({ id: serviceId, ...common }));
   }
 
-  /** Renews the check of a service; false when Consul doesn't know it (any more). */
+  /** Renews a service's TTL check. Returns false if Consul doesn't know the check. */
   pass(serviceId: string): Promise<boolean> {
     return this.askKnown((common) => this.consul.agent.check.pass({ id: checkId(serviceId), ...common }));
   }
 
-  /** Ids of the services on this Consul agent that have this name, with the state of their check. */
+  /** Lists the services with this name on the local Consul agent, and whether each one's check passes. */
   async localServices(name: string): Promise<readonly { readonly id: string; readonly passing: boolean }[]> {
     const [, body] = await this.localChecks();
     return Object.values(this.json(body)).flatMap((value) => {
@@ -147,13 +163,16 @@ export class ConsulClient {
     });
   }
 
-  /** Instances of a service whose checks pass, of those that `filter` chooses in Consul's own language. */
+  /** Lists the healthy instances of a service that match `filter`, a Consul filter expression. */
   async passing(name: string, filter: string): Promise<ServicesAnswer> {
     const query = { ...this.instancesOf(name), filter };
     return this.services(await this.ask((common) => this.consul.health.service({ ...query, ...common })));
   }
 
-  /** All instances whose checks pass: as soon as something changed since `index`, or after `waitMs`; with index 0 at once. */
+  /**
+   * A blocking query for a service's healthy instances. Returns when they change after `index`, or after `waitMs`.
+   * Index 0 returns immediately.
+   */
   async passingSince(name: string, index: bigint, waitMs: number): Promise<ServicesAnswer> {
     const waits = index !== 0n;
     const query = {
@@ -180,7 +199,7 @@ export class ConsulClient {
   }
 
   private services([{ headers }, body]: Answer): ServicesAnswer {
-    // Answered by a server without a leader: it may be of any age.
+    // A response from a Consul server that has no leader may be arbitrarily stale.
     if (headers['x-consul-knownleader'] === 'false') throw storeUnavailable('consul', 'Consul has no leader');
     if (headers['x-consul-results-filtered-by-acls'] === 'true') {
       throw storeUnavailable('consul', 'the token may not read all services');
@@ -188,13 +207,13 @@ export class ConsulClient {
     return { index: parseIndex(headers['x-consul-index']), services: Object.values(this.json(body)).map(parseService) };
   }
 
-  /** The package gives what isn't JSON as text or bytes. */
+  /** Checks that a response body was JSON. The `consul` package returns other bodies as a string or a Buffer. */
   private json(body: unknown): object {
     if (typeof body === 'object' && body !== null && !Buffer.isBuffer(body)) return body;
     throw storeUnavailable('consul', `${this.host} does not answer as Consul does`);
   }
 
-  /** False when Consul doesn't know the service or check that is asked for. */
+  /** Sends a request about one service or check. Returns false if Consul doesn't know its id. */
   private async askKnown(call: (common: object) => Promise<unknown>): Promise<boolean> {
     try {
       await this.ask(call);
@@ -207,8 +226,8 @@ export class ConsulClient {
   }
 
   /**
-   * A request that is answered at once. The package counts its time-out from the start, so it starts when there is a connection for it.
-   * Who waits for that is late only when nobody else is answered either.
+   * Sends a non-blocking request. The `consul` package starts its timeout immediately, so the request first waits for a
+   * free connection. That wait counts as a timeout only if no other request got a response in the meantime.
    */
   private async ask(call: (common: object) => Promise<unknown>): Promise<Answer> {
     const askedAtMs = performance.now();
@@ -226,7 +245,8 @@ export class ConsulClient {
     if (this.closed) throw storeClosed();
     const context = Object.assign(new EventEmitter(), { includeResponse: true });
     this.open.add(context);
-    // The package tells errors from answers by `instanceof`, and gives those of another realm as answers.
+    // The `consul` package detects errors with `instanceof`, so it returns errors from another JavaScript realm as
+    // results.
     const answer = await call({ ctx: context, timeout: Math.ceil(timeoutMs) }).catch((error: unknown) => error);
     this.open.delete(context);
     if (this.closed) throw storeClosed();
@@ -262,7 +282,7 @@ function storeClosed(): DiscoveryError {
   return new DiscoveryError({ code: 'storeClosed', store: 'consul' }, 'node store consul is closed');
 }
 
-/** Consul's own name for the only check of a service. */
+/** The id that Consul gives to a service's only check. */
 function checkId(serviceId: string): string {
   return `service:${serviceId}`;
 }

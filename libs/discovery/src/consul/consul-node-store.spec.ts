@@ -168,7 +168,7 @@ describe('node store on a Consul that misbehaves', () => {
   });
 
   it('a Consul that is not there is said to be not there', async () => {
-    // The port of a client's own end is taken, and nobody listens there.
+    // Use the local port of a client socket: no other process can take it, and nothing listens on it.
     const client = connect(Number(new URL(consul.url).port), '127.0.0.1');
     await once(client, 'connect');
     open({ url: `http://127.0.0.1:${client.localPort}/` });
@@ -211,7 +211,7 @@ describe('node store on a Consul that misbehaves', () => {
     const nodes = Array.from({ length: 200 }, (_, index) => testNode({ nodeId: `w${index}` }));
     await Promise.all(nodes.map((node) => store.renew(node)));
     const paths = consul.asked.map(({ path }) => path);
-    // All of them want to know who is there already: they share the answers.
+    // Every registration needs the list of existing checks, so they share those requests.
     expect(paths.filter((path) => path === '/v1/agent/checks').length).toBeLessThan(5);
     expect(paths.lastIndexOf('/v1/health/service/synod-worker')).toBeGreaterThan(100);
   });

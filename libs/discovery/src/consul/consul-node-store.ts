@@ -10,13 +10,19 @@ import { incarnationOfId, nodeToService, serviceId, serviceName, serviceToNode }
 import { ServiceWatch } from './service-watch.js';
 
 export interface ConsulNodeStoreOptions extends ConsulOptions {
-  /** Start of the services' names: `synod` gives `synod-worker`. Default `synod`. */
+  /** The prefix of Consul service names. The default, `synod`, gives names such as `synod-worker`. */
   readonly prefix?: string | undefined;
-  /** How long a blocking query waits for a change; a frozen Consul is noticed after it. Default 10,000 ms, 100 to 600,000. */
+  /**
+   * How long a blocking query waits for a change, and so how long it takes to notice a frozen Consul. Default 10,000
+   * ms, range 100 to 600,000.
+   */
   readonly waitMs?: number | undefined;
-  /** After this time as critical, Consul removes a service; it waits 60,000 ms at least, whatever shorter is asked. Default 60,000. */
+  /**
+   * Consul removes a service whose check has been critical for this long. Default 60,000 ms, which is also Consul's
+   * minimum.
+   */
   readonly deregisterAfterMs?: number | undefined;
-  /** How often a registration is compared with those on other hosts, for a newer incarnation. Default 60,000 ms. */
+  /** How often to check whether another host has registered a newer incarnation of a node. Default 60,000 ms. */
   readonly verifyIntervalMs?: number | undefined;
 }
 
@@ -26,20 +32,24 @@ const DEFAULT_DEREGISTER_AFTER_MS = 60_000;
 const DEFAULT_VERIFY_INTERVAL_MS = 60_000;
 
 /**
- * Nodes as Consul services with TTL checks, registered at this host's own Consul agent; members are those whose checks pass. Only
- * kinds that somebody watches are followed: 2,000 agents need not each follow 2,000 workers.
+ * Creates a store that registers nodes as services with TTL checks at this host's Consul agent. A node is a member
+ * while its check passes. Only the kinds of node that are being watched are queried, so 2,000 agents don't each follow
+ * 2,000 workers.
  */
 export function createConsulNodeStore(options: ConsulNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('consul', modules, (context) => new ConsulDriver(options, context));
 }
 
-/** What this process registered, and when it last looked for newer incarnations on other hosts. */
+/** A node that this process registered, and when it last checked other hosts for a newer incarnation. */
 interface Made {
   readonly node: NodeRecord;
   readonly verifiedAtMs: number;
 }
 
-/** Most registrations that are remembered: a registry relays for many hosts. A forgotten one is simply made again. */
+/**
+ * The most registrations to remember, since a registry relays for many hosts. A forgotten node is simply registered
+ * again.
+ */
 const MAX_MADE = 20_000;
 
 class ConsulDriver implements StoreDriver {
@@ -104,8 +114,8 @@ class ConsulDriver implements StoreDriver {
   }
 
   /**
-   * Throws `incarnationOutdated` when a newer incarnation is there: on this host's Consul agent, which knows at once, or anywhere.
-   * Gives the ids of older ones on this agent.
+   * Throws `incarnationOutdated` if a newer incarnation is registered, either at the local Consul agent (which is
+   * always up to date) or elsewhere. Returns the service ids of older incarnations at the local agent.
    */
   private async verify(node: NodeRecord): Promise<readonly string[]> {
     const name = serviceName(this.prefix, node.kind);
@@ -122,7 +132,10 @@ class ConsulDriver implements StoreDriver {
     return older;
   }
 
-  /** The highest incarnation that passes; 0: none. Who follows all nodes of the kind need not ask for one. */
+  /**
+   * The node's highest incarnation with a passing check, or 0 if there is none. If this kind of node is being watched,
+   * no request is needed.
+   */
   private async newestAnywhere({ kind, nodeId }: NodeRecord): Promise<number> {
     if (this.watches.get(kind)?.isCurrent === true) return this.context.membership.find(nodeId)?.incarnation ?? 0;
     const filter = `Service.Meta.nodeId == ${JSON.stringify(nodeId)}`;

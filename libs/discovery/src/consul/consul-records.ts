@@ -3,31 +3,34 @@ import { DEFAULT_TTL_MS, DiscoveryError } from '../node-store.js';
 import type { NodeKind } from '../node-store.js';
 import type { ConsulService } from './consul-client.js';
 
-/** Consul takes 64 pairs of metadata, values of up to 512 characters each. */
+/** Consul allows 64 metadata entries per service, with values of up to 512 characters. */
 const MAX_VALUE_CHARS = 512;
 const MAX_LABEL_PARTS = 50;
 
-/** `synod-worker`. */
+/** The Consul service name for a kind of node, such as `synod-worker`. */
 export function serviceName(prefix: string, kind: NodeKind): string {
   return `${prefix}-${kind}`;
 }
 
 /**
- * `synod-worker:w1:7`. The incarnation is part of the id, so that two processes that believe to be one node each have a check of
- * their own, and none keeps the other's alive.
+ * The Consul service id for a node, such as `synod-worker:w1:7`. It includes the incarnation, so that two processes
+ * with the same node id get separate checks and can't keep each other's registration alive.
  */
 export function serviceId(prefix: string, kind: NodeKind, nodeId: string, incarnation: number): string {
   return `${serviceName(prefix, kind)}:${nodeId}:${incarnation}`;
 }
 
-/** The incarnation in the id of a service of this node, or undefined when the id is another's. */
+/** Extracts the incarnation from a service id. Returns undefined if the id belongs to another node. */
 export function incarnationOfId(id: string, prefix: string, kind: NodeKind, nodeId: string): number | undefined {
   const start = `${serviceName(prefix, kind)}:${nodeId}:`;
   const rest = id.startsWith(start) ? id.slice(start.length) : '';
   return /^\d{1,16}$/.test(rest) ? Number(rest) : undefined;
 }
 
-/** The labels are one JSON text in `labels`, `labels1`…, because their names may hold what Consul's keys may not; tags show them to people. */
+/**
+ * Converts a node to a Consul service. Label names may be invalid as Consul keys, so the labels are stored as one JSON
+ * text, split across the metadata keys `labels`, `labels1` and so on. The tags repeat them for human readers.
+ */
 export function nodeToService(prefix: string, node: NodeRecord): ConsulService {
   const { host, port } = splitAddress(node.address);
   return {
@@ -48,7 +51,7 @@ export function nodeToService(prefix: string, node: NodeRecord): ConsulService {
 }
 
 function labelParts(node: NodeRecord): Record<string, string> {
-  // Consul counts bytes: escapes keep the text ASCII.
+  // Consul's limit is in bytes, so escape non-ASCII characters to make each character one byte.
   const text = JSON.stringify(node.labels).replace(
     /[\u0080-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -66,7 +69,7 @@ function labelParts(node: NodeRecord): Record<string, string> {
   return Object.fromEntries(parts) as Record<string, string>;
 }
 
-/** The node that a service describes, or undefined when it isn't one that Synod registered. */
+/** Converts a Consul service to a node. Returns undefined if Synod didn't register the service. */
 export function serviceToNode(service: ConsulService, kind: NodeKind): NodeRecord | undefined {
   const { meta } = service;
   const incarnation = Number(meta['incarnation']);

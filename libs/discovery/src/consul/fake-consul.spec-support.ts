@@ -13,17 +13,20 @@ export interface Asked {
   readonly body: Record<string, unknown>;
 }
 
-/** Status, headers and JSON body; undefined: never an answer. */
+/** A scripted response. If the script returns undefined instead, the request is never answered. */
 export type Answer = { readonly status?: number; readonly headers?: Record<string, string>; readonly body?: unknown };
 export type Script = (asked: Asked) => Answer | undefined;
 
-/** Speaks as Consul does in cases that a real one is hard to bring into. What the script leaves out is answered as empty. */
+/**
+ * A scriptable fake Consul server, for situations that are hard to produce with a real one. Responses are empty by
+ * default.
+ */
 export class FakeConsul {
   readonly asked: Asked[] = [];
   script: Script = () => ({});
-  /** All that were ever made. */
+  /** The total number of connections accepted so far. */
   connections = 0;
-  /** How long each answer takes. */
+  /** The delay before each response is sent. */
   answerMs = 0;
   private readonly server: Server;
   private readonly waiting: { readonly wanted: (asked: Asked) => boolean; readonly resolve: (asked: Asked) => void }[] =
@@ -45,7 +48,7 @@ export class FakeConsul {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** Resolves at the next request of this kind. */
+  /** Resolves with the next request that matches `wanted`. */
   next(wanted: (asked: Asked) => boolean): Promise<Asked> {
     return new Promise((resolve) => this.waiting.push({ wanted, resolve }));
   }

@@ -7,19 +7,19 @@ import type { NodeKind } from '../node-store.js';
 import type { ConsulClient } from './consul-client.js';
 import { serviceName, serviceToNode } from './consul-records.js';
 
-/** Waits after a failure: first, and longest. */
+/** The initial and maximum backoff after a failed query. */
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 5_000;
 
 /**
- * Least time between two answers of one watch, plus up to as much of jitter: a service that flaps costs ten queries a second at
- * most, and watchers don't come back in one wave.
+ * The minimum pause between two queries of one watch. Up to the same amount of jitter is added. This limits the queries
+ * caused by a flapping service to about ten a second, and keeps watchers from querying in lockstep.
  */
 const PAUSE_MS = 50;
 
 /**
- * Follows one service by blocking queries. The index is given back with each query; when it falls (servers restored or wiped) or
- * is 0, it starts again from nothing, as Consul asks its clients to do.
+ * Watches one Consul service with blocking queries, passing each response's index to the next query. If the index goes
+ * backwards (the servers were restored or wiped) or is 0, the watch starts over, as Consul recommends.
  */
 export class ServiceWatch {
   private index = 0n;
@@ -36,7 +36,7 @@ export class ServiceWatch {
     void this.query();
   }
 
-  /** Whether the membership has all that Consul knows of this kind, but for what changed in the last moment. */
+  /** Whether the membership reflects Consul's view of this kind of node, apart from very recent changes. */
   get isCurrent(): boolean {
     return this.answered && this.failures === 0;
   }
@@ -52,7 +52,7 @@ export class ServiceWatch {
     const part = `watch of ${kind}`;
     try {
       const name = serviceName(prefix, kind);
-      // After a failure the first question is answered at once, so that recovery is seen at once.
+      // After a failure, use index 0 so that the query doesn't block and recovery is noticed immediately.
       const known = this.failures > 0 ? 0n : this.index;
       const answer = await this.client.passingSince(name, known, waitMs);
       if (this.closed) return;

@@ -1,6 +1,6 @@
 /**
- * Runs `run` for all who call, one run at a time. Who calls while one is under way shares the next with others who do: what it finds is
- * never older than the call.
+ * Wraps `run` so that only one run is in progress at a time. Callers that arrive during a run share the next run, so a
+ * result is never older than the call that asked for it.
  */
 export function shareRuns<T>(run: () => Promise<T>): () => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();

@@ -10,18 +10,21 @@ import type { NodeRenewal, ReplicatedNodes } from './replicated-nodes.js';
 
 const STORE = 'embedded';
 
-/** How often the leader looks for nodes unheard for their ttl, and followers relay what they heard. Bounds the lateness of both. */
+/**
+ * How often the leader checks for expired nodes, and how often followers relay renewals to it. This bounds the delay of
+ * both.
+ */
 export const SWEEP_INTERVAL_MS = 250;
 
-/** The node store in the coordinators' own log. */
+/** A node store that keeps registrations in the coordinators' replicated log. */
 export interface EmbeddedNodeStore extends NodeStore {
-  /** Signs of life that another coordinator relayed; only the leader's store makes use of them. */
+  /** Records renewals that another coordinator relayed. Only the leader acts on them. */
   heard(renewals: readonly NodeRenewal[]): void;
 }
 
 /**
- * The node store of a coordinator. Only a first registration, a change and an end are commands in the log; renewals stay in the
- * leader's memory, and the leader proposes the end of a node that was unheard for its ttl.
+ * Creates a coordinator's node store. Only new, changed and removed registrations are written to the log. Renewals stay
+ * in the leader's memory, and the leader proposes removing a node that isn't renewed within its TTL.
  */
 export function createEmbeddedNodeStore(replicated: ReplicatedNodes, modules: DiscoveryModules): EmbeddedNodeStore {
   let driver: EmbeddedDriver | undefined;
@@ -67,7 +70,7 @@ class EmbeddedDriver implements StoreDriver {
   }
 
   watching(): void {
-    // The whole membership is here anyway.
+    // Nothing to do: the replicated state always holds the whole membership.
   }
 
   close(): Promise<void> {
@@ -119,7 +122,7 @@ class EmbeddedDriver implements StoreDriver {
       await this.end({ type: 'deregisterNode', nodeId, incarnation, cause: 'expired' });
       this.context.modules.logger.info({ nodeId, incarnation, ttlMs }, 'node expired: not renewed for its ttl');
     } catch (error) {
-      // The next sweep tries again, of this leader or another.
+      // The next sweep retries, on this leader or its successor.
       this.context.modules.logger.debug({ nodeId, error: asDiscoveryError(STORE, error) }, 'expiry not proposed');
     } finally {
       this.expiring.delete(nodeId);

@@ -8,8 +8,9 @@ interface Heard {
 }
 
 /**
- * When the leader heard of each registered node last. In its memory only: renewals are no matter of the log. A new leader knows
- * nothing of what its predecessor heard, so it counts all as heard when it began to lead; the same for a node that is new to it.
+ * Tracks when the leader last received a renewal from each registered node. This is kept in memory, not in the log. A
+ * new leader doesn't know what its predecessor received, so it treats every node as renewed when it takes over. A newly
+ * registered node also counts as just renewed.
  */
 export class Liveness {
   private readonly heardById = new Map<string, Heard>();
@@ -22,7 +23,7 @@ export class Liveness {
     if (entry !== undefined && entry.node.incarnation === incarnation) entry.atMs = this.clock.monotonicMs();
   }
 
-  /** Takes over who is registered and whether this replica leads; call it at each change of either. */
+  /** Updates the registered nodes and whether this replica leads. Call it whenever either changes. */
   update(nodes: readonly NodeRecord[], leading: boolean): void {
     const nowMs = this.clock.monotonicMs();
     const beganToLead = leading && !this.leading;
@@ -31,13 +32,13 @@ export class Liveness {
     for (const node of nodes) {
       gone.delete(node.nodeId);
       const entry = this.heardById.get(node.nodeId);
-      // A record that is another object was registered again, which is a sign of life.
+      // A different record object means that the node registered again, which counts as a renewal.
       if (entry?.node !== node || beganToLead) this.heardById.set(node.nodeId, { node, atMs: nowMs });
     }
     for (const nodeId of gone) this.heardById.delete(nodeId);
   }
 
-  /** Nodes unheard for their ttl; none unless this replica leads. */
+  /** The nodes that were not renewed within their TTL. Always empty unless this replica leads. */
   expired(): readonly NodeRecord[] {
     if (!this.leading) return [];
     const nowMs = this.clock.monotonicMs();

@@ -1,24 +1,31 @@
 import type { CommandReply, DeregisterNode, NodeRecord, RegisterNode } from '@synod/jobs';
 
-/** A sign of life of a registered node. */
+/** A renewal of a node's registration, showing that the node is alive. */
 export interface NodeRenewal {
   readonly nodeId: string;
   readonly incarnation: number;
 }
 
-/** What the embedded store needs of the coordinator that it lives in. */
+/** What the embedded node store needs from the coordinator that hosts it. */
 export interface ReplicatedNodes {
-  /** Proposes, by way of the leader, and resolves after apply. Rejects when there is no leader or the outcome is unknown. */
+  /**
+   * Proposes a command through the leader and resolves once it is applied. Rejects if there is no leader or the outcome
+   * is unknown.
+   */
   propose(command: RegisterNode | DeregisterNode): Promise<CommandReply>;
-  /** The applied nodes of this replica. A record is the same object until it is registered again: that counts as a sign of life. */
+  /**
+   * The nodes in this replica's applied state. A record keeps its object identity until the node registers again, which
+   * counts as a renewal.
+   */
   nodes(): readonly NodeRecord[];
-  /** Calls the listener after an entry was applied that touched nodes. Returns a function that ends it. */
+  /** Calls the listener after each applied entry that affects nodes. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void;
   /** Whether this replica leads, as far as it knows. */
   leading(): boolean;
   /**
-   * Sends signs of life to the leader, whose coordinator gives them to `heard` of its store; lost ones come again. False when
-   * no leader is known. Without a relay a follower registers through the log again, which costs an entry for each renewal.
+   * Sends renewals to the leader, which passes them to its store's `heard`. Losing some is harmless, as nodes keep
+   * renewing. Returns false if no leader is known. Without `relay`, a follower re-registers through the log, which
+   * costs one entry per renewal.
    */
   readonly relay?: (renewals: readonly NodeRenewal[]) => boolean;
 }

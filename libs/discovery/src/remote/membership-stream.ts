@@ -11,11 +11,11 @@ import { fromRpc } from './remote-errors.js';
 
 export type RegistryClient = InstanceType<typeof services.RegistryService>;
 
-/** Waits after a stream that ended: first, and longest. */
+/** The initial and maximum backoff before reconnecting after a stream ends. */
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 2_000;
 
-/** Follows the membership at one of several servers; when a stream ends, it goes on at the next one. */
+/** Streams the membership from one of several servers, and fails over to the next server when the stream ends. */
 export class MembershipStream {
   private stream: { cancel(): void } | undefined;
   private failures = 0;
@@ -59,7 +59,7 @@ export class MembershipStream {
     if (this.closed) return;
     rotation.leave(address);
     this.failures += 1;
-    // One server that goes away is no outage while another one answers.
+    // Report an outage only after every server has failed in a row.
     if (this.failures >= rotation.size) this.context.health.failed(this.part(), `${address}: ${reason}`);
     const { random, timers } = this.context.modules;
     const round = Math.ceil(this.failures / rotation.size);

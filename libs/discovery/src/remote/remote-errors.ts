@@ -4,7 +4,7 @@ import { asDiscoveryError, DiscoveryError, incarnationOutdated, storeUnavailable
 
 const OUTDATED = 'INCARNATION_OUTDATED';
 
-/** A store's error as RegistryService answers it; anything else stays as it is. */
+/** Converts a DiscoveryError to the RPC error that RegistryService returns. Other errors are passed through. */
 export function toRpc(error: unknown): unknown {
   if (!(error instanceof DiscoveryError)) return error;
   const { facts, message } = error;
@@ -20,7 +20,7 @@ export function toRpc(error: unknown): unknown {
   }
 }
 
-/** What RegistryService answered, as a store's error. */
+/** Converts an RPC error from RegistryService to a DiscoveryError. */
 export function fromRpc(error: unknown, node: NodeRecord | undefined): DiscoveryError {
   if (!(error instanceof RpcError)) return asDiscoveryError('remote', error);
   if (error.reason === OUTDATED && node !== undefined) {

@@ -13,21 +13,30 @@ import type { RegistryClient } from './membership-stream.js';
 import { fromRpc } from './remote-errors.js';
 
 export interface RemoteNodeStoreOptions {
-  /** Who asks, such as a nodeId: each has an address of its own to begin with, by rendezvous hashing. Default: a random one. */
+  /**
+   * Identifies this client, for example by node id. Rendezvous hashing of the key picks the address to try first. By
+   * default the first address is random.
+   */
   readonly preferenceKey?: string | undefined;
-  /** Registries, or coordinators: all that serve RegistryService over the same nodes. At least one. */
+  /**
+   * The addresses of registries or coordinators that serve RegistryService for the same cluster. At least one is
+   * required.
+   */
   readonly addresses: readonly string[];
   readonly security: RpcSecurity;
-  /** Longest that a renewal takes, over all addresses. Default 3,000 ms, 100 to 60,000. */
+  /** The deadline for a renewal across all addresses. Default 3,000 ms, range 100 to 60,000. */
   readonly deadlineMs?: number | undefined;
-  /** Longest that one address is waited for: one that is frozen must not use up the deadline. Default 1,000 ms. */
+  /** The deadline for each address, so that a frozen server can't use up the overall deadline. Default 1,000 ms. */
   readonly attemptDeadlineMs?: number | undefined;
 }
 
 const DEFAULT_DEADLINE_MS = 3_000;
 const DEFAULT_ATTEMPT_DEADLINE_MS = 1_000;
 
-/** The node store behind RegistryService, as agents without Consul and registries use it. */
+/**
+ * Creates a node store that is a client of RegistryService. It is used by registries, and by agents that don't use
+ * Consul.
+ */
 export function createRemoteNodeStore(options: RemoteNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('remote', modules, (context) => new RemoteDriver(options, context));
 }
@@ -88,7 +97,7 @@ class RemoteDriver implements StoreDriver {
   ): Promise<T> {
     const { signal } = this.closing;
     const { deadlineMs = DEFAULT_DEADLINE_MS, attemptDeadlineMs = DEFAULT_ATTEMPT_DEADLINE_MS } = this.options;
-    // Registering and deregistering are safe to repeat.
+    // Registering and deregistering are idempotent, so they can also be retried after a timeout.
     const retryable = (error: RpcError): boolean =>
       error.status === 'UNAVAILABLE' || (error.status === 'DEADLINE_EXCEEDED' && !signal.aborted);
     return withFailover(
@@ -100,7 +109,10 @@ class RemoteDriver implements StoreDriver {
   }
 }
 
-/** Spreads clients over the addresses, and the clients of one that is down over the others. */
+/**
+ * Orders the addresses so that clients spread across the servers, and the clients of a failed server spread across the
+ * rest.
+ */
 function rotationOf({ addresses, preferenceKey }: RemoteNodeStoreOptions, context: DriverContext): AddressRotation {
   if (preferenceKey === undefined) {
     return new AddressRotation(addresses, Math.floor(fraction(context.modules.random) * addresses.length));

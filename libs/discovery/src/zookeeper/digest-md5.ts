@@ -5,11 +5,11 @@ export interface Credentials {
   readonly password: string;
 }
 
-/** ZooKeeper's servers all go by this name. */
+/** The SASL service name, which is the same for all ZooKeeper servers. */
 const SERVICE = 'zookeeper/zk-sasl-md5';
 const FIRST_USE = '00000001';
 
-/** The answer to a challenge of SASL's DIGEST-MD5 (RFC 2831), which is what ZooKeeper's DigestLoginModule asks for. */
+/** Computes the response to a SASL DIGEST-MD5 challenge (RFC 2831), as ZooKeeper's DigestLoginModule requires. */
 export function answerChallenge(
   challenge: string,
   credentials: Credentials,

@@ -9,15 +9,18 @@ import { nodeFromData, parseRegistrationName } from './zookeeper-records.js';
 
 const FIRST_RETRY_MS = 100;
 const LONGEST_RETRY_MS = 2_000;
-/** Between two looks, plus up to as much of jitter: changes that come together cost one look. */
+/**
+ * The delay before re-reading the folder, plus up to the same amount of jitter. A burst of changes then causes only one
+ * read.
+ */
 const PAUSE_MS = 20;
 
-/** Follows the registrations in one folder. */
+/** Watches the registrations in one ZooKeeper folder and publishes them to the membership. */
 export class FolderWatch {
-  /** By the name of the registration; undefined where something else is there. */
+  /** The folder's entries by name. The value is undefined for an entry that is not a valid registration. */
   private known = new Map<string, NodeRecord | undefined>();
   private looking = false;
-  /** Something changed since the look under way began. */
+  /** True if the folder changed after the current read began, so another read is needed. */
   private changedMeanwhile = false;
   private failures = 0;
   private cancelNext: CancelTimer = () => undefined;
@@ -83,7 +86,9 @@ export class FolderWatch {
     this.known = new Map(await Promise.all(names.map(read)));
   }
 
-  /** Of several registrations of one incarnation, that which was made last comes last: it counts. */
+  /**
+   * Returns the nodes in creation order, so that the latest of several registrations with the same incarnation wins.
+   */
   private inOrder(): readonly NodeRecord[] {
     const stampOf = (name: string): string => parseRegistrationName(name)?.stamp ?? '';
     const sorted = [...this.known].sort(([left], [right]) => (stampOf(left) < stampOf(right) ? -1 : 1));

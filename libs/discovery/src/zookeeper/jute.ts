@@ -1,4 +1,5 @@
-// The encoding of ZooKeeper's messages: big-endian numbers, texts and bytes behind their length, which is -1 for null.
+// Jute is ZooKeeper's message encoding. Numbers are big-endian. Strings and byte arrays are prefixed with their length,
+// or -1 for null.
 
 export class JuteWriter {
   private readonly parts: Buffer[] = [];
@@ -22,14 +23,14 @@ export class JuteWriter {
     return this;
   }
 
-  /** Texts are UTF-8. */
+  /** Writes length-prefixed bytes. A string is encoded as UTF-8. */
   bytes(value: string | Buffer): this {
     const bytes = Buffer.from(value);
     this.int(bytes.length).parts.push(bytes);
     return this;
   }
 
-  /** With its own length in front. */
+  /** Returns the written bytes as a complete message, prefixed with its length. */
   message(): Buffer {
     const body = Buffer.concat(this.parts);
     return new JuteWriter().bytes(body).body();
@@ -40,7 +41,7 @@ export class JuteWriter {
   }
 }
 
-/** Throws a RangeError when the message ends too early. */
+/** Reads a Jute message. Each method throws a RangeError if the message is truncated. */
 export class JuteReader {
   private at = 0;
 

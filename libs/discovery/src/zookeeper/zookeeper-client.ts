@@ -9,15 +9,15 @@ const ANY_VERSION = -1;
 const ALL = 31;
 const READ = 1;
 
-/** The few operations on paths that a node store takes. All reject with `storeUnavailable`. */
+/** The ZooKeeper path operations that the node store needs. Every failure rejects with `storeUnavailable`. */
 export class ZooKeeperClient {
   constructor(
     private readonly session: Pick<ZooKeeperSession, 'call'>,
-    /** With a user, only that one may change what it makes, and all may read it. */
+    /** If the session is authenticated, created paths are writable only by that user and readable by everyone. */
     private readonly hasUser: boolean,
   ) {}
 
-  /** With all folders above it. One that is there already stays as it is. */
+  /** Creates an ephemeral node and any missing parent folders. An existing node is left unchanged. */
   async createEphemeral(path: string, data: string): Promise<void> {
     let code = await this.create(path, data, EPHEMERAL);
     if (code === CODE.noNode) {
@@ -32,18 +32,21 @@ export class ZooKeeperClient {
     return code === CODE.ok;
   }
 
-  /** One that isn't there is fine. */
+  /** Deletes a path. It is not an error if the path doesn't exist. */
   async remove(path: string): Promise<void> {
     await this.session.call(OPERATION.delete, new JuteWriter().bytes(path).int(ANY_VERSION));
   }
 
-  /** Undefined when it isn't there. */
+  /** Reads a node's data. Returns undefined if the path doesn't exist. */
   async read(path: string): Promise<string | undefined> {
     const { code, body } = await this.session.call(OPERATION.getData, new JuteWriter().bytes(path).bool(false));
     return code === CODE.ok ? body.text() : undefined;
   }
 
-  /** The names in a folder, which is made if need be; with `watch` the session tells of the next change. */
+  /**
+   * Lists the names in a folder, creating the folder if needed. With `watch`, the session reports the folder's next
+   * change.
+   */
   async list(folder: string, watch: boolean): Promise<readonly string[]> {
     const ask = () => this.session.call(OPERATION.getChildren, new JuteWriter().bytes(folder).bool(watch));
     const first = await ask();

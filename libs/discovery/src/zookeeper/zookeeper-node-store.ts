@@ -12,22 +12,22 @@ import { ZooKeeperSession } from './zookeeper-session.js';
 import type { ZooKeeperOptions } from './zookeeper-session.js';
 
 export interface ZooKeeperNodeStoreOptions extends ZooKeeperOptions {
-  /** All paths are below this one, `/` or `/some/path`, which is made if need be. */
+  /** The root of all paths that the store uses: `/` or `/some/path`. It is created if needed. */
   readonly chroot: string;
 }
 
-/** After a registration that ended could not be taken away. */
+/** The delay before retrying when an expired registration could not be deleted. */
 const RETRY_MS = 1_000;
 
 /**
- * Nodes as ephemeral nodes of ZooKeeper, in `/synod/worker` and its like: they go when the session of the process that made them ends, or when
- * that process has not renewed them in time.
+ * Creates a store that registers nodes as ephemeral ZooKeeper nodes, in folders such as `/synod/worker`. A registration
+ * disappears when the session that created it ends, or when it isn't renewed within its TTL.
  */
 export function createZooKeeperNodeStore(options: ZooKeeperNodeStoreOptions, modules: DiscoveryModules): NodeStore {
   return new DrivenNodeStore('zookeeper', modules, (context) => new ZooKeeperDriver(options, context));
 }
 
-/** What this process registered. */
+/** A registration that this process created, with the timer that expires it. */
 interface Made {
   readonly node: NodeRecord;
   readonly path: string;
@@ -87,7 +87,10 @@ class ZooKeeperDriver implements StoreDriver {
     await this.session.close();
   }
 
-  /** Gives the path of the new registration. Those of older incarnations go, so that their owners notice. */
+  /**
+   * Creates a registration and returns its path. Registrations of older incarnations are deleted, so that their owners
+   * notice.
+   */
   private async make(node: NodeRecord): Promise<string> {
     const { nodeId, incarnation, kind } = node;
     const newest = await this.removeOthers(kind, nodeId, (found) => found < incarnation);
@@ -96,7 +99,7 @@ class ZooKeeperDriver implements StoreDriver {
       throw incarnationOutdated(node, newest);
     }
     const { clock, random } = this.context.modules;
-    // Rises within this process, and differs from those of others.
+    // The stamp increases within this process, and its random suffix makes it unique across processes.
     const stamp = [clock.wallMs(), (this.stamps += 1), random.nextUint32()].map((part) =>
       part.toString(36).padStart(9, '0'),
     );
@@ -105,7 +108,10 @@ class ZooKeeperDriver implements StoreDriver {
     return path;
   }
 
-  /** Takes away the registrations of this node whose incarnation is to go, whoever made them. Gives the highest that is there; 0: none. */
+  /**
+   * Deletes the node's registrations whose incarnation matches `shouldRemove`, whichever process created them. Returns
+   * the highest incarnation found, or 0.
+   */
   private async removeOthers(
     kind: NodeKind,
     nodeId: string,
@@ -122,7 +128,10 @@ class ZooKeeperDriver implements StoreDriver {
     return newest;
   }
 
-  /** What isn't renewed within its ttl is taken away: the session may live on. */
+  /**
+   * Records a registration and schedules its deletion after the TTL. ZooKeeper itself would keep it for as long as the
+   * session lives.
+   */
   private remember({ node, path }: Pick<Made, 'node' | 'path'>): void {
     this.forget(node.nodeId);
     const endAfter = (delayMs: number): void => {

@@ -1,14 +1,15 @@
 import type { NodeRecord } from '@synod/jobs';
 import type { NodeKind } from '../node-store.js';
 
-// Each registration is an ephemeral node of its own, whose data never changes: `<nodeId>:<incarnation>:<when it was made>`. So who watches the
-// list of names knows all changes, and registrations of one worker through two registries don't fight over one name.
+// Each registration is a separate ephemeral node named `<nodeId>:<incarnation>:<creation stamp>`, and its data never
+// changes. Watching the list of names therefore reveals every change, and two registries that register the same worker
+// don't compete for one name.
 
-/** What a name says. */
+/** The fields encoded in the name of a registration's ZooKeeper node. */
 export interface RegistrationName {
   readonly nodeId: string;
   readonly incarnation: number;
-  /** Of two of one incarnation, the later one counts. */
+  /** The creation stamp. If two registrations have the same incarnation, the one with the later stamp wins. */
   readonly stamp: string;
 }
 
@@ -16,7 +17,7 @@ export function registrationName({ nodeId, incarnation }: NodeRecord, stamp: str
   return `${encodeURIComponent(nodeId)}:${String(incarnation)}:${stamp}`;
 }
 
-/** Undefined for what others have put there. */
+/** Parses a registration's name. Returns undefined for names that Synod didn't create. */
 export function parseRegistrationName(name: string): RegistrationName | undefined {
   const [, id = '', incarnation, stamp = ''] = /^([^:]+):(\d{1,16}):([^:]+)$/.exec(name) ?? [];
   if (incarnation === undefined) return undefined;
@@ -31,7 +32,7 @@ export function nodeToData({ nodeId, address, incarnation, labels, capacity, ver
   return JSON.stringify({ nodeId, address, incarnation, labels, capacity, version, ttlMs });
 }
 
-/** Undefined for data that others have written, or a newer program in another way. */
+/** Parses a registration's data. Returns undefined if it was written by another program or in an unknown format. */
 export function nodeFromData(kind: NodeKind, data: string): NodeRecord | undefined {
   try {
     const { nodeId, address, incarnation, labels, capacity, version, ttlMs } = JSON.parse(data) as NodeRecord;

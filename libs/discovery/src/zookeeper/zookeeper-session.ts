@@ -9,23 +9,26 @@ import type { Credentials } from './digest-md5.js';
 import { JuteReader, JuteWriter } from './jute.js';
 
 export interface ZooKeeperOptions {
-  /** `host:port` with commas between them; one that doesn't answer is followed by the next. */
+  /** The ZooKeeper servers. If one doesn't respond, the session tries the next. */
   readonly servers: readonly { readonly host: string; readonly port: number }[];
-  /** Who says so is `digest` or `sasl` (DIGEST-MD5) for ZooKeeper; undefined: nobody. */
+  /** The credentials and their scheme: `digest`, or `sasl` for DIGEST-MD5. Undefined connects anonymously. */
   readonly auth?: (Credentials & { readonly scheme: 'digest' | 'sasl' }) | undefined;
-  /** After so long without a word from this process, ZooKeeper drops what it has registered. Its servers may choose another. Default 10,000 ms. */
+  /**
+   * ZooKeeper deletes this process's registrations after this long without contact. The server may negotiate a
+   * different value. Default 10,000 ms.
+   */
   readonly sessionTimeoutMs?: number | undefined;
-  /** Default 3,000 ms. */
+  /** The timeout for a single request. Default 3,000 ms. */
   readonly requestTimeoutMs?: number | undefined;
 }
 
-/** What a session tells. */
+/** Receives the events of a ZooKeeper session. */
 export interface SessionListener {
-  /** It can be asked: for the first time, or again. Watches of before are gone. */
+  /** The session is ready for requests, after connecting or reconnecting. Earlier watches no longer exist. */
   connected(): void;
-  /** It can't be asked; it connects again by itself. */
+  /** The connection was lost. The session reconnects automatically. */
   disconnected(reason: string): void;
-  /** What was watched has changed; a watch tells once. */
+  /** A watched path has changed. Each watch fires only once. */
   changed(path: string): void;
 }
 
@@ -35,10 +38,10 @@ const AUTH = 100;
 const SASL = 102;
 const CLOSE = -11;
 
-/** Numbers of messages that are not answers to a request. */
+/** The reserved transaction ids (xids) of watch events, pings and authentication. */
 const XID = { event: -1, ping: -2, auth: -4 } as const;
 
-/** Answers that a caller handles; all others are failures. */
+/** The result codes that callers handle themselves. Any other code is a failure. */
 export const CODE = { ok: 0, noNode: -101, nodeExists: -110 } as const;
 const REASONS: Readonly<Record<string, string>> = {
   '-102': 'it refuses this: check --zookeeper-auth, and the ACL of the path',
@@ -50,7 +53,7 @@ const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
 const DEFAULT_REQUEST_TIMEOUT_MS = 3_000;
 const FIRST_RETRY_MS = 50;
 const LONGEST_RETRY_MS = 1_000;
-/** No answer of ours is larger; a length beyond it is no ZooKeeper's. */
+/** No expected response is this large, so a greater length means that the server is not ZooKeeper. */
 const MAX_MESSAGE_BYTES = 64 * 2 ** 20;
 
 export interface Reply {
@@ -64,8 +67,8 @@ interface Request {
 }
 
 /**
- * A session with ZooKeeper, over one connection at a time. It outlives a connection that breaks, and what this process registered with it; when
- * ZooKeeper has dropped it, another one begins.
+ * A ZooKeeper session that uses one connection at a time. The session and its ephemeral nodes survive a broken
+ * connection. If ZooKeeper expires the session, a new one is started.
  */
 export class ZooKeeperSession {
   private socket: Socket | undefined;
@@ -75,12 +78,12 @@ export class ZooKeeperSession {
   private password: Buffer = Buffer.alloc(16);
   private timeoutMs: number;
   private xid = 0;
-  /** Why there is no connection; empty while there is one. */
+  /** The reason for the last disconnection. Empty once the session is ready again. */
   private trouble = '';
   private failures = 0;
   private nextServer: number;
   private received: Buffer = Buffer.alloc(0);
-  /** By number, in the order in which they were sent. */
+  /** The requests that await a response, by transaction id, in the order sent. */
   private readonly sent = new Map<number, Request>();
   private unsent: Request[] = [];
   private heardAtMs = 0;
@@ -93,12 +96,12 @@ export class ZooKeeperSession {
     private readonly listener: SessionListener,
   ) {
     this.timeoutMs = options.sessionTimeoutMs ?? DEFAULT_SESSION_TIMEOUT_MS;
-    // So that the processes of a cluster spread over its servers.
+    // Start at a random server, so that the cluster's processes spread across the ZooKeeper servers.
     this.nextServer = modules.random.nextUint32() % options.servers.length;
     this.connect();
   }
 
-  /** Rejects with `storeUnavailable` when there is no answer in time, or one that is not in {@link CODE}. */
+  /** Sends a request. Rejects with `storeUnavailable` on a timeout, or if the result code is not in {@link CODE}. */
   call(operation: number, body: JuteWriter): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const tooLong = this.options.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
@@ -121,7 +124,7 @@ export class ZooKeeperSession {
     });
   }
 
-  /** ZooKeeper drops at once what was registered. */
+  /** Closes the session, which makes ZooKeeper delete its ephemeral nodes immediately. */
   async close(): Promise<void> {
     if (this.closed) return;
     if (this.phase === 'ready') await this.call(CLOSE, new JuteWriter()).catch(() => undefined);
@@ -165,7 +168,9 @@ export class ZooKeeperSession {
     this.socket?.write(hello.message());
   }
 
-  /** Says that this process lives, and gives up a server that says nothing. */
+  /**
+   * Pings the server to keep the session alive, and drops the connection if the server has been silent for too long.
+   */
   private beat(): void {
     const silentMs = this.modules.clock.monotonicMs() - this.heardAtMs;
     if (silentMs > (this.timeoutMs * 2) / 3) this.drop(`${this.place} does not answer`);
@@ -195,7 +200,7 @@ export class ZooKeeperSession {
     const timeoutMs = message.int();
     const id = message.long();
     if (timeoutMs <= 0) {
-      // It has dropped the session: the next one is new.
+      // ZooKeeper has expired the session. Reset the id and password so that the next connection starts a new one.
       this.id = 0n;
       this.password = Buffer.alloc(16);
       return this.drop('the session has expired');
@@ -226,7 +231,7 @@ export class ZooKeeperSession {
     await token(answerChallenge(await token(''), auth));
   }
 
-  /** Before others may ask. */
+  /** Sends an authentication request, which has to go out before the session is ready for `call`. */
   private ask(message: Buffer, xid?: number): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const settle = (reply: Reply | Error): void => {

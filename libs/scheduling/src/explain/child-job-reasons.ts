@@ -4,7 +4,7 @@ import type { PendingReason } from './pending-reason.js';
 
 const MAX_NAMED = 5;
 
-/** `3 of 10 succeeded, 2 running, 5 waiting`. */
+/** Summarizes the progress of a job's children, for example `3 of 10 succeeded, 2 running, 5 waiting`. */
 export function progressText({ size, states }: ChildrenRecord): string {
   if (size === 0) return 'it waits for a worker that matches';
   const { succeeded, ...others } = new ChildStates(size, states).counts;
@@ -14,7 +14,10 @@ export function progressText({ size, states }: ChildrenRecord): string {
   return [`${succeeded} of ${size} succeeded`, ...counted].join(', ');
 }
 
-/** The first part that no worker has, or else the first that runs: it may have parts itself. */
+/**
+ * Picks the child job that best explains its parent's state: the first one waiting for a worker, or else the first
+ * running one, which may have children of its own.
+ */
 export function tellingPart(view: JobsView, jobId: string, { size, states }: ChildrenRecord): JobRecord | undefined {
   let running: number | undefined;
   for (const { from, state } of new ChildStates(size, states).runs()) {
@@ -24,7 +27,7 @@ export function tellingPart(view: JobsView, jobId: string, { size, states }: Chi
   return running === undefined ? undefined : view.livePart(jobId, running);
 }
 
-/** Why a part is no job yet. */
+/** Explains why a workflow step or array task has not been created as a job yet. */
 export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlace): PendingReason {
   const because = (code: PendingReason['code'], message: string, blocker = parent): PendingReason => ({
     code,

@@ -98,7 +98,8 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         if (jobId === undefined) return;
         const { hindrances = [] } = scene.explain(jobId) ?? {};
         expect(hindrances).not.toEqual([]);
-        // Before anything else starts: what is made room for the job in one place may be taken while it is held in another.
+        // Apply all remedies before planning. Otherwise other jobs could take the room that one remedy frees while
+        // another reason still blocks this job.
         for (const hindrance of hindrances) scene.apply(hindrance);
         scene.settle();
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);

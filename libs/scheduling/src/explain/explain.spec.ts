@@ -21,15 +21,15 @@ function trigger(scene: Scene, overlap: ScheduleSpec['overlap']): string {
 }
 
 interface Case {
-  /** What holds the job, all of it. */
+  /** The expected codes of all pending reasons. */
   readonly codes: readonly PendingReason['code'][];
-  /** Brings it about, and returns the job. */
+  /** Sets up the situation and returns the id of the blocked job. */
   readonly arrange: (scene: Scene) => string;
-  /** What the explanation names as the changes; the test does what they say. */
+  /** Patterns for the expected remedies, which the test then carries out. */
   readonly remedies: readonly RegExp[];
 }
 
-/** At least one for each code that there is. */
+/** At least one case for each pending reason code. */
 const CASES: readonly Case[] = [
   {
     codes: ['delay'],
@@ -105,7 +105,7 @@ const CASES: readonly Case[] = [
     remedies: [/synod queue set default --max-running-per-key 2$/],
   },
   {
-    // The limit was lowered: two of the key run, so one more than the limit would not be enough.
+    // The limit was lowered while two jobs with the key were running, so raising it by one would not be enough.
     codes: ['ahead', 'keyFull', 'workersFull'],
     arrange: (scene) => {
       scene.submit(2, { limitKey: 'a' });
@@ -155,7 +155,7 @@ const CASES: readonly Case[] = [
     remedies: [/^synod worker undrain w1$/],
   },
   {
-    // Undraining it would not help.
+    // Undraining the worker would not help here.
     codes: ['workersClosed'],
     arrange: (scene) => {
       scene.submit(2);
@@ -192,7 +192,7 @@ const CASES: readonly Case[] = [
     remedies: [/start another worker/],
   },
   {
-    // Of another queue, and before it: the room that comes would be theirs.
+    // Jobs from another queue are ahead of this job, and would take any room that frees up.
     codes: ['ahead', 'workersFull'],
     arrange: (scene) => {
       scene.submit(2);
@@ -204,7 +204,7 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** Those of parts and resources are taken away on a real cluster, in e2e/src/parts-of-handlers.spec.ts. */
+/** The codes tested here. Those for child jobs and resources are covered by end-to-end tests on a real cluster. */
 const CODES: Readonly<Record<Exclude<PendingReason['code'], 'resourcesTaken' | 'needs' | 'arrayFull'>, true>> = {
   delay: true,
   backOff: true,
@@ -232,7 +232,7 @@ describe('explanation of a job that does not run', () => {
       expect(hindrances.map(({ code }) => code)).toEqual(codes);
       hindrances.forEach(({ remedy }, at) => expect(remedy).toMatch(remedies[at] ?? /^$/));
       expect(hindrances.some(({ message }) => summary?.startsWith(message))).toBe(true);
-      // As on a real cluster: whatever can start does so after each of the changes.
+      // As on a real cluster, every job that can start does so after each remedy.
       for (const hindrance of hindrances) {
         scene.apply(hindrance);
         scene.settle();
@@ -259,7 +259,7 @@ describe('explanation of a job that does not run', () => {
 
   it('every code has a case', () => {
     const seen = new Set(CASES.flatMap(({ codes }) => codes));
-    // Without a worker at all: the next test.
+    // The next test covers a cluster with no workers.
     seen.add('noWorkers');
     expect([...seen].sort()).toEqual(Object.keys(CODES).sort());
   });

@@ -8,20 +8,22 @@ import type { PendingReason } from './pending-reason.js';
 
 export interface Explanation {
   readonly state: JobState;
-  /** Ready jobs of its queue that are assigned before it; undefined unless it is ready. */
+  /** How many ready jobs in the same queue will be assigned first. Undefined unless the job is ready. */
   readonly jobsBefore: number | undefined;
-  /** In one sentence. */
+  /** A one-sentence explanation. */
   readonly summary: string;
   /**
-   * All that holds it, in the order in which to take it away: first what puts it before others, then what makes room. Once
-   * all are taken away as they say, the job starts with the next plan, unless others took the room meanwhile. Empty: nothing holds it.
+   * Every reason that blocks the job, in the order in which to apply the remedies: first those that move the job ahead
+   * of others, then those that make room. Once all remedies are applied, the job starts with the next plan, unless
+   * other jobs have taken the room. Empty if nothing blocks the job.
    */
   readonly hindrances: readonly PendingReason[];
 }
 
 /**
- * Why a job does not run, from the applied state; undefined when that doesn't have it. `isHeard` is what the leader alone knows
- * of workers: whether they were heard from lately. Elsewhere it is left out, and says nothing.
+ * Explains why a job is not running. Returns undefined if the job is not in the applied state. `isHeard` tells whether
+ * a worker sent a heartbeat recently. Only the leader knows that; other coordinators omit it, and all workers then
+ * count as reachable.
  */
 export function explainJob(
   view: JobsView,
@@ -84,7 +86,7 @@ function overlapping(view: JobsView, jobId: string, scheduleId: string): Pending
   };
 }
 
-/** The one that says most. */
+/** Picks the most informative pending reason, for use in the summary. */
 function headline(hindrances: readonly PendingReason[]): PendingReason | undefined {
   const [first] = hindrances;
   if (first !== undefined && WAITS.has(first.code)) return first;

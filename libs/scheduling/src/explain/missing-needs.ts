@@ -3,7 +3,7 @@ import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
 import { offeredResources, PARTS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
 import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
 
-/** What none of these workers has that the job needs; or that some have one and some the other. */
+/** Describes the job's requirements that none of these workers meets, or that no single worker meets together. */
 export function missingNeeds(
   workers: readonly WorkerRecord[],
   spec: JobSpec,
@@ -37,13 +37,13 @@ export function missingNeeds(
   const wanted = (missing.length > 0 ? missing : Object.entries(workerLabels)).map(
     ([label, value]) => `${label}=${value}`,
   );
-  // All that it needs, not only what is missing everywhere: one worker has to have it.
+  // The remedy names every label that the job needs, not just the missing ones, because one worker must have them all.
   const remedy = `start a worker${flagsOf(workerLabels)}, or submit the job without asking for it`;
   if (missing.length > 0) return { message: `no online worker has the label ${wanted.join(', ')}`, remedy };
   return { message: `no online worker has all of the labels ${wanted.join(', ')}`, remedy };
 }
 
-/** As an agent's own flag takes them. */
+/** Formats worker labels as the command-line flags that would give a worker agent those labels. */
 export function flagsOf(labels: Readonly<Record<string, string>>): string {
   const { [SECRETS_LABEL]: secrets, ...others } = visibleLabels(labels);
   const resources = resourcesText(offeredResources(labels));

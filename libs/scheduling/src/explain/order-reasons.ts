@@ -3,18 +3,19 @@ import { workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 import type { Taker, WorkerStanding } from './worker-reasons.js';
 
-/** The highest priority that there is. */
+/** The highest priority that a job can have. */
 const MAX_PRIORITY = 1_000;
 
-/** Jobs that come before it, and take what there is room for. */
+/** A group of jobs that are ahead of the explained job and would use up the available capacity. */
 interface Ahead {
   readonly message: string;
   readonly highestPriority: number;
 }
 
 /**
- * Others come before the job, and would take all that its queue, its key or the workers have room for. `isAlone`: nothing else was
- * found; then those before it at least start with the next plans, and it is behind them.
+ * Reports the jobs that are ahead of this job and would use up the capacity of its queue, its limit key or its workers.
+ * `isAlone` means that no other pending reason was found; the jobs ahead in its queue are then reported even if
+ * capacity is not scarce.
  */
 export function hindrancesOfOrder(
   view: JobsView,
@@ -41,7 +42,10 @@ export function hindrancesOfOrder(
   return [{ code: 'ahead', message: found.map(({ message }) => message).join('; '), remedy, untilMs: undefined }];
 }
 
-/** Jobs of other keys that start as well when the limit of its own is raised: it is one limit for all keys. */
+/**
+ * Counts the jobs with other limit keys that would also start if the per-key limit were raised, since all keys share
+ * that limit.
+ */
 function openedByRemedy({ key }: ReadyPlace): number {
   return key !== undefined && key.active >= key.limit ? key.otherKeys : 0;
 }
@@ -58,7 +62,10 @@ function aheadInKey({ key }: ReadyPlace): Ahead[] {
   return [{ message: comeBefore(before, `with the limit key ${limitKey}`), highestPriority }];
 }
 
-/** Jobs that could take the workers that it fits; those of its queue are left out when they are named already. */
+/**
+ * Finds the jobs that could take this job's workers first. Returns nothing if they are all in its own queue and were
+ * already reported.
+ */
 function aheadAtWorkers(
   view: JobsView,
   { spec }: JobRecord,
@@ -77,7 +84,10 @@ function aheadAtWorkers(
   return [{ message: comeBefore(count + opened, 'on the same workers'), highestPriority }];
 }
 
-/** Many classes differ by their queue only: each kind of need is looked at once. */
+/**
+ * Returns a test for whether any of the workers fits a class of jobs. Results are cached, as many classes differ only
+ * by queue.
+ */
 function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   const known = new Map<string, boolean>();
   return ({ task, workerLabels, resources, constraints }) => {
@@ -89,7 +99,7 @@ function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
   };
 }
 
-/** How many more of its jobs may start; as if it weren't paused, where that is asked. */
+/** How many more jobs of the queue may start. A paused queue has no room, unless `evenIfPaused` is set. */
 function queueRoom(view: JobsView, queue: string, evenIfPaused: boolean): number {
   const record = view.queue(queue);
   if (record === undefined) return Infinity;

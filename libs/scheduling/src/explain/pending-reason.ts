@@ -1,4 +1,4 @@
-/** One thing that keeps a job from starting. */
+/** One reason why a job can't start yet. */
 export interface PendingReason {
   readonly code:
     | 'delay'
@@ -17,10 +17,10 @@ export interface PendingReason {
     | 'needs'
     | 'arrayFull'
     | 'ahead';
-  /** For people. */
+  /** A human-readable description of the reason. */
   readonly message: string;
-  /** What would take it away. */
+  /** What the user can do to clear the reason. */
   readonly remedy: string;
-  /** When it ends by itself, if that is known. */
+  /** The time at which the reason clears by itself, if known. */
   readonly untilMs: number | undefined;
 }

@@ -1,12 +1,12 @@
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, ReadyPlace } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
-/** The most that may be set: a remedy names nothing that would be refused. */
+/** The highest allowed queue settings. A remedy must never suggest a value that would be rejected. */
 const MAX_RUNNING = 1_000_000;
 const MAX_RUNNING_PER_KEY = 10_000;
 const MAX_BURST = 1_000_000;
 
-/** A limit key that is full, and a queue that is, or is out of tokens. */
+/** Reports the limits that block the job: its key's concurrency limit, and its queue's concurrency and rate limits. */
 export function hindrancesOfLimits(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
   const record = view.queue(spec.queue);
   const ofKey = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
@@ -63,7 +63,7 @@ function waitOr(raise: string | undefined): string {
 
 const MAX_HOLDERS = 3;
 
-/** Some of the jobs that hold a limit. */
+/** Lists a few of the running jobs that count against the limit of the queue or limit key. */
 function holders(view: JobsView, queue: string, limitKey: string | undefined): string {
   const found: string[] = [];
   for (const { workerId, activeAttempts } of view.workers()) {

@@ -6,9 +6,9 @@ import { explainJob } from './explain.js';
 import type { Explanation } from './explain.js';
 import type { PendingReason } from './pending-reason.js';
 
-/** A cluster at the level of time and queues, with one worker of two attempts at a time. */
+/** A test cluster at the newest feature level. By default it has one worker with a capacity of 2. */
 export class Scene extends Cluster {
-  /** What the leader has not heard from lately. */
+  /** The ids of the workers from which the leader has had no recent heartbeat. */
   readonly silent = new Set<string>();
   private started = 0;
 
@@ -29,7 +29,7 @@ export class Scene extends Cluster {
     return this.submit(1, changes)[0] ?? '';
   }
 
-  /** Plans and assigns until nothing more starts. */
+  /** Plans and assigns jobs until no more can start. */
   settle(): void {
     const planner = new Planner();
     for (;;) {
@@ -52,7 +52,9 @@ export class Scene extends Cluster {
     return this.machine.job(jobId)?.state;
   }
 
-  /** Does what the remedy says, word for word; throws where it says nothing that can be done here. */
+  /**
+   * Carries out a remedy by parsing its text. Throws if the text contains no action that this test cluster supports.
+   */
   apply({ remedy }: PendingReason): void {
     const command = /synod (?<command>.+)$/.exec(remedy)?.groups?.['command'];
     if (remedy.startsWith('look at the hosts')) return this.silent.clear();
@@ -108,7 +110,7 @@ export class Scene extends Cluster {
   }
 }
 
-/** As the command line reads `--rate`. */
+/** Parses a `--rate` value, as the CLI does. */
 function rateOf(text: string): RateLimit {
   const found = /^(?<tokens>\d+)\/(?<perMs>\d+)ms\/(?<burst>\d+)$/.exec(text)?.groups ?? {};
   return { tokens: Number(found['tokens']), perMs: Number(found['perMs']), burst: Number(found['burst']) };

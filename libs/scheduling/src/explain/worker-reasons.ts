@@ -4,19 +4,21 @@ import type { PendingReason } from './pending-reason.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
 import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 
-/** What of a worker says which jobs it can take. */
+/** The fields of a worker that determine which jobs it can run. */
 export type Taker = Parameters<typeof workerFits>[0];
 
-/** How it stands with the workers of a job. */
+/** The availability of workers for one job. */
 export interface WorkerStanding {
   readonly hindrance: PendingReason | undefined;
-  /** Who takes it, or would once the hindrance is gone as it says. */
+  /** The workers that can run the job, or that could once the remedy is applied. */
   readonly takers: readonly Taker[];
-  /** How many jobs they have room for; 0: a worker has to come, and nobody knows how large. */
+  /** How many jobs these workers have room for. 0 means that a new worker is needed, and its capacity is unknown. */
   readonly room: number;
 }
 
-/** Whether no worker that fits takes work, or was heard, or has room: the first of these that is so. */
+/**
+ * Finds the first reason why no worker can take the job: none is online, fits, is active, is reachable, or has room.
+ */
 export function workerStanding(
   view: JobsView,
   { spec }: JobRecord,
@@ -71,12 +73,15 @@ function whyClosed({ workerId, scheduling, schedulingReason }: WorkerRecord): st
   return `${workerId} is ${scheduling}${schedulingReason === '' ? '' : ` (${schedulingReason})`}`;
 }
 
-/** Whether an operator can have it take work. */
+/** Whether an operator can undrain the worker. That is not possible if the worker took itself out of service. */
 function opens({ closedByItself }: WorkerRecord): boolean {
   return !closedByItself;
 }
 
-/** Of workers without room: the one that has to come, with what the job needs and no more. */
+/**
+ * Returns the workers and their free room. If they have none, returns a hypothetical new worker with exactly what the
+ * job needs.
+ */
 function takersOf(workers: readonly WorkerRecord[], spec: JobSpec): Pick<WorkerStanding, 'takers' | 'room'> {
   const { task, resources } = spec;
   const room = workers.reduce((sum, worker) => sum + roomFor(worker, resources), 0);
@@ -92,7 +97,7 @@ function anotherWorker(spec: JobSpec): string {
   return `start another worker${handler}${flagsOf(labelsFor(spec))}`;
 }
 
-/** What the worker has left of the resources that the job wants. */
+/** Describes how much of each resource that the job requests is still free on the worker. */
 function whatIsFree({ workerId, labels, heldResources }: WorkerRecord, { resources = {} }: JobSpec): string {
   const free = Object.keys(resources).map(
     (name) => [name, Math.max(0, freeAmount(labels, heldResources, name))] as const,

@@ -11,18 +11,18 @@ import {
 import type { Resources, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 
 export interface Rejection {
-  /** Such as `os != windows`. */
+  /** The requirement that the workers fail, such as `os != windows`. */
   readonly need: string;
   readonly workers: number;
-  /** The first few. */
+  /** The ids of the first few workers that fail the requirement. */
   readonly workerIds: readonly string[];
 }
 
-/** Which workers could hold a job. */
+/** A count of the workers that could run a job, and of those that each requirement rules out. */
 export interface WorkerSearch {
   readonly online: number;
   readonly fitting: number;
-  /** Attempts of it that they have room for now. */
+  /** How many attempts of the job the fitting workers could start now. */
   readonly room: number;
   readonly rejections: readonly Rejection[];
 }
@@ -39,7 +39,7 @@ export function searchWorkers(workers: readonly WorkerRecord[], needs: WorkerNee
   return { online: online.length, fitting: fitting.length, room, rejections: rejectionsOf(online, needs) };
 }
 
-/** Each need that some of these workers don't meet. */
+/** Lists each requirement of the job that at least one of these workers fails. */
 export function rejectionsOf(workers: readonly WorkerRecord[], needs: WorkerNeeds): readonly Rejection[] {
   return eachNeed(needs).flatMap(([need, isMet]) => {
     const ids = workers.filter((worker) => !isMet(worker)).map(({ workerId }) => workerId);
@@ -47,7 +47,7 @@ export function rejectionsOf(workers: readonly WorkerRecord[], needs: WorkerNeed
   });
 }
 
-/** `gpu=1 rejects 3 of 3, os != windows rejects 1 of 3`. */
+/** Formats the failed requirements, for example `gpu=1 rejects 3 of 3, os != windows rejects 1 of 3`. */
 export function rejectionsText(workers: readonly WorkerRecord[], needs: WorkerNeeds): string {
   return rejectionsOf(workers, needs)
     .map(({ need, workers: count }) => `${need} rejects ${count} of ${workers.length}`)
@@ -84,14 +84,14 @@ export function roomFor(
   return Math.max(0, Math.min(capacity - activeAttempts, ...times));
 }
 
-/** As `--resources` takes them. */
+/** Formats resources in the syntax of the `--resources` flag. */
 export function resourcesText(resources: Resources): string {
   return Object.entries(resources)
     .map(([name, amount]) => `${name}=${name === 'memory' ? `${Math.ceil(amount / 2 ** 20)}Mi` : amount}`)
     .join();
 }
 
-/** The labels of a worker that has what the job needs and no more, with what it offers. */
+/** The labels of a minimal worker that could run the job, including the labels that encode its resources. */
 export function labelsFor({
   workerLabels,
   constraints = [],

@@ -3,8 +3,8 @@ import type { PlanRound } from '../plan-round.js';
 import type { PlacementStrategy } from './strategy.js';
 
 /**
- * The worker with the largest part of its capacity in use that has room, the first by id of equal ones: the others become empty, and
- * can be stopped.
+ * Chooses the fullest worker that still has room, with ties going to the lowest id. This lets the other workers become
+ * idle so that they can be stopped.
  */
 export class BinPack implements PlacementStrategy {
   private round: PlanRound | undefined;

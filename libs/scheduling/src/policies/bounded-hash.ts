@@ -6,18 +6,19 @@ import type { PlacedJob, PlacementStrategy } from './strategy.js';
 export const DEFAULT_LOAD_FACTOR_PERCENT = 125;
 
 /**
- * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA 2018): the first worker in the preference list of the
- * job's key that is below its bound, ceil(factor × mean), where the mean counts the job itself and is shared out by weight, which is
- * capacity times measured speed. So a popular key spills over to the next workers before its own is full.
+ * Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA 2018). Chooses the first worker in
+ * the key's preference list whose load is below its bound, ceil(factor × mean). The mean includes the new job and is
+ * scaled by the worker's weight (capacity times measured speed). A popular key thus spills over to the next workers
+ * before its owner is full.
  *
- * Loads are those of all jobs, whatever placed them. The bound does not make a job wait while a worker has room: where only workers
- * above their bounds have any, the first of these takes it.
+ * Loads count all jobs, whichever policy placed them. The bound never makes a job wait while a worker has room: if
+ * every worker with room is above its bound, the first of them gets the job.
  */
 export class BoundedHash implements PlacementStrategy {
   private readonly unbounded = new ConsistentHash();
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
-  /** By place. */
+  /** By worker index: 1 if the worker fits the job. */
   private isFitting = new Uint8Array(0);
 
   constructor(private readonly loadFactorPercent: number) {}
@@ -43,7 +44,10 @@ export class BoundedHash implements PlacementStrategy {
     return owner === undefined ? this.unbounded.choose(job) : round.placeOf.get(owner);
   }
 
-  /** What a worker of weight 1 may be loaded, before it is rounded up. Loads rise with every job that the plan places. */
+  /**
+   * The load bound for a worker of weight 1, before rounding up. It is recomputed for each job, because loads rise
+   * during a plan.
+   */
   private boundOfWeight(round: PlanRound): number {
     let load = 1;
     let weight = 0;

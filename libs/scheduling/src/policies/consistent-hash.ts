@@ -2,16 +2,21 @@ import { hasRoom } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob, PlacementStrategy } from './strategy.js';
 
-/** Jobs without a key, where their queue says this policy, are placed by their ids. */
+/**
+ * The key to hash. A job that inherits a hashing policy from its queue may have no placement key, and then uses its id.
+ */
 export function keyOf({ placementKey, jobId }: PlacedJob): string {
   return placementKey === '' ? jobId : placementKey;
 }
 
-/** The first worker with room in the preference list of the job's key. */
+/** Chooses the first worker with room in the preference list of the job's placement key. */
 export class ConsistentHash implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
-  /** Those that had room when the plan first asked, with their places; later ones drop out as they are met. */
+  /**
+   * The index of each worker that had room at the start of the plan, by id. Workers are removed when they are found to
+   * be full.
+   */
   private free: Map<string, number> | undefined;
 
   begin(round: PlanRound, fitting: readonly number[]): void {
@@ -27,8 +32,8 @@ export class ConsistentHash implements PlacementStrategy {
     const key = keyOf(job);
     const ring = round.ring();
     while (free.size > 0) {
-      // A walk meets the first free worker after about (all / free) workers; asking each free one takes as many steps as
-      // there are. The cheaper of the two takes about the root of the number of workers at most.
+      // Walking the ring takes about (all workers / free workers) steps, and checking each free worker takes one step
+      // per free worker. Picking the cheaper method bounds the cost at about the square root of the number of workers.
       const owner =
         free.size * free.size > ring.size
           ? ring.firstAccepted(key, (workerId) => free.has(workerId))

@@ -3,7 +3,10 @@ import { isFree } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob } from './strategy.js';
 
-/** Draws from the workers that are free, each as likely. What is drawn and turns out not to be free leaves the list for this plan. */
+/**
+ * Draws free workers uniformly at random. A drawn worker that turns out not to be free is removed for the rest of the
+ * plan.
+ */
 export class DrawList {
   private readonly places: number[];
 
@@ -15,13 +18,13 @@ export class DrawList {
   }
 
   /**
-   * At most `count` different places that are free. The same for the same job, revision and workers: who asks why a job went
-   * where it did can compute it again.
+   * Returns the indexes of up to `count` distinct free workers. The draw is deterministic for the same job, revision
+   * and workers, so a placement can be reproduced.
    */
   draw(job: PlacedJob, count: number): readonly number[] {
     const { places, round } = this;
     const seed = murmur3(job.jobId, job.revision);
-    // Drawn ones are put at the front, and stay in the list.
+    // Drawn workers are swapped to the front of the list, where they remain available for later draws.
     let drawn = 0;
     for (let attempt = 0; drawn < count && drawn < places.length; attempt += 1) {
       const at = drawn + (murmur3(job.jobId, seed + attempt) % (places.length - drawn));

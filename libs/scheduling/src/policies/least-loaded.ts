@@ -2,7 +2,10 @@ import type { PlanRound } from '../plan-round.js';
 import { LoadHeap } from './load-heap.js';
 import type { PlacementStrategy } from './strategy.js';
 
-/** The worker with the smallest part of its capacity in use, counting what it lacks in speed; equal ones take turns. */
+/**
+ * Chooses the worker with the lowest fraction of its capacity in use, adjusted for measured speed. Tied workers take
+ * turns.
+ */
 export class LeastLoaded implements PlacementStrategy {
   private heap: LoadHeap | undefined;
 

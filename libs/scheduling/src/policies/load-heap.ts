@@ -2,18 +2,19 @@ import { hasRoom, relativeLoad } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 
 /**
- * Workers of one kind by relative load, the least loaded on top.
+ * A min-heap of the workers of one pool, ordered by relative load.
  *
- * A worker may be in several heaps, and an assignment through one raises its load in all. Within a plan loads only rise, so a
- * heap need not be told: an entry whose load is outdated has it too low, comes up too early, and is put right then.
+ * A worker may be in several heaps, and an assignment through one heap raises its load in all of them. The other heaps
+ * need no notification: loads only rise within a plan, so a stale entry reaches the top too early and is corrected
+ * then.
  */
 export class LoadHeap {
   private size = 0;
   private readonly places: Int32Array;
-  /** Relative load as it was when the entry was placed. */
+  /** Each entry's relative load at the time it was last positioned in the heap. */
   private readonly keys: Float64Array;
 
-  /** Those of `candidates` that have room. */
+  /** Builds the heap from the `candidates` that have room. */
   constructor(
     private readonly round: PlanRound,
     candidates: readonly number[],
@@ -29,7 +30,10 @@ export class LoadHeap {
     for (let at = (this.size >> 1) - 1; at >= 0; at -= 1) this.siftDown(at);
   }
 
-  /** The place of the least loaded worker that is accepted and has room; undefined when there is none. Others leave the heap. */
+  /**
+   * The index of the least loaded worker that is eligible and has room, if any. Full and ineligible workers are removed
+   * on the way.
+   */
   top(): number | undefined {
     const { round } = this;
     while (this.size > 0) {
@@ -82,7 +86,7 @@ export class LoadHeap {
     keys[at] = key;
   }
 
-  /** By key; ties by place, beginning at `firstOfEquals`. */
+  /** Orders by load. Ties go by worker index, starting at `firstOfEquals` and wrapping around. */
   private isLess(leftKey: number, leftPlace: number, rightKey: number, rightPlace: number): boolean {
     if (leftKey !== rightKey) return leftKey < rightKey;
     const { firstOfEquals } = this.round;

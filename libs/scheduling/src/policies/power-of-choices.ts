@@ -6,9 +6,9 @@ import type { PlacedJob, PlacementStrategy } from './strategy.js';
 export const DEFAULT_CHOICES = 2;
 
 /**
- * The least loaded of a few workers that are drawn (Mitzenmacher, "The Power of Two Choices in Randomized Load Balancing", 2001):
- * nearly as even as the least loaded of all. The planner knows all loads, so this is for its randomness: of planners that can't know
- * each other's decisions, none sends all to the same worker.
+ * Chooses the least loaded of a few randomly drawn workers (Mitzenmacher, "The Power of Two Choices in Randomized Load
+ * Balancing", 2001). The result is nearly as even as choosing the least loaded of all. Our planner knows every load, so
+ * the benefit is the randomness: planners that can't see each other's decisions don't all pick the same worker.
  */
 export class PowerOfChoices implements PlacementStrategy {
   private free: DrawList | undefined;
@@ -25,7 +25,7 @@ export class PowerOfChoices implements PlacementStrategy {
     const { round, free } = this;
     if (round === undefined || free === undefined) return undefined;
     let best: number | undefined;
-    // The first drawn wins a tie: that is chance already.
+    // The first worker drawn wins a tie, which is fair because the draw order is random.
     for (const place of free.draw(job, this.choices)) {
       if (best === undefined || relativeLoad(round, place) < relativeLoad(round, best)) best = place;
     }

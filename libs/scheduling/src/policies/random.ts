@@ -2,7 +2,7 @@ import type { PlanRound } from '../plan-round.js';
 import { DrawList } from './draw-list.js';
 import type { PlacedJob, PlacementStrategy } from './strategy.js';
 
-/** Any worker with room, each as likely, whatever its size. */
+/** Chooses uniformly at random among the workers with room, regardless of their capacity. */
 export class Random implements PlacementStrategy {
   private free: DrawList | undefined;
 

@@ -2,15 +2,15 @@ import { isFree } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 import type { PlacementStrategy } from './strategy.js';
 
-/** One worker after the other in order of id, whatever its size; who is full is passed over. */
+/** Chooses workers in turn by id, regardless of their capacity. Full workers are skipped. */
 export class RoundRobin implements PlacementStrategy {
-  /** Who had the last turn. By id: places change as workers come and go. */
+  /** The worker that was chosen last. It is stored by id, because indexes shift as workers join and leave. */
   private lastWorkerId = '';
   private round: PlanRound | undefined;
-  /** Places that may still be free, as a circle: behind each index of `places` the next one. */
+  /** The candidate workers. `next` links those that may still be free into a circular list. */
   private places: readonly number[] = [];
   private next = new Int32Array(0);
-  /** The index behind which the turn is. */
+  /** The position in the circular list just before the worker whose turn is next. */
   private at = 0;
   private left = 0;
 
@@ -35,7 +35,7 @@ export class RoundRobin implements PlacementStrategy {
         this.lastWorkerId = round.workers[place]?.workerId ?? '';
         return place;
       }
-      // Full or not accepted: so it is for the rest of this plan.
+      // The worker is full or ineligible and will stay so for this plan, so unlink it.
       next[this.at] = next[index] as number;
       this.left -= 1;
     }

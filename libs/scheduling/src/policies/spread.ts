@@ -2,18 +2,18 @@ import { isFree, relativeLoad, turnOf } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 import type { PlacedJob, PlacementStrategy } from './strategy.js';
 
-/** Where a worker stands: less is better, part by part. */
+/** A worker's sort key, compared element by element. Lower is better. */
 type Rank = readonly [ofLabel: number, ofWorker: number, relativeLoad: number, turn: number];
 
 /**
- * Where the job's queue has the fewest attempts: first by the value of a label, such as the zone, if one is given; then by worker;
- * then the least loaded. So the loss of one zone or worker takes as few of a queue's attempts as can be. Workers without the label
- * are one group more.
+ * Chooses the worker where the job's queue has the fewest attempts. Workers are compared first by group (the value of a
+ * label such as the zone, if one is given), then individually, then by load. Losing one zone or worker thus affects as
+ * few of the queue's attempts as possible. Workers without the label form a group of their own.
  */
 export class Spread implements PlacementStrategy {
   private round: PlanRound | undefined;
   private fitting: readonly number[] = [];
-  /** By place, the group that the worker's label puts it in; groups are numbered from 0. */
+  /** By worker index: the number of the worker's label group, starting from 0. */
   private groups = new Int32Array(0);
   private groupCount = 1;
 

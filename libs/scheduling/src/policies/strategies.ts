@@ -10,7 +10,7 @@ import { Spread } from './spread.js';
 import type { PlacementStrategy, StrategyFactory } from './strategy.js';
 import { WeightedRoundRobin } from './weighted-round-robin.js';
 
-/** One for each policy: a new one is a file beside these and a line here. */
+/** The strategy for each policy. To add a policy, add a file to this folder and an entry here. */
 const STRATEGIES: Readonly<Record<PlacementPolicy, StrategyFactory>> = {
   leastLoaded: () => new LeastLoaded(),
   consistentHash: () => new ConsistentHash(),
@@ -27,7 +27,7 @@ export function makeStrategy({ policy, options = {} }: Placement): PlacementStra
   return STRATEGIES[policy](options);
 }
 
-/** Equal for placements that one strategy serves. */
+/** A cache key that is equal for placements that can share one strategy instance. */
 export function strategyKey({ policy, options }: Placement): string {
   if (options === undefined) return policy;
   const { choices, loadFactorPercent, spreadLabel } = options;

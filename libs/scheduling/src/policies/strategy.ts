@@ -1,7 +1,7 @@
 import type { JobId, PlacementOptions } from '@synod/jobs';
 import type { PlanRound } from '../plan-round.js';
 
-/** What a policy may know of the job that it places. */
+/** The fields of a job that a placement strategy can use. */
 export interface PlacedJob {
   readonly jobId: JobId;
   readonly revision: number;
@@ -10,18 +10,22 @@ export interface PlacedJob {
 }
 
 /**
- * One policy, for jobs that need the same of a worker. It lives from plan to plan, so that turns go on where they stopped; what
- * it keeps can be lost at any time, and is, at a change of leader.
+ * Implements one placement policy for jobs with the same worker requirements. An instance lives across plans, so that
+ * policies such as round-robin continue where they stopped. Its state may be discarded at any time, and always is when
+ * the leader changes.
  */
 export interface PlacementStrategy {
-  /** A plan begins. `fitting`: places of open workers that can run such jobs, rising; they may be full. */
+  /**
+   * Called at the start of a plan. `fitting` holds the ascending indexes of the active workers that fit the jobs. Some
+   * may be full.
+   */
   begin(round: PlanRound, fitting: readonly number[]): void;
   /**
-   * The place of a worker that fits, has room and is accepted; undefined when there is none. The caller then raises its load,
-   * and that of others as it places other jobs; loads never fall within a plan.
+   * Returns the index of a worker that fits, has room and is eligible, or undefined if there is none. The caller then
+   * raises that worker's load. Other strategies may raise loads between calls, but loads never fall within a plan.
    */
   choose(job: PlacedJob): number | undefined;
 }
 
-/** Makes the strategy of one policy, with the options that the job gives. */
+/** Creates a policy's strategy from the job's placement options. */
 export type StrategyFactory = (options: PlacementOptions) => PlacementStrategy;

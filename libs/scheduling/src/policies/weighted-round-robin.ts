@@ -3,19 +3,20 @@ import type { PlanRound } from '../plan-round.js';
 import type { PlacementStrategy } from './strategy.js';
 
 /**
- * Smooth weighted round-robin, as nginx has it: at each turn every free worker earns its weight, the one with the most is chosen and pays
- * what all earned. A worker of weight 5 beside two of weight 1 gets a a b a c a a: five of seven, and never five in a row. The
- * weight is capacity times measured speed, so a worker that slows down gets fewer turns, not none.
+ * Smooth weighted round-robin, as in nginx. On each turn every free worker gains credit equal to its weight. The worker
+ * with the most credit is chosen and pays the total gained in that turn. With weights a=5, b=1 and c=1 the order is a a
+ * b a c a a: worker a gets five of seven turns, but never five in a row. The weight is capacity times measured speed,
+ * so a slow worker gets fewer turns but still some.
  *
- * A turn looks at every worker: 2 us at 2,000 of them.
+ * Each turn visits every worker, which takes 2 µs for 2,000 workers.
  */
 export class WeightedRoundRobin implements PlacementStrategy {
-  /** What workers have earned and not paid; kept over plans by id. */
+  /** Each worker's credit by id, carried over from one plan to the next. */
   private earned = new Map<string, number>();
   private round: PlanRound | undefined;
   private places: readonly number[] = [];
   private credits = new Float64Array(0);
-  /** Worker ids of `places`, once credits differ from `earned`. */
+  /** The worker id for each entry of `credits`. */
   private ids: readonly string[] = [];
 
   begin(round: PlanRound, fitting: readonly number[]): void {
@@ -45,7 +46,10 @@ export class WeightedRoundRobin implements PlacementStrategy {
     return places[best];
   }
 
-  /** Only of workers that still fit: who left and comes back begins at 0. */
+  /**
+   * Saves the credits of the last plan's workers. Other workers are dropped, so one that leaves and returns starts at
+   * 0.
+   */
   private keep(): void {
     this.earned = new Map(this.ids.map((workerId, index) => [workerId, this.credits[index] as number]));
   }

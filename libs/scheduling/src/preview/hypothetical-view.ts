@@ -2,7 +2,7 @@ import type { ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { isFirst } from '../class-merge.js';
 import type { PlannerView } from '../planner.js';
 
-/** Ready jobs that need the same of a worker, for a plan that is not carried out. */
+/** A class of ready jobs with the same worker requirements, for a plan that is only simulated. */
 export interface HypotheticalClass extends Pick<
   ReadyClass,
   'classKey' | 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'
@@ -10,7 +10,7 @@ export interface HypotheticalClass extends Pick<
   readonly jobs: readonly ReadyJob[];
 }
 
-/** A state that isn't: these workers, and these jobs as all that is ready. */
+/** Builds an imaginary cluster state for the planner, containing only the given workers and ready jobs. */
 export function hypotheticalView(
   workers: readonly WorkerRecord[],
   classes: readonly HypotheticalClass[],
@@ -28,7 +28,7 @@ export function hypotheticalView(
         .sort((left, right) => (isFirst(left.first(), right.first()) ? -1 : 1))
         .values(),
     activeInQueue,
-    // What is asked is where jobs would go, whatever a queue's limits let start now.
+    // Ignore queue limits: a simulation asks where jobs would go, not whether they may start now.
     queueRoom: () => Infinity,
     queuePlacement: () => undefined,
   };

@@ -4,24 +4,27 @@ import { missingNeeds } from '../explain/missing-needs.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
 import type { WorkerSearch } from '../explain/worker-search.js';
 
-/** What would become of one job or step if it were submitted now, alone. */
+/** The predicted outcome for one job or workflow step, if it were the only thing submitted now. */
 export interface PlannedJob {
   readonly step: string;
-  /** Undefined: a result decides. */
+  /** How many times the job would run. Undefined if that depends on the result of another step. */
   readonly runs: number | undefined;
   readonly outcome: 'starts' | 'waits' | 'refused';
   readonly message: string;
   readonly workers: WorkerSearch;
 }
 
-/** A job, or a step of one. */
+/** A job or one workflow step to evaluate. `whole` is the spec that was submitted. */
 interface Subject {
   readonly whole: JobSpec;
   readonly spec: JobSpec;
   readonly step?: Step;
 }
 
-/** Looks at jobs that are not submitted. Workers are searched once for each kind of need; it answers job by job, so that callers can pause. */
+/**
+ * Predicts what would happen to jobs before they are submitted. Workers are searched once per distinct set of
+ * requirements. Results are yielded one job at a time, so that callers can pause in between.
+ */
 export class SubmissionPlan {
   private readonly workers: readonly WorkerRecord[];
   private readonly searches = new Map<string, WorkerSearch>();
@@ -31,12 +34,12 @@ export class SubmissionPlan {
     this.workers = view.workers();
   }
 
-  /** For the job, or for each of its steps: why it is to be refused; undefined where it isn't. */
+  /** Yields the reason to refuse the job, or each of its steps. Yields undefined for those that are acceptable. */
   *refusals(spec: JobSpec): Generator<string | undefined> {
     for (const subject of subjectsOf(spec)) yield this.refusalOf(subject);
   }
 
-  /** Likewise. */
+  /** Yields the predicted outcome of the job, or of each of its steps. */
   *outcomes(whole: JobSpec, nowMs: number): Generator<PlannedJob> {
     for (const subject of subjectsOf(whole)) {
       const { spec, step } = subject;
@@ -53,7 +56,9 @@ export class SubmissionPlan {
     }
   }
 
-  /** Workers that are away count: they may come back. */
+  /**
+   * Returns a refusal message if no known worker could run the job. Offline workers count, because they may come back.
+   */
   private refusalOf({ spec }: Subject): string | undefined {
     if (!hasDemands(spec) || spec.waitForWorker) return undefined;
     const key = keyOf(spec);
@@ -90,7 +95,10 @@ export class SubmissionPlan {
   }
 }
 
-/** Whether it, or a step of it, is refused where no worker could hold it. Other jobs wait, as they always have. */
+/**
+ * Whether the job or one of its steps uses resources, constraints or broadcast. Such a job is refused if no worker
+ * could run it; other jobs just wait.
+ */
 export function hasDemands({ task, resources, constraints, broadcast }: JobSpec): boolean {
   if (task.kind === 'workflow') return task.steps.some(({ job }) => hasDemands(job));
   return (resources ?? constraints ?? broadcast) !== undefined;

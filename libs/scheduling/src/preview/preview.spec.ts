@@ -19,7 +19,7 @@ function question(changes: Partial<Parameters<typeof showPlacement>[1]> = {}) {
   return { key: 'customer-1', queue: 'default', needs: EXEC, placement, count: 5, ...changes };
 }
 
-/** Like one that is there, under another name. */
+/** Creates an idle copy of the cluster's first worker with a new id. */
 function joining(cluster: Cluster, workerId: string): WorkerRecord {
   return { ...(cluster.machine.workers()[0] as WorkerRecord), workerId, activeAttempts: 0 };
 }
@@ -101,7 +101,7 @@ describe('simulatePlacement', () => {
     expect(simulated.movedShare).toBeLessThan(0.3);
     const gone = simulated.workers.find(({ worker }) => worker.workerId === 'w2');
     expect(gone).toMatchObject({ change: 'leaves', shareAfter: 0, jobsAfter: 0 });
-    // And it is what then happens.
+    // The real placement after the change matches the simulation.
     const actual = simulated.moves.map(({ key }) => showPlacement(cluster.machine, question({ key })).owner);
     expect(new Set(actual)).toEqual(new Set(['w2']));
     cluster.close('w2');

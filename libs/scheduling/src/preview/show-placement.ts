@@ -6,24 +6,27 @@ import type { PlannerView } from '../planner.js';
 import { ringWeight, WorkerRing } from '../worker-ring.js';
 import { hypotheticalView } from './hypothetical-view.js';
 
-/** Why a job would go to a worker or pass it over. */
+/** Why the planner would choose or skip a worker for a job. */
 export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfit';
 
 export interface PreferredWorker {
   readonly worker: WorkerRecord;
-  /** Its share of the keys relative to others. */
+  /** The worker's share of the keys, relative to other workers. */
   readonly weight: number;
   readonly verdict: PlacementVerdict;
 }
 
 export interface ShownPlacement {
-  /** First in the preference list that fits and is open, full or not; undefined when there is none. */
+  /**
+   * The first worker in the key's preference list that fits and is active, even if it is full. Undefined if there is
+   * none.
+   */
   readonly owner: string | undefined;
-  /** Where a job of this key would go now by the policy; undefined: nowhere. */
+  /** The worker that the policy would choose now for a job with this key. Undefined if no worker can take it. */
   readonly chosen: string | undefined;
   /** The key's preference list, online workers only. */
   readonly preferred: readonly PreferredWorker[];
-  /** Where the key lies on the ring, from 0 to 1. */
+  /** The key's position on the hash ring, from 0 to 1. */
   readonly keyPlace: number;
   readonly ringOwners: readonly string[];
 }
@@ -33,13 +36,13 @@ export interface PlacementQuestion {
   readonly queue: string;
   readonly needs: WorkerNeeds;
   readonly placement: Placement;
-  /** Workers of the preference list that are shown. */
+  /** How many workers of the preference list to return. */
   readonly count: number;
-  /** At how many evenly spaced places the owners of the ring are wanted. */
+  /** The number of evenly spaced points on the ring for which to return the owning worker. */
   readonly ringPlaces?: number;
 }
 
-/** Who owns a key, and who would get a job of it now, by the planner's own ring and strategies. */
+/** Finds the worker that owns a key, and the worker that would get a job with that key now. Uses the real planner. */
 export function showPlacement(
   view: PlannerView,
   question: PlacementQuestion,

@@ -7,20 +7,20 @@ import { ringWeight, WorkerRing } from '../worker-ring.js';
 import { hypotheticalView } from './hypothetical-view.js';
 import type { HypotheticalClass } from './hypothetical-view.js';
 
-/** What would be changed. */
+/** The change to simulate. */
 export interface PlacementChange {
   readonly queue: string;
   /** Workers that would join. */
   readonly add: readonly WorkerRecord[];
-  /** Ids of those that would leave. */
+  /** The ids of the workers that would leave. */
   readonly remove: ReadonlySet<string>;
-  /** How the queue's jobs would be placed, all of them; undefined: as they say. */
+  /** A placement to apply to all of the queue's jobs. Undefined keeps each job's own. */
   readonly placement: Placement | undefined;
 }
 
 export interface KeyMove {
   readonly key: string;
-  /** Undefined: nobody could take it. */
+  /** The key's owner before (`from`) and after (`to`) the change. Undefined if no worker can take the key. */
   readonly from: string | undefined;
   readonly to: string | undefined;
 }
@@ -28,38 +28,41 @@ export interface KeyMove {
 export interface WorkerEffect {
   readonly worker: WorkerRecord;
   readonly change: 'stays' | 'joins' | 'leaves';
-  /** Part of all possible keys. */
+  /** The fraction of all possible keys that the worker owns, before and after the change. */
   readonly shareBefore: number;
   readonly shareAfter: number;
-  /** Of the queue's waiting jobs, those that the next plan gives it. */
+  /** How many of the queue's ready jobs the next plan would give this worker, before and after the change. */
   readonly jobsBefore: number;
   readonly jobsAfter: number;
 }
 
 export interface SimulatedPlacement {
-  /** Keys of the queue's jobs that are ready or under way, and those of them that would get another owner. */
+  /** The number of placement keys among the queue's ready and active jobs, and how many of them would change owner. */
   readonly keys: number;
   readonly movedKeys: number;
-  /** The first of them, by key. */
+  /** The first `MAX_SHOWN_MOVES` keys that would change owner, sorted by key. */
   readonly moves: readonly KeyMove[];
-  /** Part of all possible keys that would move, and the least that any placement with the same shares must move. */
+  /** The fraction of all possible keys that would move, and the theoretical minimum for the same change in shares. */
   readonly movedShare: number;
   readonly leastShare: number;
-  /** Ready jobs that were looked at, how many of them the next plan would place, and how many on another worker than now. */
+  /**
+   * The number of ready jobs simulated, how many the next plan places before and after the change, and how many change
+   * worker.
+   */
   readonly jobs: number;
   readonly placedBefore: number;
   readonly placedAfter: number;
   readonly movedJobs: number;
-  /** Attempts under way on workers that would leave. */
+  /** The number of active attempts on the workers that would leave. */
   readonly attemptsLeaving: number;
-  /** Sorted by id. */
+  /** The effect on each worker, sorted by worker id. */
   readonly workers: readonly WorkerEffect[];
 }
 
-/** Ready jobs that are looked at, oldest first. */
+/** The most ready jobs that one simulation considers, oldest first. */
 export const MAX_SIMULATED_JOBS = 10_000;
 export const MAX_SHOWN_MOVES = 1_000;
-/** Keys that stand for all possible ones. */
+/** The number of sample keys used to estimate shares of the whole key space. */
 const SAMPLE_KEYS = 20_000;
 
 type QueueView = Pick<
@@ -67,7 +70,9 @@ type QueueView = Pick<
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'activeAttempts'
 >;
 
-/** What a change would move, computed by the planner's own ring and strategies on a state that isn't; nothing is changed. */
+/**
+ * Computes which keys and jobs a change would move, by running the real planner on an imaginary state. Changes nothing.
+ */
 export function simulatePlacement(
   view: QueueView,
   change: PlacementChange,
@@ -138,7 +143,7 @@ function taskNeeds(task: ReadyClass['task']): ReadyClass['task'] {
   return task.kind === 'handler' ? { kind: 'handler', handler: task.handler } : { kind: task.kind };
 }
 
-/** Each different need of the queue's jobs; none when it has no jobs. */
+/** The distinct worker requirements among the queue's jobs. */
 function needsOf(classes: readonly HypotheticalClass[], active: readonly ActiveJob[]): WorkerNeeds[] {
   const different = new Map<string, WorkerNeeds>();
   for (const { task, workerLabels } of [...classes, ...active]) {
@@ -163,7 +168,7 @@ function changed(workers: readonly WorkerRecord[], { add, remove }: PlacementCha
   return [...staying, ...add].sort((left, right) => (left.workerId < right.workerId ? -1 : 1));
 }
 
-/** Open workers that can run jobs of the queue, and the ring of all. */
+/** The hash ring of all workers, and the active workers that can run the queue's jobs. */
 interface Owners {
   readonly ring: Ring;
   readonly fitting: ReadonlyMap<string, WorkerRecord>;
@@ -215,7 +220,7 @@ function sampleShares([one, other]: readonly [Owners, Owners]): Shares {
   return { moved, before, after };
 }
 
-/** Shares by weight that somebody gains must move; it is what others lose. */
+/** The smallest fraction of keys that must move: the total share that some workers gain, which the others lose. */
 function leastShare([before, after]: readonly [Owners, Owners]): number {
   const shareIn = (owners: Owners) => {
     const total = sum([...owners.fitting.values()].map(({ capacity }) => ringWeight(capacity)));
@@ -244,7 +249,7 @@ function placedBy(classes: readonly HypotheticalClass[], { policy, options }: Pl
   return classes.map(({ jobs, ...needs }) => ({ ...needs, jobs: jobs.map(placed) }));
 }
 
-/** Worker by job of the next plan, were these jobs alone. */
+/** Plans these jobs as if no others were ready, and returns the chosen worker's id for each job id. */
 function planOf(
   view: QueueView,
   workers: readonly WorkerRecord[],
