@@ -18,15 +18,18 @@ export interface Episode {
 
 export interface Campaign {
   readonly episodes: readonly Episode[];
-  /** Kinds of fault that can't be had here, with the reason. */
+  /** The kinds of fault that this machine can't inject, each with the reason. */
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** An episode takes about a minute with so many. */
+/** With this many faults, an episode takes about a minute. */
 const FAULTS_OF_EPISODE = 8;
 const MINUTE_MS = 60_000;
 
-/** Episodes until the time is over, one at least. One seed picks networks, faults and their order; times are those of real processes. */
+/**
+ * Runs episodes until the time is up, and always at least one. The seed determines the networks, the faults and their
+ * order, but not the timing, because the processes are real.
+ */
 export async function runCampaign(options: CampaignOptions, log: (text: string) => void): Promise<Campaign> {
   const endsAtMs = performance.now() + options.minutes * MINUTE_MS;
   const random = new SeededRandom(options.seed);
@@ -41,7 +44,8 @@ export async function runCampaign(options: CampaignOptions, log: (text: string) 
     const reason = requires.map((requirement) => missing.get(requirement)).find((it) => it !== undefined);
     return reason === undefined ? [] : [{ name, reason }];
   });
-  // Partitions go through proxies there; the packets of a real network are missed all the same.
+  // Without namespaces, partitions use proxies. Real packet-level partitions are then untested, so report them as
+  // skipped.
   if (noNamespaces !== undefined) skipped.push({ name: 'partitions in network namespaces', reason: noNamespaces });
   for (const { name, reason } of skipped) log(`skipped  ${name}: ${reason}`);
   const available = FAULT_KINDS.filter(({ requires }) => !requires.some((requirement) => missing.has(requirement)));
@@ -65,7 +69,7 @@ export async function runCampaign(options: CampaignOptions, log: (text: string) 
   return { episodes, skipped };
 }
 
-/** Deals every kind once before any kind twice. */
+/** Deals fault kinds like shuffled cards, so that every kind is used once before any is used twice. */
 class Deck {
   private cards: FaultKind[] = [];
 

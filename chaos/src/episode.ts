@@ -12,16 +12,16 @@ export interface EpisodePlan {
   readonly seed: number;
   readonly network: 'namespaces' | 'proxies';
   readonly smallDisk: boolean;
-  /** Named one after the other; the next one may come before the last has ended. */
+  /** The faults to inject, in order. A fault may start before the previous one has ended. */
   readonly faults: readonly FaultKind[];
 }
 
 export interface FaultRecord {
   readonly name: string;
   readonly atMs: number;
-  /** From the fault to the first acknowledgement of something sent after it; undefined when none came before the next check. */
+  /** The time from the fault's start until a probe sent after it was acknowledged. Undefined if no such probe was. */
   readonly unavailableMs: number | undefined;
-  /** From the fault's end until every member was well again. */
+  /** The time from the fault's end until every member was healthy again. */
   readonly healthyAgainMs: number | undefined;
 }
 
@@ -30,18 +30,18 @@ export interface EpisodeReport extends CheckResult {
   readonly reads: number;
   readonly readsUnanswered: number;
   readonly callsUnanswered: number;
-  /** Kept when something was wrong. */
+  /** The cluster's data directory. It is kept if the episode failed. */
   readonly directory: string;
 }
 
 const COORDINATORS = 3;
 const AGENTS = 2;
-/** Between two faults, so that some load passes. */
+/** The shortest and longest pause between two faults, which lets some load through. */
 const REST_MS = [300, 1_500] as const;
-/** Chance that the next fault comes while one lasts. */
+/** The probability that the next fault starts while the current one is still active. */
 const OVERLAP_CHANCE = 0.2;
 
-/** One cluster under one sequence of faults, and what is left of it. */
+/** Starts a cluster, injects a sequence of faults under load, and checks the outcome. */
 export async function runEpisode(plan: EpisodePlan, log: (text: string) => void): Promise<EpisodeReport> {
   const random = new SeededRandom(plan.seed);
   const scene = await build(plan, random);
@@ -97,7 +97,7 @@ async function build(plan: EpisodePlan, random: SeededRandom): Promise<Scene> {
     agents: AGENTS,
     network,
     coordinatorWrapper: (id, directory) => {
-      // Mounted before its first start; a restart finds it.
+      // Mount the small disk before the coordinator's first start. Restarts reuse the mount.
       if (id === onSmallDisk && !disks.has(id)) disks.set(id, SmallDisk.mount(`${directory}/${id}`, SMALL_DISK_MIB));
       return [];
     },
@@ -140,7 +140,7 @@ async function inflict(
   }
 }
 
-/** Until the first acknowledgement of a probe that was sent after this time. */
+/** Returns the time from `atMs` until the first acknowledgement of a probe sent after `atMs`. */
 function windowAfter(atMs: number, { probes }: Workload): number | undefined {
   const answers = probes.acknowledged.filter(({ sentAtMs }) => sentAtMs >= atMs).map(({ ackedAtMs }) => ackedAtMs);
   return answers.length === 0 ? undefined : Math.min(...answers) - atMs;
@@ -154,7 +154,8 @@ async function tearDown(
   network?.healAll();
   for (const process of cluster.processes.values()) process.kill('SIGCONT');
   if (keep) cluster.keepDirectory();
-  // Without a cluster neither would come to its end; nothing of theirs counts any more.
+  // The workload and its worker may never stop if the cluster is broken. Their results no longer matter, so don't wait
+  // long.
   await Promise.race([Promise.all([workload?.stop(), workload?.stopWorker()]), pause(5_000)]);
   for (const process of cluster.processes.values()) if (process.isRunning) await process.end('SIGKILL');
   for (const disk of disks.values()) disk.unmount();

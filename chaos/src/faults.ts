@@ -3,36 +3,36 @@ import type { FaultyNetwork, LocalCluster, ProxyNetwork, SmallDisk } from '@syno
 import { CLIENTS, FlushFault, isolate, untilWithin } from '@synod/e2e';
 import type { SeededRandom } from '@synod/testkit';
 
-/** What a fault can lay its hands on. */
+/** Everything that a fault can act on. */
 export interface Scene {
   readonly cluster: LocalCluster;
-  /** Undefined where all talk over plain loopback. */
+  /** The network on which links can be cut, or undefined if the processes use plain loopback. */
   readonly network: FaultyNetwork | undefined;
-  /** Set when the network is one of proxies. */
+  /** Set if the network is built from proxies. */
   readonly proxies: ProxyNetwork | undefined;
-  /** Small disks, by the coordinator whose data is on it. */
+  /** The small disks that can be filled, keyed by the coordinator whose data each one holds. */
   readonly disks: ReadonlyMap<string, SmallDisk>;
   readonly random: SeededRandom;
 }
 
-/** What a machine or an episode must have for a fault. */
+/** A capability that the machine or the episode needs in order to inject a fault. */
 export type Requirement = 'network' | 'proxies' | 'strace' | 'smallDisk';
 
 export interface FaultKind {
   readonly name: string;
   readonly requires: readonly Requirement[];
-  /** How long it lasts, in milliseconds, at least and at most. */
+  /** The shortest and longest duration of the fault, in milliseconds. */
   readonly lastsMs: readonly [number, number];
-  /** No other comes while it lasts: it would look for a leader, or need a majority. */
+  /** If true, no other fault overlaps with this one, because the other fault would need a leader or a majority. */
   readonly alone?: boolean;
-  /** Does it, and gives what ends it: afterwards nobody is stopped, cut off or down. */
+  /** Injects the fault. Returns a function that ends it, after which no process is paused, partitioned or down. */
   readonly inject: (scene: Scene) => Promise<() => Promise<void>>;
 }
 
 const NOTHING_NEEDED: readonly Requirement[] = [];
 const HEAL_LIMIT_MS = 60_000;
 const MIB = 1024 * 1024;
-/** Of one small disk. A coordinator does not lead with less than a tenth of it free, and writes nothing with less than 3 %. */
+/** The size of a small disk. A coordinator won't lead with less than 10 % free, and stops writing below 3 %. */
 export const SMALL_DISK_MIB = 512;
 const LOW_BYTES = 30 * MIB;
 
@@ -211,7 +211,8 @@ function flush(
       const victim = scene.cluster.process(await pickTarget(scene));
       const fault = await FlushFault.inject(victim.pid, kind);
       return async () => {
-        // The load makes every member flush all the time; one that lives on after a failed flush could pass lost data off as safe.
+        // Under load every member flushes constantly, so the victim must have exited. If it survived a failed flush, it
+        // could report lost data as durable.
         if ('fails' in kind && victim.isRunning) throw new Error(`${name}: ${victim.id} lives on after a failed flush`);
         await fault.end();
         await startDead(scene);
@@ -236,7 +237,7 @@ function fillDisk(name: string, freeBytes: number): FaultKind {
   };
 }
 
-/** Starts every coordinator that has ended, whatever ended it. */
+/** Restarts every coordinator that has exited, for whatever reason. */
 async function startDead({ cluster }: Scene): Promise<void> {
   const start = (id: string): Promise<boolean | undefined> =>
     cluster.process(id).isRunning ? Promise.resolve(true) : cluster.startMember(id).then(() => true);

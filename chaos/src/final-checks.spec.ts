@@ -2,7 +2,7 @@ import type { Attempt, Job } from '@synod/client';
 import { endsOf, journalOf, runsOf } from './final-checks.js';
 import type { Submission } from './workload.js';
 
-/** A campaign is worth what its checks find: histories that are broken in one place each. */
+/** These tests give the checks histories with one defect each, to prove that the checks detect it. */
 describe('the checks at the end of an episode', () => {
   const job = (jobId: string, state: Job['state'], attempts: readonly Attempt['state'][] = [], lostAttempts = 0): Job =>
     ({

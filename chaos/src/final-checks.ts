@@ -5,10 +5,10 @@ import type { LocalCluster } from '@synod/e2e';
 import { untilWithin } from '@synod/e2e';
 import type { Submission, Workload } from './workload.js';
 
-/** What an episode came to, once all faults had ended. */
+/** The result of the checks that run after all faults of an episode have ended. */
 export interface CheckResult {
   readonly acknowledged: number;
-  /** Acknowledged and not there any more. */
+  /** The number of acknowledged jobs that the cluster no longer has. */
   readonly lost: number;
   readonly violations: readonly string[];
 }
@@ -16,7 +16,10 @@ export interface CheckResult {
 const END_LIMIT_MS = 120_000;
 const CONCURRENCY = 24;
 
-/** Settles what is open, then looks at everything that was acknowledged. The load has stopped, and all processes run. */
+/**
+ * Resolves submissions with an unknown outcome, then checks every acknowledged job. The load must have stopped, and all
+ * processes must be running.
+ */
 export async function finalChecks(cluster: LocalCluster, workload: Workload): Promise<CheckResult> {
   const { client } = cluster;
   const violations = [...workload.violations, ...workload.reads.stale.map((line) => `stale read: ${line}`)];
@@ -44,7 +47,7 @@ export async function finalChecks(cluster: LocalCluster, workload: Workload): Pr
   return { acknowledged: jobIds.length, lost, violations };
 }
 
-/** The job when it has ended; undefined when it doesn't. */
+/** Waits for a job to finish. Returns 'lost' if the cluster doesn't know the job, or undefined on timeout. */
 async function endOf(client: SynodClient, jobId: string): Promise<Job | 'lost' | undefined> {
   try {
     return await untilWithin(
@@ -65,7 +68,7 @@ async function endOf(client: SynodClient, jobId: string): Promise<Job | 'lost' |
   }
 }
 
-/** Each in the state that it was meant to come to. */
+/** Returns a violation for each job that finished in a state other than the expected one. */
 export function endsOf(submissions: readonly Submission[], jobs: readonly Job[]): string[] {
   const cancelled = new Set(submissions.filter(({ kind }) => kind === 'nobody').map(({ jobId }) => jobId));
   return jobs.flatMap(({ jobId, state, attempts }) => {
@@ -75,7 +78,10 @@ export function endsOf(submissions: readonly Submission[], jobs: readonly Job[])
   });
 }
 
-/** Each attempt at most once, and another one only after the one before was lost. `handled`: attempts that ran, by job. */
+/**
+ * Checks that each attempt ran at most once, and that a job ran again only after a lost attempt. `handled` lists the
+ * attempts that ran, by job id.
+ */
 export function runsOf(handled: ReadonlyMap<string, readonly string[]>, jobs: readonly Job[]): string[] {
   return jobs.flatMap(({ jobId, attempts, lostAttempts }) => {
     const runs = handled.get(jobId) ?? [];
@@ -86,7 +92,10 @@ export function runsOf(handled: ReadonlyMap<string, readonly string[]>, jobs: re
   });
 }
 
-/** What the commands themselves wrote down, `key attempt token start|end` a line: one at a time, tokens rising, no attempt twice. */
+/**
+ * Checks the journal that the jobs' commands wrote, with lines of the form `key attempt token start|end`. A job's
+ * attempts must not overlap or repeat, and their fencing tokens must increase.
+ */
 export function journalOf(text: string, submissions: readonly Submission[], jobs: readonly Job[]): string[] {
   const byKey = new Map<string, string[][]>();
   for (const line of text.split('\n')) {

@@ -37,7 +37,7 @@ async function main(): Promise<void> {
   const report = summarize(options.seed, campaign);
   process.stdout.write(`${formatReport(report)}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(report, undefined, 2)}\n`);
-  // What still holds on to a cluster that is gone must not keep this process.
+  // Exit explicitly, because leftover connections to a stopped cluster could keep the process alive.
   process.exit(report.passed ? 0 : 1);
 }
 

@@ -9,7 +9,7 @@ export interface FaultSummary {
   readonly wellAgainMaxMs: number;
 }
 
-/** What `--json` writes. */
+/** The campaign report that `--json` writes. */
 export interface Report {
   readonly seed: number;
   readonly passed: boolean;
@@ -97,7 +97,7 @@ function padded(value: number, width = 0): string {
   return String(Math.round(value)).padStart(width);
 }
 
-/** Nearest rank; 0 of nothing. */
+/** Returns the nearest-rank quantile `q` (0 to 1), or 0 if there are no values. */
 function quantile(values: readonly number[], q: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? 0;

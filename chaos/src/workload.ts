@@ -7,14 +7,14 @@ import { FreshReads, SteadyLoad } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 import type { SeededRandom } from '@synod/testkit';
 
-/** A submission with a key of its own, as its client saw it. */
+/** A submission with its own idempotency key, as its client saw it. */
 export interface Submission {
   readonly key: string;
   readonly kind: 'exec' | 'nobody';
   readonly spec: JobSpec;
-  /** Undefined while no answer came: whether it took effect is unknown. */
+  /** Undefined until a response arrives. Until then it is unknown whether the job was created. */
   jobId: string | undefined;
-  /** A cancellation of it was acknowledged. */
+  /** True once a cancellation of this job has been acknowledged. */
   cancelled: boolean;
 }
 
@@ -22,25 +22,26 @@ const PROBE_INTERVAL_MS = 25;
 const PROBE_CLIENTS = 4;
 const READ_INTERVAL_MS = 30;
 const WRITERS = 4;
-/** Of one writer, between two of its operations. */
+/** The average pause between two operations of one writer. */
 const THINK_MS = 120;
 const CALL_DEADLINE_MS = 10_000;
-/** A worker that was not heard for this time has lost its attempts; the shortest there is. */
+/** An attempt is lost when its worker has been silent for this long. This is the shortest value allowed. */
 const LOST_AFTER_MS = 3_000;
 
-/** Arguments: key, journal, seconds. */
+/** The shell script that jobs run. Its arguments are the idempotency key, the journal file and the seconds to sleep. */
 const SCRIPT =
   'echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN start" >> "$2"; sleep $3; echo "$1 $SYNOD_ATTEMPT $SYNOD_FENCING_TOKEN end" >> "$2"';
 
 /**
- * The load of an episode, with a record of all that was answered: probes at an even pace that a handler of this process runs, and
- * writers that submit commands for the agents, send keys again, and cancel; with reads at every coordinator all the time.
+ * Generates an episode's load and records every response. Probes are submitted at a steady rate and run by a handler in
+ * this process. Writers submit commands for the agents, resubmit idempotency keys and cancel jobs. Reads go to every
+ * coordinator continuously.
  */
 export class Workload {
   readonly probes: SteadyLoad;
   readonly reads: FreshReads;
   readonly submissions: Submission[] = [];
-  /** What must not be, as a writer saw it. */
+  /** The violations that the writers have observed. */
   readonly violations: string[] = [];
   /** Attempts that the handler ran, by job: `attempt/token`. */
   readonly handled = new Map<string, string[]>();
@@ -93,7 +94,7 @@ export class Workload {
     this.writers = this.clients.map((client, index) => this.write(client, index, this.random.fork()));
   }
 
-  /** No new work; resolves when each call has its answer, or was given up. The worker goes on. */
+  /** Stops sending requests, and resolves when every call has completed or timed out. The worker keeps running. */
   async stop(): Promise<void> {
     this.stopped = true;
     await Promise.all([...this.writers, this.probes.stop(), this.reads.stop()]);
@@ -113,7 +114,7 @@ export class Workload {
         else if (earlier?.kind === 'nobody' && random.chance(0.5)) await this.cancel(client, earlier);
         else await this.submit(client, this.newSubmission(`writer${String(index)}-${String(count)}`, random));
       } catch {
-        // The outcome is unknown; what was submitted is settled at the end.
+        // The outcome is unknown. The final checks resolve it by resubmitting with the same key.
         this.unanswered += 1;
       }
     }
@@ -137,7 +138,7 @@ export class Workload {
     this.settle(submission, jobId);
   }
 
-  /** The same key again, perhaps while the first answer is still on its way: one job all the same. */
+  /** Resubmits an idempotency key, possibly while its first request is in flight. This must not create a second job. */
   private async repeat(client: SynodClient, submission: Submission): Promise<void> {
     await this.submit(client, submission);
   }
@@ -148,7 +149,10 @@ export class Workload {
     submission.cancelled = true;
   }
 
-  /** Also used at the end, for those whose answer never came. */
+  /**
+   * Records a submission's job id, and checks that it never changes. The final checks also call this when they
+   * resubmit.
+   */
   settle(submission: Submission, jobId: string): void {
     if (submission.jobId === undefined) {
       submission.jobId = jobId;
@@ -160,7 +164,7 @@ export class Workload {
   }
 }
 
-/** Nobody serves the handler of these, so they end with their cancellation. */
+/** Checks a job whose cancellation was acknowledged. No worker serves its handler, so it must be final at once. */
 function mustBeFinal(job: Job): string | undefined {
   return isFinal(job.state) ? undefined : `is ${job.state} after its cancellation was acknowledged`;
 }

@@ -92,7 +92,7 @@ export function parseArguments(argv: readonly string[]): SimulatorArguments {
   };
 }
 
-/** True when somebody restricts what may happen: then there is nothing that must have been reached. */
+/** True if any flag restricts the plan. A restricted campaign doesn't have to meet the coverage targets. */
 export function isRestricted({ overrides }: SimulatorArguments): boolean {
   return Object.values(overrides).some((value) => value !== undefined);
 }

@@ -120,7 +120,7 @@ function writeFile(file: string, text: string): void {
 }
 
 if (isMainThread) {
-  // A reader that has seen enough, such as `head`, is no failure.
+  // Ignore a pipe that was closed early, for example by `head`.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
   });

@@ -1,15 +1,15 @@
 import type { BasePlan, World } from './common/world.js';
 
-/** One world of several, and how many of the seeds are its own. */
+/** One world in a mixed campaign, with its share of the seeds. */
 export interface WorldShare {
   readonly world: World;
-  /** Seeds of each round of `sum of shares`; a whole number. */
+  /** An integer weight: out of every `sum of all shares` consecutive seeds, this world gets `share`. */
   readonly share: number;
 }
 
 /**
- * Seeds of several worlds in one campaign: the seed alone decides whose it is, and a plan names its world. Faults and events are those
- * of all of them, so the campaign has to show what each has to.
+ * Combines several worlds into one campaign. The seed alone selects the world, and each plan names its world. The
+ * campaign must cover the faults and events of all the worlds.
  */
 export function mixedWorld(name: string, shares: readonly WorldShare[]): World {
   const worlds = shares.map(({ world }) => world);

@@ -8,7 +8,10 @@ import { schedulerWorld } from './scheduler/world.js';
 const consensus = consensusWorld() as World;
 const scheduler = schedulerWorld() as World;
 
-/** The kinds of run that `--world` names; the first is the default. A run of the scheduler costs several of the core. */
+/**
+ * The worlds that `--world` can name; the first is the default. `all` runs more consensus seeds than scheduler seeds,
+ * because a scheduler run costs several times as much.
+ */
 export const WORLDS: readonly World[] = [
   consensus,
   scheduler,

@@ -11,7 +11,7 @@ type Input =
 
 type Output = number | boolean | 'done';
 
-/** Registers with numbers. `add` answers the new value, `swap` whether it took place. */
+/** A model of numeric registers. `add` returns the new value, and `swap` returns whether it swapped. */
 const registers: SequentialModel<number, Input, Output> = {
   initial: () => 0,
   stateKey: String,
@@ -143,7 +143,7 @@ describe('a search', () => {
   });
 });
 
-/** Every order of every subset that holds all answered operations: slow, and plainly right. */
+/** A slow but obviously correct checker. It tries every order of every subset that includes all answered operations. */
 function bruteForce(history: readonly Op[]): boolean {
   const extend = (state: number, left: readonly Op[]): boolean => {
     if (left.every(({ returnedAt }) => returnedAt === undefined)) return true;
@@ -186,7 +186,7 @@ const smallOperation: fc.Arbitrary<Op> = fc
     return op(input, output, calledAt, calledAt + lasts);
   });
 
-/** Clients of one copy, whose operations take effect at some moment between call and return. */
+/** Generates a linearizable history: each operation takes effect on a single store between its call and its return. */
 function trueHistory(seed: number, clients: number, operations: number): Op[] {
   const random = new SeededRandom(seed);
   const states = new Map<string, number>();
@@ -242,7 +242,7 @@ describe('the result', () => {
       const history = trueHistory(seed, 4, 80);
       const index = history.findIndex(({ input, output }) => input.kind === 'add' && output !== undefined);
       const victim = history[index];
-      // No sum of nine digits and eighty operations is so large: nobody can have seen it.
+      // Eighty additions of at most 9 can't reach 10,000, so no client can have seen this value.
       if (victim !== undefined) history[index] = { ...victim, output: 10_000 };
       if (checkLinearizable(registers, history).kind === 'notLinearizable') refuted += 1;
     }

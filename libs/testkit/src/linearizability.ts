@@ -1,41 +1,49 @@
 import { assert } from '@synod/base';
 
 /**
- * Are the answers that clients saw those of one copy, used by one client at a time? (Herlihy and Wing, 1990.)
+ * Checks linearizability: could a single store, executing one operation at a time, have given the answers that the
+ * clients saw? (Herlihy and Wing, 1990.)
  *
- * The naive way tries every order that respects real time, and there are too many. Wing and Gong (1993) grow an order operation
- * by operation: whatever was called before the first return that isn't placed yet may come next, if the model allows its
- * answer. Lowe (2017) adds that two partial orders of the same operations in the same state have the same future, so the second is
- * cut; and since operations on different keys commute, each key is a history of its own (Horn and Kroening, 2015).
+ * The naive approach tries every order that respects real time, but there are too many. Wing and Gong (1993) build the
+ * order one operation at a time: any operation called before the first unplaced return may come next, if the model
+ * allows its answer. Lowe (2017) adds that two partial orders with the same operations and the same state have the same
+ * future, so the second is pruned. Operations on different keys commute, so each key is checked separately (Horn and
+ * Kroening, 2015).
  *
- * An operation without an answer may have happened at any time after its call, or never: it has no return, and an order needn't
- * hold it. The problem is NP-complete: a history that isn't linearizable may take too long to refute, and is then `undecided`.
+ * An unanswered operation may have taken effect at any time after its call, or never. It has no return, and the order
+ * need not include it. The problem is NP-complete: refuting a history may take too long, and the result is then
+ * `undecided`.
  */
 
 export interface Operation<I, O> {
   readonly input: I;
-  /** What the client saw; undefined, with `returnedAt`, when it never saw an answer. */
+  /** The answer that the client saw. If it never got one, both this and `returnedAt` are undefined. */
   readonly output: O | undefined;
-  /** Any rising measure of real time; one operation precedes another if it returned before the other was called. */
+  /**
+   * The call time, in any increasing unit. An operation precedes another if it returned before the other was called.
+   */
   readonly calledAt: number;
   readonly returnedAt: number | undefined;
-  /** Whoever knows in which order operations probably took effect saves the search: lower ones are tried first. */
+  /** The operation's likely position in the order, which speeds up the search. Lower hints are tried first. */
   readonly hint?: number | undefined;
 }
 
-/** What one copy would do. States are never changed in place. */
+/** A model of the system executing one operation at a time. It must never mutate a state. */
 export interface SequentialModel<S, I, O> {
   initial(): S;
-  /** The state after the operation; undefined when it can't have had this output. An undefined output is unknown: any will do. */
+  /**
+   * Returns the state after the operation, or undefined if the operation can't produce `output`. An undefined `output`
+   * is unknown and matches anything.
+   */
   apply(state: S, input: I, output: O | undefined): S | undefined;
-  /** Equal for equal states, and only for those. */
+  /** Returns a string that is equal for two states exactly when the states are equal. */
   stateKey(state: S): string;
-  /** Operations with different keys don't touch each other; default: all do. */
+  /** Returns the operation's key. Operations with different keys are independent. By default all share one key. */
   partition?(input: I): string;
 }
 
 export interface LinearizabilityOptions {
-  /** Operations tried at the most, in each partition. Default 1,000,000. */
+  /** The most operations that the search tries in each partition. Default 1,000,000. */
   readonly maxSteps?: number;
 }
 
@@ -45,9 +53,9 @@ export type LinearizabilityResult<I, O> =
       readonly kind: 'notLinearizable' | 'undecided';
       readonly steps: number;
       readonly partition: string;
-      /** The longest order that was found. */
+      /** The longest valid order that the search found. */
       readonly longestOrder: readonly Operation<I, O>[];
-      /** The answered operation that must come soonest after it, and can't. */
+      /** The operation with the earliest return that could not be added to `longestOrder`. */
       readonly stuckAt: Operation<I, O> | undefined;
     };
 
@@ -85,7 +93,7 @@ function partitionsOf<S, I, O>(
   return [...partitions].sort(([left], [right]) => (left < right ? -1 : 1));
 }
 
-/** A call or return in the list of what isn't placed yet. */
+/** A node in the linked list of the calls and returns that are not yet placed in the order. */
 interface Entry {
   /** Index of the operation. */
   readonly id: number;
@@ -95,7 +103,7 @@ interface Entry {
   next: Entry | undefined;
 }
 
-/** One place in the order: which operations were candidates for it, and how many of them were tried. */
+/** One position in the order: its candidate operations, and how many of them have been tried. */
 interface Frame<S> {
   readonly state: S;
   readonly candidates: readonly number[];
@@ -161,7 +169,7 @@ class Search<S, I, O> {
     if (this.order.length > this.longest.length) this.longest = [...this.order];
   }
 
-  /** What was called before the first return of an operation that isn't placed: the likeliest first. */
+  /** Collects the next candidates: operations called before the earliest unplaced return, sorted by their hints. */
   private frame(state: S): Frame<S> {
     const candidates: number[] = [];
     for (let entry = this.head.next; entry?.isCall === true; entry = entry.next) candidates.push(entry.id);
@@ -182,13 +190,13 @@ class Search<S, I, O> {
     const id = this.order.pop();
     if (id === undefined) return;
     this.placed[id >>> 5] = (this.placed[id >>> 5] ?? 0) & ~(1 << (id & 31));
-    // In the reverse order of `place`, so that each finds its neighbours as it left them.
+    // Relink in the reverse order of `place`, so that each entry's neighbours are the same as when it was unlinked.
     relink(this.returns[id]);
     relink(this.calls[id]);
     if (this.returns[id] !== undefined) this.answeredLeft += 1;
   }
 
-  /** False when these very operations led to this very state before: from here on all is known. */
+  /** False if the same set of operations has already led to the same state, so that this branch can be pruned. */
   private isNew(state: S): boolean {
     let hash = 0x811c9dc5;
     for (const word of this.placed) hash = Math.imul(hash ^ word, 0x01000193) >>> 0;
@@ -200,7 +208,10 @@ class Search<S, I, O> {
     return true;
   }
 
-  /** Calls and returns in order of time; at equal times calls come first, for only an earlier return orders two operations. */
+  /**
+   * Links all calls and returns in time order. Calls come first on ties, because only a strictly earlier return orders
+   * two operations.
+   */
   private link(): void {
     const entries: Entry[] = [];
     this.operations.forEach(({ calledAt, returnedAt }, id) => {

@@ -54,7 +54,7 @@ export class SeededRandom implements Random {
     return item as T;
   }
 
-  /** A shuffled copy. */
+  /** Returns a shuffled copy of the items. */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items];
     for (let index = shuffled.length - 1; index > 0; index -= 1) {
@@ -64,7 +64,7 @@ export class SeededRandom implements Random {
     return shuffled;
   }
 
-  /** Another source, whose draws don't move this one: so that one kind of decision doesn't shift all others. */
+  /** Returns an independent generator, so that extra draws for one kind of decision don't shift all other decisions. */
   fork(): SeededRandom {
     return new SeededRandom(this.nextUint32());
   }

@@ -4,22 +4,23 @@ import type { SeededRandom } from './seeded-random.js';
 export interface DiskFaults {
   readonly minFlushMs: number;
   readonly maxFlushMs: number;
-  /** Share of flushes that fail; after one, the disk takes nothing more until `crash`. */
+  /** The fraction of flushes that fail. After a failure, the disk completes no more flushes until `crash`. */
   readonly failRate: number;
 }
 
 export const PERFECT_DISK: DiskFaults = Object.freeze({ minFlushMs: 0.2, maxFlushMs: 0.6, failRate: 0 });
 
 /**
- * What a failed flush leaves behind: nothing, everything though it was reported as failed, or nothing while later flushes
- * succeed as if nothing had been (P16). After the first two the disk takes nothing more until `crash`.
+ * How a flush fails. `lost`: nothing is stored. `stored`: everything is stored despite the reported failure.
+ * `thenSucceeds`: nothing is stored, but later flushes succeed (P16). After `lost` or `stored`, the disk completes no
+ * more flushes until `crash`.
  */
 export type FlushFailure = 'lost' | 'stored' | 'thenSucceeds';
 
 export interface DiskCounts {
   flushes: number;
   failedFlushes: number;
-  /** Crashes that lost at least one write that waited. */
+  /** Crashes that lost at least one pending write. */
   lossyCrashes: number;
   lostWrites: number;
   /** Batches that were acknowledged before they were durable. */
@@ -33,7 +34,7 @@ interface Flush<W> {
   readonly done: (ok: boolean) => void;
 }
 
-/** An acknowledged batch that power still holds: what takes it back. */
+/** A batch that was acknowledged but is not yet durable, with the function that undoes it on a power cut. */
 interface VolatileBatch {
   readonly size: number;
   readonly takeBack: () => void;
@@ -42,16 +43,16 @@ interface VolatileBatch {
 export interface SimulatedDiskModules<W> {
   readonly timers: Timers;
   readonly random: SeededRandom;
-  /** Folds one batch, all of it or nothing, into what the disk holds; gives what takes it back, if disks here may lie. */
+  /** Stores one batch atomically. If the disk can lie, this must return a function that undoes the batch. */
   readonly store: (writes: readonly W[]) => (() => void) | void;
 }
 
 /**
- * A disk that flushes one batch after the other, each after a while. `store` is called when a batch is durable and not before:
- * what the caller keeps there is what a crash leaves behind.
+ * A disk that flushes batches one at a time, each after a random delay. `store` is called only when a batch is durable,
+ * so whatever the caller stores there is what survives a crash.
  *
- * A lying disk stores and acknowledges at once what becomes durable later. The end of the process doesn't show it, for the
- * operating system writes on; a power cut does.
+ * A lying disk stores and acknowledges a batch before it is durable. A process crash doesn't reveal this, because the
+ * operating system keeps writing, but a power cut does.
  */
 export class SimulatedDisk<W> {
   readonly counts: DiskCounts = {
@@ -69,7 +70,7 @@ export class SimulatedDisk<W> {
   private failing: FlushFailure | undefined;
   private lieMs: number | undefined;
   private room = Infinity;
-  /** Rises with each crash: a flush of an earlier life must not come true. */
+  /** Incremented on each crash, so that flushes started before the crash never complete. */
   private generation = 0;
 
   constructor(
@@ -81,7 +82,7 @@ export class SimulatedDisk<W> {
     return this.queue.length;
   }
 
-  /** True while something is acknowledged that a power cut would lose. */
+  /** True while a power cut would lose acknowledged writes. */
   get hasLied(): boolean {
     return this.volatile.length > 0;
   }
@@ -100,12 +101,12 @@ export class SimulatedDisk<W> {
     this.faults = faults;
   }
 
-  /** The next flush fails. */
+  /** Makes the next flush fail. */
   failNext(how: FlushFailure = 'lost'): void {
     this.failing = how;
   }
 
-  /** Flushes stop, and go on with `resume`. */
+  /** Stops completing flushes until `resume` is called. */
   hang(): void {
     this.hanging = true;
   }
@@ -115,17 +116,20 @@ export class SimulatedDisk<W> {
     this.next();
   }
 
-  /** Room for so many more writes, then flushes fail; `Infinity` for a disk that is never full. */
+  /** Allows this many more writes, after which flushes fail. Pass `Infinity` for a disk that never fills up. */
   leaveRoom(writes: number): void {
     this.room = writes;
   }
 
-  /** From now on batches are acknowledged `lieMs` before they are durable; undefined for the truth. */
+  /** Makes the disk acknowledge batches `lieMs` before they are durable. Pass undefined to make it honest again. */
   lie(lieMs: number | undefined): void {
     this.lieMs = lieMs;
   }
 
-  /** The process ends: loses what waits. What was acknowledged stays, lie or not. The disk itself works again afterwards. */
+  /**
+   * Simulates a process crash. Pending writes are lost, but acknowledged writes stay, even on a lying disk. The disk
+   * works normally afterwards.
+   */
   crash(): void {
     this.generation += 1;
     const lost = this.queue.reduce((sum, { writes }) => sum + writes.length, 0);
@@ -137,7 +141,7 @@ export class SimulatedDisk<W> {
     this.failing = undefined;
   }
 
-  /** The machine loses power: a crash that takes back what was acknowledged and isn't durable. Gives how many writes that were. */
+  /** Simulates a power cut: a crash that also undoes acknowledged writes that aren't durable. Returns their number. */
   cutPower(): number {
     this.crash();
     let lost = 0;
@@ -197,7 +201,7 @@ export class SimulatedDisk<W> {
   private keep(writes: readonly W[]): void {
     const takeBack = this.modules.store(writes);
     if (this.lieMs === undefined) {
-      // A true flush takes with it what lies before it.
+      // An honest flush also makes all earlier batches durable.
       this.volatile.length = 0;
       return;
     }

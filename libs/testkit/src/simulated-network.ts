@@ -1,7 +1,7 @@
 import type { Timers } from '@synod/base';
 import type { SeededRandom } from './seeded-random.js';
 
-/** How messages become bytes and back: what a simulation sends has crossed a wire, so nothing is shared by reference. */
+/** Encodes and decodes messages. Every simulated message is serialized, so sender and receiver never share objects. */
 export interface MessageCodec<M> {
   encode(message: M): Uint8Array | string;
   decode(encoded: Uint8Array | string): M;
@@ -11,9 +11,9 @@ export interface MessageCodec<M> {
 export interface LinkFaults {
   readonly dropRate: number;
   readonly duplicateRate: number;
-  /** Share of messages that may overtake those before them; all others keep their order. */
+  /** The fraction of messages that may overtake earlier ones. All other messages keep their order. */
   readonly reorderRate: number;
-  /** Chance, with each message, that some message sent long before arrives once more. */
+  /** The probability, for each message sent, that an old message is delivered again. */
   readonly replayRate: number;
   readonly minDelayMs: number;
   readonly maxDelayMs: number;
@@ -35,9 +35,9 @@ export interface NetworkCounts {
   duplicated: number;
   reordered: number;
   replayed: number;
-  /** Lost to a cut link. */
+  /** Messages lost because their link was cut. */
   cut: number;
-  /** Held back by a clogged link. */
+  /** Messages held back because their link was clogged. */
   clogged: number;
 }
 
@@ -48,9 +48,9 @@ interface Link {
   cut: boolean;
   clogged: boolean;
   readonly held: (Uint8Array | string)[];
-  /** A sample of what was sent, for replays. */
+  /** A sample of the messages sent on this link, from which replays are picked. */
   readonly sample: (Uint8Array | string)[];
-  /** When the last message in order arrives. */
+  /** The arrival time of the latest message that was not reordered. */
   lastArrivalMs: number;
 }
 
@@ -62,7 +62,10 @@ export interface SimulatedNetworkModules<M> {
   readonly deliver: (from: string, to: string, message: M) => void;
 }
 
-/** A network of directed links that drop, duplicate, reorder, delay, are cut, or clog and release what they held. */
+/**
+ * A network of directed links that can drop, duplicate, reorder and delay messages. A link can also be cut, or clogged
+ * so that it holds messages and releases them later.
+ */
 export class SimulatedNetwork<M> {
   readonly counts: NetworkCounts = {
     sent: 0,
@@ -81,7 +84,7 @@ export class SimulatedNetwork<M> {
     private faults: LinkFaults = PERFECT_LINK,
   ) {}
 
-  /** Gives the encoded form, for whoever records what crossed. */
+  /** Sends a message, and returns its encoded form so that the caller can record the traffic. */
   send(from: string, to: string, message: M): Uint8Array | string {
     const encoded = this.modules.codec.encode(message);
     this.counts.sent += 1;
@@ -102,7 +105,7 @@ export class SimulatedNetwork<M> {
     return encoded;
   }
 
-  /** Faults of every link, present and future. */
+  /** Sets the faults of all links, including links created later. */
   setFaults(faults: LinkFaults): void {
     this.faults = faults;
     for (const row of this.links.values()) for (const link of row.values()) link.faults = faults;
@@ -112,7 +115,7 @@ export class SimulatedNetwork<M> {
     this.link(from, to).faults = faults;
   }
 
-  /** What is sent over a cut link is lost; what is on its way arrives. */
+  /** Cuts one direction of a link. New messages are lost, but messages already in flight still arrive. */
   cut(from: string, to: string): void {
     this.link(from, to).cut = true;
   }
@@ -125,7 +128,7 @@ export class SimulatedNetwork<M> {
     return this.link(from, to).cut;
   }
 
-  /** Mends one direction and releases what it held. */
+  /** Restores one direction of a cut or clogged link, and releases any messages that it held. */
   mend(from: string, to: string): void {
     const link = this.link(from, to);
     link.cut = false;

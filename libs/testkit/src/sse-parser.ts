@@ -1,21 +1,24 @@
-/** One server-sent event, as a browser would hand it over. */
+/** One server-sent event, as a browser would deliver it. */
 export interface ReceivedEvent {
   readonly id: string;
   readonly event: string;
   readonly data: string;
 }
 
-/** Server-sent events from the bytes of a stream, cut wherever they were cut. What has no data moves the id only, as in a browser. */
+/**
+ * Parses server-sent events from a byte stream that may be split anywhere. As in a browser, a block without data only
+ * updates the last event id.
+ */
 export class SseParser {
   private rest: Buffer = Buffer.alloc(0);
   private id = '';
 
-  /** Of the last block that had one: with it as `Last-Event-ID` a stream goes on. */
+  /** The last event id received. Send it as `Last-Event-ID` to resume the stream. */
   get lastId(): string {
     return this.id;
   }
 
-  /** The events that these bytes complete. */
+  /** Consumes more bytes, and returns the events that they complete. */
   take(bytes: Uint8Array): ReceivedEvent[] {
     this.rest = Buffer.concat([this.rest, bytes]);
     const events: ReceivedEvent[] = [];

@@ -3,35 +3,35 @@ import type { CancelTimer, Clock, Timers } from '@synod/base';
 
 interface Event {
   readonly atMs: number;
-  /** Ties are broken by order of scheduling: the run is the same each time. */
+  /** Events with equal times run in the order in which they were scheduled, which keeps runs deterministic. */
   readonly order: number;
   callback: (() => void) | undefined;
 }
 
-/** How one node's clocks run beside the true time. */
+/** How a node's clocks deviate from the true time. */
 export interface ClockSkew {
-  /** Seconds that pass on this clock while one second passes; 1 is right. */
+  /** How many seconds pass on this clock in one true second. 1 means no drift. */
   readonly rate: number;
   readonly wallOffsetMs: number;
 }
 
 /**
- * Time that moves only when told: a queue of events in order of their time. The source of `Clock` and `Timers` for all that
- * runs under it.
+ * A `Clock` and `Timers` implementation whose time moves only when the caller advances it. It keeps a queue of events
+ * sorted by time.
  */
 export class VirtualClock implements Clock, Timers {
   private readonly events = new Heap<Event>(isBefore);
   private now = 0;
   private scheduled = 0;
 
-  /** @param epochMs wall clock at virtual time 0. */
+  /** @param epochMs The wall-clock time at virtual time 0. */
   constructor(private readonly epochMs = 1_800_000_000_000) {}
 
   get nowMs(): number {
     return this.now;
   }
 
-  /** Events that wait, cancelled ones included. */
+  /** The number of queued events, including cancelled ones. */
   get pendingEvents(): number {
     return this.events.size;
   }
@@ -75,14 +75,14 @@ export class VirtualClock implements Clock, Timers {
     }
   }
 
-  /** Runs all events of the next `durationMs`, and lets that time pass. */
+  /** Advances time by `durationMs`, and runs all events that are due in that period. */
   advance(durationMs: number): void {
     const endMs = this.now + durationMs;
     while ((this.events.first?.atMs ?? Infinity) <= endMs) this.step();
     this.now = endMs;
   }
 
-  /** Runs events until the condition holds; false when `limitMs` pass without it, or nothing is left to run. */
+  /** Runs events until the condition holds. Returns false if it doesn't hold within `limitMs`. */
   advanceUntil(condition: () => boolean, limitMs: number): boolean {
     const endMs = this.now + limitMs;
     while (!condition()) {
@@ -109,7 +109,7 @@ function isBefore(left: Event, right: Event): boolean {
   return left.atMs < right.atMs || (left.atMs === right.atMs && left.order < right.order);
 }
 
-/** A node's clocks: its oscillator runs at another rate than the true time, and its wall clock is set by someone. */
+/** A node's clocks. The monotonic clock drifts from the true time, and the wall clock has an adjustable offset. */
 export class NodeClock implements Clock {
   /** Wall clock minus the true time; may change at any moment, in either direction. */
   wallOffsetMs: number;

@@ -14,7 +14,7 @@ const OPTIONS: CampaignOptions = { seed: 1, runs: 10, repeats: 2, stopAtFirstFai
 const campaign = (world = fakeWorld(), options: Partial<CampaignOptions> = {}, simulators?: Simulators) =>
   runCampaign(world, { ...OPTIONS, ...options }, simulators ?? simulateHere(world));
 
-/** Ends runs out of order, as threads do. */
+/** Simulators that finish runs out of order, as threads do. */
 function backwards(world: ReturnType<typeof fakeWorld>, jobs: number): Simulators {
   const here = simulateHere(world);
   let waiting: (() => void)[] = [];

@@ -3,7 +3,7 @@ import { LatencyHistogram } from '../common/latency.js';
 import type { Failure, RunReport, World } from '../common/world.js';
 import type { Simulators } from './simulators.js';
 
-/** What a campaign of 1,000 runs or more must show, or it proves too little. */
+/** The coverage targets for a campaign of 1,000 runs or more. A campaign that misses them fails. */
 export const ACCEPTANCE = {
   runs: 1_000,
   faultsOfEachKind: 100,
@@ -12,7 +12,9 @@ export const ACCEPTANCE = {
   medianLeaderChanges: 3,
 } as const;
 
-/** From this many runs on, each fault and event must have been there once; fewer may miss a rare one by chance. */
+/**
+ * A campaign of at least this many runs must see every fault and event once. Smaller ones may miss rare ones by chance.
+ */
 export const RUNS_TO_REACH_ALL = 200;
 
 export interface FailedRun {
@@ -39,12 +41,12 @@ export interface CampaignReport {
   readonly faults: Readonly<Record<string, number>>;
   readonly events: Readonly<Record<string, number>>;
   readonly mustReach: Readonly<Record<string, number>>;
-  /** Where the campaign fell short of what it must show; empty in a small one. */
+  /** The coverage targets that the campaign missed. Always empty below `RUNS_TO_REACH_ALL` runs. */
   readonly shortfalls: readonly string[];
-  /** Seeds that were run twice, and those of them that differed. */
+  /** The seeds that were run twice. `differingSeeds` lists those whose two digests differed. */
   readonly repeatedSeeds: readonly number[];
   readonly differingSeeds: readonly number[];
-  /** Over all runs, in order of seeds; the same however many jobs there were. */
+  /** A digest of all runs in seed order, so it doesn't depend on the number of parallel jobs. */
   readonly digest: string;
   readonly passed: boolean;
 }
@@ -52,16 +54,16 @@ export interface CampaignReport {
 export interface CampaignOptions {
   readonly seed: number;
   readonly runs: number;
-  /** Seeds that are run twice to see that nothing but the seed decides; 1 at the least in a campaign of the program. */
+  /** How many seeds are run twice to check determinism. The command line always asks for at least 1. */
   readonly repeats: number;
   readonly stopAtFirstFailure: boolean;
-  /** Whether it must show what `ACCEPTANCE` says; not when somebody restricts what may happen. */
+  /** Whether the coverage targets in `ACCEPTANCE` apply. Default true; false when flags restrict the plans. */
   readonly mustReach?: boolean;
-  /** Called as runs end, in any order. */
+  /** Called when a run finishes. Runs can finish in any order. */
   readonly onRun?: (report: RunReport) => void;
 }
 
-/** What of a run is kept: a campaign of ten thousand must fit into memory. */
+/** The few fields that are kept from each run's report, so that a campaign of 10,000 runs fits in memory. */
 interface RunSummary {
   readonly seed: number;
   readonly digest: string;
@@ -70,7 +72,7 @@ interface RunSummary {
   readonly healedAfterMs: number;
 }
 
-/** Runs seeds `seed` to `seed + runs - 1`, as many at a time as there are jobs. */
+/** Runs seeds `seed` to `seed + runs - 1`, with `simulators.jobs` runs in parallel. */
 export async function runCampaign(
   world: Pick<World, 'name' | 'faultKinds' | 'mustReach'>,
   options: CampaignOptions,
@@ -134,7 +136,7 @@ class Totals {
     for (const name of Object.keys(this.sums) as (keyof typeof this.sums)[]) this.sums[name] += report[name];
   }
 
-  /** In order of seeds. */
+  /** Returns the runs sorted by seed. */
   runs(): readonly RunSummary[] {
     return this.kept.sort((left, right) => left.seed - right.seed);
   }
@@ -222,7 +224,7 @@ function sorted(totals: ReadonlyMap<string, number>): Record<string, number> {
   return Object.fromEntries([...totals].sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 
-/** The value that this share of all does not exceed; 0 of none. */
+/** Returns the quantile `share` (0 to 1) of the values, or 0 if there are no values. */
 function quantile(values: readonly number[], share: number): number {
   const inOrder = [...values].sort((left, right) => left - right);
   return inOrder[Math.min(inOrder.length - 1, Math.max(0, Math.ceil(share * inOrder.length) - 1))] ?? 0;

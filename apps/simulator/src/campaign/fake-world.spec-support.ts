@@ -5,14 +5,14 @@ export interface FakePlan extends BasePlan {
 }
 
 export interface FakeOptions {
-  /** Decides by the plan what goes wrong; undefined for nothing. */
+  /** Returns the name of the invariant that the plan breaks, or undefined if the run passes. */
   readonly failure?: (plan: FakePlan) => string | undefined;
   readonly injections?: number;
-  /** Differs each time, as a world that reads the machine's clock would. */
+  /** Gives every run a different digest, like a world that reads the real clock. */
   readonly drifting?: boolean;
 }
 
-/** A world that only looks at its plan: for campaigns and shrinkers that shall be tested quickly. */
+/** A world that derives its report from the plan without simulating, for fast tests of campaigns and the shrinker. */
 export function fakeWorld({ failure = () => undefined, injections = 12, drifting = false }: FakeOptions = {}) {
   let runs = 0;
   const world: World<FakePlan> & { readonly runs: () => number } = {

@@ -1,17 +1,20 @@
 import type { World } from '../common/world.js';
 import { overridePlan } from '../common/world.js';
 
-/** A seed that once failed, and whose failure is repaired. */
+/** A seed that once exposed a bug that has since been fixed. */
 export interface RegressionSeed {
   readonly world: string;
   readonly seed: number;
-  /** Of the plan: with a later one the seed means another run, which must hold as well but proves nothing about the old one. */
+  /**
+   * The plan version with which the seed failed. With a later version the seed gives a different run, which must still
+   * pass but no longer covers the original bug.
+   */
   readonly planVersion: number;
-  /** What was found; the hand-made scenario that keeps it found, if the plan changed since. */
+  /** Describes the bug. If the plan version has changed since, also names the hand-written test that covers the bug. */
   readonly found: string;
 }
 
-/** Run before every campaign. Add what a campaign found, when it is repaired. */
+/** These seeds run before every unrestricted campaign. After fixing a bug that a campaign found, add its seed here. */
 export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     world: 'consensus',
@@ -49,7 +52,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
 ];
 
-/** Runs what once failed; gives a line for each that fails again. */
+/** Runs the world's regression seeds, and returns one message for each seed that fails. */
 export async function runRegressions(
   world: World,
   seeds: readonly RegressionSeed[] = REGRESSION_SEEDS,

@@ -3,7 +3,7 @@ import type { CampaignReport } from './campaign.js';
 
 type Descriptions = Pick<World, 'mustReach' | 'faultDescriptions'>;
 
-/** A campaign as text for a terminal. */
+/** Formats a campaign's report for the terminal. */
 export function formatReport(report: CampaignReport, { mustReach }: Descriptions): string {
   const { healedAfterMs, latencyMs } = report;
   const lines = [
@@ -28,7 +28,7 @@ export function formatReport(report: CampaignReport, { mustReach }: Descriptions
   return `${lines.join('\n')}\n`;
 }
 
-/** A campaign as a page of documentation. */
+/** Formats a campaign's report as Markdown. */
 export function formatMarkdown(report: CampaignReport, { mustReach, faultDescriptions }: Descriptions): string {
   const sizes = Object.entries(report.runsBySize).map(([size, runs]) => `${runs} of ${size}`);
   const failures = report.failures.map(
@@ -68,7 +68,7 @@ export function formatMarkdown(report: CampaignReport, { mustReach, faultDescrip
   return `${lines.join('\n')}\n`;
 }
 
-/** How many of them there were, and how often the rarest. */
+/** Describes how many of the required events were reached, and how often the rarest one occurred. */
 function reached({ mustReach }: CampaignReport, texts: Descriptions['mustReach']): string {
   const counts = Object.entries(mustReach).sort(([, left], [, right]) => left - right);
   const rarest = counts[0];
@@ -76,7 +76,7 @@ function reached({ mustReach }: CampaignReport, texts: Descriptions['mustReach']
   return rarest === undefined ? count : `${count}; the rarest ${rarest[1]} times: ${texts[rarest[0]] ?? rarest[0]}`;
 }
 
-/** What runs one seed again. */
+/** Returns the shell command that reruns one seed. */
 export function command(world: string, seed: number): string {
   return `npm run sim -- --world ${world} --runs 1 --seed ${seed}`;
 }

@@ -1,27 +1,27 @@
-/** What can be told of a run from outside. Each figure only rises, and is that since some beginning. */
+/** Measurements of a run, taken from outside its thread. All values are cumulative. */
 export interface RunReading {
   /** Processor time of the whole process, all threads together. */
   readonly processorMs: number;
-  /** Time that the event loop of the run's thread was at work, and time that it waited for something to do. */
+  /** How long the event loop of the run's thread has been busy (`activeMs`) and waiting (`idleMs`). */
   readonly activeMs: number;
   readonly idleMs: number;
 }
 
 export interface RunWatchOptions {
-  /** Processor time that a run may take. */
+  /** The most processor time that one run may use. */
   readonly limitMs: number;
-  /** Threads that share the process' processor time. */
+  /** The number of threads that share the process's processor time. */
   readonly threads: number;
 }
 
-/** A thread that had nothing to do at so many looks in a row waits for what never comes: a run has no other source of events. */
+/** A thread that is idle at this many consecutive checks is stuck, because a run gets no events from outside. */
 const MAX_IDLE_CHECKS = 20;
-/** Less than this between two looks is the look itself. */
+/** Less active time than this between two checks counts as idle: it is the overhead of the check itself. */
 const LEAST_WORK_MS = 1;
 
 /**
- * Tells that a run never ends: it computes for ever, or waits for ever. It goes by processor time and by looks, not by the time of
- * day, so that a machine that is slow, or a process that is stopped by a signal for an hour, ends no run that would have ended.
+ * Detects a run that will never finish because it loops or waits forever. It counts processor time and checks instead
+ * of wall-clock time, so that a slow machine or a process suspended for an hour doesn't abort a healthy run.
  */
 export class RunWatch {
   private last: RunReading;
@@ -34,7 +34,7 @@ export class RunWatch {
     this.last = begin;
   }
 
-  /** To be called about once a second. Why the run never ends, if so. */
+  /** Call about once a second. Returns the reason why the run is stuck, or undefined if it isn't. */
   check(now: RunReading): string | undefined {
     const { limitMs, threads } = this.options;
     const idle = now.idleMs > this.last.idleMs && now.activeMs < this.last.activeMs + LEAST_WORK_MS;

@@ -7,15 +7,15 @@ export interface Shrunk<P> {
 }
 
 export interface ShrinkOptions {
-  /** Runs at the most. */
+  /** The most runs that the shrinker may simulate. */
   readonly maxAttempts: number;
   readonly onSmaller?: (what: string, plan: BasePlan) => void;
 }
 
 /**
- * Looks for a smaller plan that breaks the same invariant: less time, fewer injections (by halves, then one by one, as delta
- * debugging does), fewer clients, and whatever the world knows to make simpler; again until nothing helps. Gives undefined when
- * the plan doesn't fail. What it finds is smaller, not smallest: another order of attempts might end elsewhere.
+ * Searches for a smaller plan that breaks the same invariant. It tries less time, fewer injections (removing halves,
+ * then single ones, as in delta debugging), fewer clients and the world's own simplifications, and repeats until
+ * nothing helps. The result is not necessarily the smallest such plan. Returns undefined if the plan doesn't fail.
  */
 export async function shrink<P extends BasePlan>(
   world: World<P>,
@@ -51,7 +51,7 @@ class Shrinker<P extends BasePlan> {
     return { plan: this.plan, report: this.report, attempts: this.attempts };
   }
 
-  /** Keeps the candidate when it fails in the same way. */
+  /** Simulates the candidate plan, and keeps it if it breaks the same invariant. */
   private async tryPlan(what: string, candidate: P): Promise<boolean> {
     if (this.attempts >= this.options.maxAttempts) return false;
     this.attempts += 1;

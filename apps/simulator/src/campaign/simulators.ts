@@ -1,15 +1,15 @@
 import type { BasePlan, PlanOverrides, RunReport, World } from '../common/world.js';
 import { overridePlan } from '../common/world.js';
 
-/** What a campaign runs seeds with: this thread, or others. */
+/** Runs the seeds of a campaign, either in this thread or in worker threads. */
 export interface Simulators {
-  /** Seeds that run at the same time at the most. */
+  /** The most seeds that run in parallel. */
   readonly jobs: number;
   simulate(seed: number): Promise<RunReport>;
   close(): Promise<void>;
 }
 
-/** Runs seeds here, one after the other. */
+/** Runs seeds one at a time in the current thread. */
 export function simulateHere<P extends BasePlan>(world: World<P>, overrides: PlanOverrides = {}): Simulators {
   return {
     jobs: 1,
@@ -18,7 +18,7 @@ export function simulateHere<P extends BasePlan>(world: World<P>, overrides: Pla
   };
 }
 
-/** What a run that never came to an end, or took its thread with it, is reported as. */
+/** Builds the failure report for a run that never finished or that crashed its thread. */
 export function lostRun(world: string, seed: number, detail: string): RunReport {
   return {
     world,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { ThreadOptions } from './threads.js';
 import { simulateInThreads } from './threads.js';
 
-/** A thread that answers with its seed, and dies or never answers for some. */
+/** A worker script that replies with its seed, but crashes or hangs for seeds 13 to 16. */
 const THREAD = `
 const { parentPort, workerData } = require('node:worker_threads');
 parentPort.on('message', (seed) => {

@@ -18,11 +18,11 @@ interface ThreadData {
 
 export interface ThreadOptions extends ThreadData {
   readonly jobs: number;
-  /** The program, which calls `runThread` when it finds itself in a thread. */
+  /** The script that each worker thread runs. It must call `runThread` when it isn't the main thread. */
   readonly file: string;
   /**
-   * A run that takes more processor time never ends: its thread is ended and another takes its place. What other threads of the
-   * process take is counted in equal parts, so it is far above what any run needs.
+   * A run that uses more processor time than this counts as stuck, and its thread is replaced. The process's time is
+   * divided evenly among the threads, which is imprecise, so the limit is far above what any run needs.
    */
   readonly limitMs?: number;
   readonly checkIntervalMs?: number;
@@ -31,7 +31,7 @@ export interface ThreadOptions extends ThreadData {
 const DEFAULT_LIMIT_MS = 120_000;
 const DEFAULT_CHECK_INTERVAL_MS = 1_000;
 
-/** Runs seeds in threads; each takes the next one when it is done, so reports come in any order. */
+/** Runs seeds in worker threads. Each thread takes the next seed when it is free, so reports arrive in any order. */
 export function simulateInThreads(options: ThreadOptions): Simulators {
   const pool = new ThreadPool(options);
   return {
@@ -81,7 +81,7 @@ class ThreadPool {
   }
 }
 
-/** One thread and the run that it is at. */
+/** A worker thread and the run that it is currently simulating. */
 class Thread {
   private readonly worker: Worker;
   private task: Task | undefined;
@@ -89,7 +89,7 @@ class Thread {
 
   constructor(
     private readonly options: ThreadOptions,
-    /** Called when it is free again, or dead. */
+    /** Called when the thread has finished its run or has died. */
     private readonly onFree: (died: boolean) => void,
   ) {
     const { file, world, overrides } = options;
@@ -142,7 +142,7 @@ class Thread {
   }
 }
 
-/** The life of a thread: a seed in, a report out. */
+/** The entry point of a worker thread: simulates each seed that it receives, and posts the report back. */
 export function runThread(worldOf: (name: string) => World | undefined): void {
   const { world: name, overrides } = workerData as ThreadData;
   const world = worldOf(name);

@@ -1,4 +1,4 @@
-/** Counts by name: of faults that struck, and of events that a campaign must reach. */
+/** Named counters, used for injected faults and for the events that a campaign must reach. */
 export class Counts {
   private readonly counts = new Map<string, number>();
 
@@ -10,7 +10,7 @@ export class Counts {
     return this.counts.get(name) ?? 0;
   }
 
-  /** Sorted by name, so that equal counts make equal reports. */
+  /** Returns the counts sorted by name, so that equal counts produce equal reports. */
   toRecord(): Record<string, number> {
     return Object.fromEntries([...this.counts].sort(([left], [right]) => (left < right ? -1 : 1)));
   }

@@ -1,4 +1,4 @@
-/** A running 64-bit digest (two lanes of FNV-1a): tells whether two runs were the same, not more. */
+/** A running 64-bit digest (two lanes of FNV-1a). It is only meant to detect whether two runs were identical. */
 export class Digest {
   private low = 0x811c9dc5;
   private high = 0xcbf29ce4;
@@ -10,7 +10,7 @@ export class Digest {
     return digest;
   }
 
-  /** What `restore` goes on from. */
+  /** Returns the internal state, which `restore` accepts. */
   save(): readonly [number, number] {
     return [this.low, this.high];
   }

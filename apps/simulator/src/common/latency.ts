@@ -1,4 +1,4 @@
-/** Buckets an eighth of an octave wide: an error of 9 % at the most, and runs that can be added up. */
+/** Eight buckets for each doubling of latency keep the error below 9 %. Fixed buckets let runs be added together. */
 const BUCKETS_PER_OCTAVE = 8;
 const LOWEST_MS = 0.1;
 
@@ -6,12 +6,12 @@ export function latencyBucket(latencyMs: number): number {
   return Math.max(0, Math.floor(BUCKETS_PER_OCTAVE * Math.log2(Math.max(latencyMs, LOWEST_MS) / LOWEST_MS)));
 }
 
-/** Middle of a bucket. */
+/** Returns the latency at the middle of a bucket. */
 export function bucketMs(bucket: number): number {
   return LOWEST_MS * 2 ** ((bucket + 0.5) / BUCKETS_PER_OCTAVE);
 }
 
-/** Counts by bucket; sparse while it is filled, and an array when it is told. */
+/** Counts latencies in logarithmic buckets. */
 export class LatencyHistogram {
   private readonly counts: number[] = [];
 
@@ -32,7 +32,7 @@ export class LatencyHistogram {
     return [...this.counts];
   }
 
-  /** The latency that this share of all records does not exceed; 0 without records. */
+  /** Returns the latency at quantile `share` (0 to 1), or 0 if nothing was recorded. */
   quantileMs(share: number): number {
     const total = this.counts.reduce((sum, count) => sum + count, 0);
     let seen = 0;

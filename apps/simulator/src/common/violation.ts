@@ -1,9 +1,9 @@
-/** A claim of the protocol that did not hold. */
+/** Thrown when an invariant is broken. */
 export class Violation extends Error {
   override readonly name = 'Violation';
 
   constructor(
-    /** The invariant, by its name; what tests match on. */
+    /** The name of the broken invariant. Tests match on this name. */
     readonly invariant: string,
     readonly detail: string,
   ) {

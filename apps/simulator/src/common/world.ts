@@ -1,56 +1,62 @@
 /**
- * The seam between campaigns and what they run. A world is one kind of run: it decides everything from a seed into a plan, which
- * is plain data, and simulates a plan. Campaigns, the shrinker and the program know nothing else of it.
+ * The interface between campaigns and simulations. A world is one kind of run: it turns a seed into a plan, which is
+ * plain data, and simulates that plan. Campaigns, the shrinker and `main.ts` use worlds only through this interface.
  */
 
-/** One thing that goes wrong, or is asked of the cluster, at some time for a while. */
+/** A fault or an operator request that starts at a given time and lasts for a given duration. */
 export interface Injection {
   readonly atMs: number;
   readonly kind: string;
   readonly durationMs: number;
-  /** Seeds all that it draws, such as whom it hits: leaving out another one doesn't change it. */
+  /**
+   * Seeds this injection's own random choices, such as its target, so that removing other injections doesn't change
+   * them.
+   */
   readonly salt: number;
-  /** The node that it hits, in hand-made plans; drawn from `salt` when undefined. */
+  /** The target node, in hand-written plans. When undefined, the target is chosen at random from `salt`. */
   readonly node?: string | undefined;
 }
 
-/** What every plan has, and the shrinker may cut down. Plans go through JSON, so they hold no function and no `undefined` that matters. */
+/**
+ * The fields that every plan has and that the shrinker can reduce. Plans are stored as JSON, so they must not hold
+ * functions or depend on `undefined` values.
+ */
 export interface BasePlan {
   readonly world: string;
-  /** Rises when a seed no longer means the same plan. */
+  /** Incremented whenever the same seed starts to produce a different plan. */
   readonly version: number;
   readonly seed: number;
   readonly clients: number;
   readonly faultPhaseMs: number;
-  /** In order of time. */
+  /** Sorted by start time. */
   readonly injections: readonly Injection[];
 }
 
-/** Changes of a seed's plan, as the command line gives them. */
+/** Command-line changes to the plan that a seed produces. */
 export interface PlanOverrides {
-  /** Fault kinds that stay; none of the others is injected, nor is there noise of links, disks or clocks that isn't named. */
+  /** The fault kinds to keep. All other injections, and all other link, disk or clock noise, are removed. */
   readonly onlyFaults?: readonly string[] | undefined;
-  /** Injections that stay, by their index in the seed's plan. */
+  /** The injections to keep, by their index in the seed's plan. */
   readonly onlyInjections?: readonly number[] | undefined;
   readonly clients?: number | undefined;
   readonly untilMs?: number | undefined;
 }
 
 export interface Failure {
-  /** By its name; what tests match on. */
+  /** The name of the broken invariant. Tests match on this name. */
   readonly invariant: string;
   readonly detail: string;
-  /** Simulated time at which it was found. */
+  /** The simulated time at which the failure was detected. */
   readonly atMs: number;
 }
 
 export interface RunReport {
   readonly world: string;
   readonly seed: number;
-  /** Nodes that vote. */
+  /** The number of voting nodes. */
   readonly size: number;
   readonly failure: Failure | undefined;
-  /** Of all that happened: equal when two runs were the same. */
+  /** A digest of the whole run. Identical runs have equal digests. */
   readonly digest: string;
   readonly simulatedMs: number;
   readonly leaderChanges: number;
@@ -59,39 +65,39 @@ export interface RunReport {
   readonly retries: number;
   readonly readsAnswered: number;
   readonly chosenSlots: number;
-  /** Of acknowledged commands: counts by bucket of `latencyBucket`. */
+  /** Latencies of acknowledged commands, as a count for each `latencyBucket`. */
   readonly latencyHistogram: readonly number[];
   readonly healedAfterMs: number;
-  /** How often each kind of fault really struck. */
+  /** How often each kind of fault was actually injected. */
   readonly faults: Readonly<Record<string, number>>;
-  /** How often each event of `mustReach`, and any other worth telling, happened. */
+  /** How often each event happened: the events of `mustReach`, and any others that the run counts. */
   readonly events: Readonly<Record<string, number>>;
 }
 
 export interface World<P extends BasePlan = BasePlan> {
   readonly name: string;
-  /** Every kind that a seed may draw; a campaign that never injects one of them has failed. */
+  /** Every fault kind that a plan can contain. A large campaign fails if it never injects one of them. */
   readonly faultKinds: readonly string[];
-  /** What each fault kind is, in words, for reports. */
+  /** A description of each fault kind, for reports. */
   readonly faultDescriptions: Readonly<Record<string, string>>;
-  /** Events without which a campaign proved nothing about them, by name, with what each is in words. */
+  /** The events that a campaign must reach to count as covering them. Maps each event name to its description. */
   readonly mustReach: Readonly<Record<string, string>>;
-  /** Everything that the seed decides. */
+  /** Creates the plan for a seed. The same seed always gives the same plan. */
   plan(seed: number): P;
-  /** The plan with only these kinds of fault: injections of other kinds, and other noise, are left out. */
+  /** Returns the plan with only the given fault kinds. Other injections and other noise are removed. */
   keepFaults(plan: P, kinds: readonly string[]): P;
-  /** Simpler plans that the shrinker may try besides fewer injections, fewer clients and less time. */
+  /** Returns simpler plans for the shrinker to try, in addition to fewer injections, fewer clients and less time. */
   simpler(plan: P): readonly P[];
-  /** Never throws: what goes wrong is the report's `failure`. */
+  /** Runs the plan. Never throws: any error is returned as the report's `failure`. */
   simulate(plan: P): RunReport | Promise<RunReport>;
 }
 
-/** A world without promises. */
+/** A world that simulates synchronously. */
 export interface SyncWorld<P extends BasePlan = BasePlan> extends World<P> {
   simulate(plan: P): RunReport;
 }
 
-/** The plan with what the command line says about it. */
+/** Returns the seed's plan with the command-line overrides applied. */
 export function overridePlan<P extends BasePlan>(world: World<P>, seed: number, overrides: PlanOverrides): P {
   let plan = world.plan(seed);
   const { onlyFaults, onlyInjections, clients, untilMs } = overrides;

@@ -6,11 +6,11 @@ import type { RunModules } from './run.js';
 
 type Wrap = NonNullable<RunModules['wrapReplica']>;
 
-/** Tells the core that each write is on the disk before it is: votes and promises leave too early (P1). */
+/** Reports each write as flushed before it is, so that votes and promises are sent too early (P1). */
 export const countsBeforeFlush: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
-    // The true answer of the disk comes too late to matter.
+    // Drop the disk's real completion: the replica has already received a fake one.
     if (input.type === 'storageDone' && input.ok) return [];
     const effects: Effect[] = [...replica.step(input)];
     for (let index = 0; index < effects.length; index += 1) {
@@ -23,10 +23,10 @@ export const countsBeforeFlush: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** Starts without what it had accepted, as a log that isn't read back would (P3). */
+/** Restarts without its accepted entries, as if the log were not read back (P3). */
 export const forgetsAccepted: Wrap = (create, durable) => create({ ...durable, accepted: [] });
 
-/** Takes every promise for empty: whatever others accepted is filled over (P4). */
+/** Treats every promise as empty, so that a new leader overwrites values that others have accepted (P4). */
 export const ignoresPromisedValues: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     changeMessage(input, (message) =>
@@ -34,7 +34,7 @@ export const ignoresPromisedValues: Wrap = (create, durable) =>
     ),
   );
 
-/** Believes each confirmation to be for the newest round, so that old ones serve new reads (P7). */
+/** Fakes an immediate reply to each leadership confirmation, so that reads are served without a real quorum (P7). */
 export const confirmsEarly: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
@@ -53,10 +53,10 @@ export const confirmsEarly: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** A damaged record is as good as none: nobody is told that it isn't known (P14). */
+/** Treats a damaged log record as an empty slot instead of an unknown one (P14). */
 export const takesDamagedForEmpty: Wrap = (create, durable) => create({ ...durable, unknownSlots: [] });
 
-/** Takes the image for as far as the applied state, so that the log is cut where only memory has it (I7). */
+/** Pretends that the checkpoint covers all applied slots, so the log is trimmed of entries held only in memory (I7). */
 export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
@@ -70,17 +70,17 @@ export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   return withStep(replica, step);
 };
 
-/** Writes on though its host says that the disk is full (P15). */
+/** Keeps writing although its host reports that the disk is full (P15). */
 export const writesToFullDisk: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     input.type === 'timerTick' ? { ...input, health: { ...input.health, mayWrite: true } } : input,
   );
 
-/** Goes on after a failed flush as if it had succeeded (P16). */
+/** Continues after a failed flush as if the flush had succeeded (P16). */
 export const ignoresFailedFlush: Wrap = (create, durable) =>
   withInputs(create(durable), (input) => (input.type === 'storageDone' ? { ...input, ok: true } : input));
 
-/** Takes a node for itself whatever its disk: one that lost everything votes again (I10). */
+/** Ignores a peer's changed storage id, so that a node that lost its disk can vote again (I10). */
 export const trustsEveryDisk: Wrap = (create, durable) =>
   withInputs(create(durable), (input) =>
     changeMessage(input, ({ header, body }) => ({
@@ -89,11 +89,14 @@ export const trustsEveryDisk: Wrap = (create, durable) =>
     })),
   );
 
-/** Changes nothing: the control. A campaign that catches it catches anything. */
+/** The control: a wrapper that changes nothing. A campaign that fails with it is reporting false positives. */
 export const harmless: Wrap = (create, durable) =>
   withInputs(create(durable), (input) => changeMessage(input, (message) => ({ ...message })));
 
-/** Does a command again each time that it is in the log (P9). All replicas do, so their states are equal: clients see it. */
+/**
+ * Executes a command every time it appears in the log, without deduplication (P9). All replicas do the same, so their
+ * states stay equal and only clients can notice.
+ */
 export class ForgetfulMachine extends KeyValueMachine {
   private readonly own = new Map<string, string>();
 
@@ -126,7 +129,7 @@ export class ForgetfulMachine extends KeyValueMachine {
   }
 }
 
-/** Restores a snapshot but for the sessions: a command that is sent again is done again (P9, P10). */
+/** Drops the client sessions when it restores a snapshot, so that a retried command executes twice (P9, P10). */
 export class LosesSessions extends KeyValueMachine {
   override restore(snapshot: Uint8Array): void {
     const content = JSON.parse(Buffer.from(snapshot).toString('latin1')) as object;

@@ -6,7 +6,7 @@ import { KeyValueMachine } from './cluster/key-value.js';
 import type { RunModules } from './run.js';
 import { consensusWorld } from './world.js';
 
-/** The first seed that shows it, of so many from `seed` on. */
+/** Runs up to `runs` seeds starting at `seed`, and returns the first failure. */
 async function firstFailure(modules: RunModules, runs: number, seed = 1): Promise<FailedRun['failure'] | undefined> {
   const world = consensusWorld(modules);
   const options = { seed, runs, repeats: 0, stopAtFirstFailure: true };
@@ -14,7 +14,7 @@ async function firstFailure(modules: RunModules, runs: number, seed = 1): Promis
   return failures[0]?.failure;
 }
 
-/** Seeds differ in what they show: the limit is several times what it took when this was written. */
+/** The most seeds to try for each broken replica. Finding a bug usually takes only a fraction of this. */
 const SEEDS = 60;
 
 describe('a campaign finds replicas that', () => {
@@ -36,7 +36,7 @@ describe('a campaign finds replicas that', () => {
   });
 
   it('answer reads without being confirmed (P7)', async () => {
-    // One run in dozens shows it: the search begins at one that does.
+    // Only one run in dozens exposes this bug, so start at a seed that is known to.
     const failure = await firstFailure({ wrapReplica: broken.confirmsEarly }, 25, 35);
     expect(failure?.invariant).toBe('linearizable read');
   });
@@ -72,7 +72,7 @@ describe('a campaign finds, in more runs,', () => {
 
 describe('a campaign finds, where disks do more than the protocol can stand,', () => {
   it('that acknowledged writes are gone after a power cut (P13)', async () => {
-    // One run in hundreds shows it: the search begins at one that does.
+    // Only one run in hundreds exposes this loss, so start at a seed that is known to.
     const failure = await firstFailure({ liarsReturn: true }, 180, 100_019);
     expect(['I4', 'agreement', 'P2 ballot used twice', 'I3', 'one good copy']).toContain(failure?.invariant);
   });

@@ -1,4 +1,4 @@
-/** Events that a campaign must have reached, or it proved nothing about them. */
+/** The events that a campaign must reach. If one never happens, the campaign has not tested that situation. */
 export const MUST_REACH = {
   leaderChanges: 'the leader changed',
   readsAnswered: 'a read was answered',

@@ -31,28 +31,30 @@ import type { Packet } from './cluster/packet.js';
 import { Faults } from './faults/faults.js';
 import type { RunPlan } from './plan/plan.js';
 
-/** What may be put in place of the usual parts, to see that the simulator notices. */
+/** Replacements for the real components. Tests insert broken ones to check that the simulator detects them. */
 export interface RunModules {
   /** Wraps or replaces the replica of a node. */
   readonly wrapReplica?: (create: (durable: DurableState) => Replica, durable: DurableState, nodeId: NodeId) => Replica;
   readonly createMachine?: StateMachineFactory;
   readonly codec?: MessageCodec<Message>;
-  /** Disks that lied come back after a power cut without what they had acknowledged: more than the protocol can stand. */
+  /**
+   * If true, a disk that lied comes back from a power cut without its acknowledged writes, which Paxos can't tolerate.
+   */
   readonly liarsReturn?: boolean;
 }
 
-/** After the last repair, the cluster has this long to converge and to have answered every client. */
+/** After the last fault is repaired, the cluster has this long to converge and answer every client. */
 const HEALING_LIMIT_MS = 20_000;
-/** And then this long to answer once more. */
+/** After converging, the cluster has this long to answer the final commands, and again for the final reads. */
 const SERVING_LIMIT_MS = 2_000;
-/** A promise that goes with a read is up to this old when it comes to the leader. */
+/** The longest time that a forwarded read, with its promise, takes to reach the leader. */
 const MAX_READ_DELAY_MS = 50;
-/** Then flushes under way end, so that the last look is at what is durable. */
+/** Time for pending flushes to finish at the end of a run, so that the final checks see durable state. */
 const SETTLING_MS = 50;
-/** A learner that applied so much has been of use. */
+/** A learner counts as caught up if it has applied at least this many slots. */
 const LEARNED_SLOTS = 50;
 
-/** One run: everything about it follows from the plan. */
+/** One simulated run of the consensus core, fully determined by its plan. */
 export class Run {
   private readonly clock = new VirtualClock();
   private readonly digest = new Digest();
@@ -110,7 +112,10 @@ export class Run {
     return this.report(failure);
   }
 
-  /** Every other read came to some other node first, whose promise goes with it, and is a while on its way to the leader. */
+  /**
+   * Sends a read to a node. Every second read acts as if another node had forwarded it: it carries that node's promise
+   * and arrives after a delay.
+   */
   private read(nodeId: NodeId, readId: number): void {
     const { hosts } = this.fleet;
     const promise = readId % 2 === 0 ? undefined : hosts[readId % hosts.length]?.promise;
@@ -141,7 +146,7 @@ export class Run {
     }
   }
 
-  /** Everything is well: a command and a read of every key are answered. */
+  /** Checks that the healed cluster answers a command and a read for every key. */
   private serveOnceMore(): void {
     const answered = this.clients.askOnceMore(this.fleet.serving?.nodeId);
     const serves = this.clock.advanceUntil(answered, SERVING_LIMIT_MS);
@@ -175,7 +180,7 @@ export class Run {
     for (const host of fleet.hosts) {
       if (host.out) continue;
       if (!host.genuine || !host.alive || host.appliedSlot !== chosenThroughSlot || host.isInstalling) return false;
-      // What nobody has found yet, nobody can repair.
+      // Only require the repair of damaged records that the host has noticed.
       if (host.log.foundDamaged.size > 0 && this.hasToRepair(host)) return false;
       if (host.isServing) serving += 1;
     }
@@ -201,7 +206,7 @@ export class Run {
     return group;
   }
 
-  /** Of a group's hosts; what one says that clients don't follow is no answer. */
+  /** Creates the listener for a group's hosts. Replies from a group that clients no longer follow become refusals. */
   private listener(group: () => Group): HostListener {
     return {
       onPacket: (from, to, packet) => this.send(from, to, packet),
@@ -283,7 +288,7 @@ export class Run {
     };
   }
 
-  /** What replicas, disks, clients and the network counted themselves. */
+  /** Adds the counters of replicas, disks, clients and the network to the run's totals. */
   private addUpEvents(): void {
     const { events, faultCounts, lineage, network, clients } = this;
     for (const host of lineage.all.flatMap(({ fleet }) => fleet.retire())) {

@@ -7,7 +7,10 @@ import type { RunPlan } from './plan/plan.js';
 import { Run } from './run.js';
 import type { RunModules } from './run.js';
 
-/** The consensus core alone: replicas, hosts, disks and clients of a small store, under every fault that the core must stand. */
+/**
+ * The world that tests the consensus core alone: replicas, hosts, disks and the clients of a small key-value store,
+ * under every fault that the core must tolerate.
+ */
 export function consensusWorld(modules: RunModules = {}): SyncWorld<RunPlan> {
   return {
     name: 'consensus',

@@ -4,7 +4,7 @@ import { RpcError, toRpcError } from '@synod/rpc';
 import type { MethodCodec } from './calls.js';
 import type { CallEnd } from './streams.js';
 
-/** Answers the one request of a call. */
+/** Handles a unary call: decodes the request, and sends the response or the error status. */
 export function unary<Request, ResponseInput>(
   end: CallEnd,
   codec: Pick<MethodCodec<Request, unknown, unknown, ResponseInput>, 'requestDeserialize' | 'responseSerialize'>,
@@ -29,7 +29,7 @@ export function expectNotRefused(reply: CommandReply): CommandReply {
   return reply;
 }
 
-/** The error as it reaches the other side of the wire. */
+/** Converts an error to the RPC error that the client receives. */
 export function statusOf(error: unknown): RpcError {
   const description = describeError(error);
   return description === undefined ? toRpcError(error) : new RpcError(description);

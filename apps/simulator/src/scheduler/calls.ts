@@ -5,7 +5,7 @@ import type { SimulatedProcess } from './process.js';
 import { unreachable } from './streams.js';
 import type { CallEnd, Streams } from './streams.js';
 
-/** How the messages of a method become bytes. */
+/** Serializes and deserializes the messages of one RPC method. */
 export interface MethodCodec<Request, RequestInput, Response, ResponseInput> {
   readonly requestSerialize: (request: RequestInput) => Uint8Array;
   readonly requestDeserialize: (bytes: Buffer) => Request;
@@ -19,7 +19,7 @@ export interface Caller {
   readonly streams: Streams;
 }
 
-/** A streaming call as grpc-js shows it to a client: `data`, at most one `error`, and at last `end` and `status`. */
+/** A streaming client call with the events of grpc-js: `data`, then either `error` or `end`, and finally `status`. */
 export class ClientCall<RequestInput, Response> extends EventEmitter {
   private readonly end_: CallEnd;
   private over = false;
@@ -46,7 +46,7 @@ export class ClientCall<RequestInput, Response> extends EventEmitter {
     return true;
   }
 
-  /** The half-close of a client; the server ends the calls that need one by itself. */
+  /** The client's half-close. It does nothing here, because the simulated servers close such calls themselves. */
   end(): void {
     return;
   }
@@ -66,7 +66,7 @@ export class ClientCall<RequestInput, Response> extends EventEmitter {
   }
 }
 
-/** A call of one request and one response. Rejects with an {@link RpcError}. */
+/** Makes a unary call. Rejects with an {@link RpcError}. */
 export function unaryCall<RequestInput, Response>(
   caller: Caller,
   to: string,
@@ -97,7 +97,7 @@ export function unaryCall<RequestInput, Response>(
   });
 }
 
-/** A call of one request whose responses come as a stream. Throws an {@link RpcError} when it breaks, or is aborted. */
+/** Makes a server-streaming call. Throws an {@link RpcError} if the stream breaks or is aborted. */
 export async function* serverStreamCall<RequestInput, Response>(
   caller: Caller,
   to: string,

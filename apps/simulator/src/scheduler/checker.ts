@@ -18,19 +18,19 @@ import { QueueChecker } from './queue-checker.js';
 import { ScheduleChecker } from './schedule-checker.js';
 import { WorkflowChecker } from './workflow-checker.js';
 
-/** What the checker knows of a job: from the log, whose entries it sees once each, in order. */
+/** What the checker knows about a job. It learns this from the log entries, each seen once and in order. */
 export interface KnownJob {
   readonly jobId: string;
   readonly spec: JobSpec;
   state: string;
-  /** Token of the attempt that is under way. */
+  /** The fencing token of the active attempt, if any. */
   active: string | undefined;
   activeWorker: string | undefined;
-  /** Leader changes seen when the active attempt was assigned. */
+  /** The number of leader changes that had happened when the active attempt was assigned. */
   assignedInReign: number;
   cancelRequested: boolean;
   lostAttempts: number;
-  /** Times that it was run again by hand. */
+  /** How many times the job was manually retried after it had finished. */
   reopened: number;
   readonly processes: JobProcess[];
 }
@@ -42,19 +42,22 @@ interface Slot {
 
 export interface CheckerView {
   readonly nowMs: () => number;
-  /** When the guard of this worker last went on after it, or the machine, was stopped; infinite while it is. */
+  /** When this worker's guard last resumed after it or its machine was paused. Infinity while it is paused. */
   readonly guardResumedAtMs: (workerId: string) => number;
   readonly capacity: (workerId: string) => number;
   readonly isFrozen: (workerId: string) => boolean;
   readonly event: (name: string, count?: number) => void;
-  /** An entry as nobody applied it before. */
+  /** Called for each log entry when the first replica applies it. */
   readonly learned: (applied: AppliedEntry) => void;
 }
 
-/** For a guard that goes on after it was stopped: to end what should have ended meanwhile. */
+/** How long a resumed guard has to kill the attempts whose leases expired while it was paused. */
 const RESUME_GRACE_MS = 150;
 
-/** Sees true time, every process and every entry, and throws {@link Violation} as soon as a promise of the scheduler is broken. */
+/**
+ * Observes the true time, every job process and every log entry. Throws {@link Violation} as soon as one of the
+ * scheduler's guarantees is broken.
+ */
 export class SchedulerChecker {
   readonly jobs = new Map<string, KnownJob>();
   readonly acknowledgedCommands = new Set<string>();
@@ -65,11 +68,11 @@ export class SchedulerChecker {
   private readonly slots = new Map<number, Slot>();
   private readonly appliedBy = new Map<string, number>();
   private readonly byToken = new Map<string, JobProcess>();
-  /** By job, and their number by worker. */
+  /** The running processes of each job. `liveAt` counts the running processes on each worker. */
   private readonly live = new Map<string, Set<JobProcess>>();
   private readonly liveAt = new Map<string, number>();
   liveProcesses = 0;
-  /** Jobs that have not ended. */
+  /** The number of jobs that have not finished. */
   openJobs = 0;
   private readonly byKey = new Map<string, string>();
   private readonly workerCoordinator = new Map<string, string>();
@@ -93,7 +96,7 @@ export class SchedulerChecker {
     if (!condition) throw new Violation(invariant, detail());
   }
 
-  /** A coordinator process began to apply: from this slot on, each slot once. */
+  /** Called when a coordinator process starts. It must then apply each slot after `fromSlot` exactly once. */
   started(node: string, fromSlot: number): void {
     this.appliedBy.set(node, fromSlot);
   }
@@ -128,7 +131,7 @@ export class SchedulerChecker {
     this.expect(known.effects === effects, 'events and replies are the same everywhere', at);
   }
 
-  /** A snapshot or an image brought this replica to the state after `slot`. */
+  /** Called when a replica has loaded the state at `slot` from a snapshot or a checkpoint. */
   restored(node: string, slot: number, stateHash: string): void {
     this.appliedBy.set(node, slot);
     const known = this.slots.get(slot);
@@ -136,13 +139,13 @@ export class SchedulerChecker {
     this.expect(same, 'I11 equal applied slot, equal state hash', () => `slot ${slot} at ${node}, restored`);
   }
 
-  /** This leader has begun to serve. */
+  /** Called when a new leader starts serving. */
   serving(ballot: Ballot): void {
     this.reigns += 1;
     this.served.push({ ballot, atMs: this.view.nowMs() });
   }
 
-  /** P8: whoever acknowledged this was still the leader after it was sent. */
+  /** Checks P8: the leader that acknowledged a heartbeat had not been replaced when the heartbeat was sent. */
   heard(workerId: string, sentAtMs: number, leader: Ballot): void {
     const newer = this.served.find(({ ballot, atMs }) => atMs < sentAtMs && compareBallots(ballot, leader) > 0);
     this.expect(
@@ -177,7 +180,7 @@ export class SchedulerChecker {
     const { mode } = job.spec;
     const newest = job.processes.at(-1);
     if (mode !== 'atLeastOnce' && newest !== undefined) {
-      // What a guard was about to start when it was stopped starts when it goes on, and is ended at once.
+      // Exception: a guard paused just before a launch starts the outdated attempt on resume, and kills it at once.
       const rises = BigInt(newest.fencingToken) < BigInt(fencingToken) || this.guardJustResumed(workerId);
       this.expect(rises, 'fencing tokens rise', () => `${at()} after ${newest.fencingToken}`);
     }
@@ -206,10 +209,13 @@ export class SchedulerChecker {
     this.liveAt.set(workerId, (this.liveAt.get(workerId) ?? 0) + change);
   }
 
-  /** Live holders of a job at this moment; one whose guard or machine was stopped is fenced, and counted. */
+  /**
+   * Checks that a job has at most one live process. Processes whose guard or machine was paused are exempt, because
+   * only fencing can stop them; such overlaps are counted as events.
+   */
   private checkHolders(jobId: string, holders: ReadonlySet<JobProcess>): void {
     const now = this.view.nowMs();
-    // One that its guard was about to start when it was stopped starts in the moment in which the guard goes on.
+    // `<=` includes a process that the guard was about to launch when paused, which starts at the moment of the resume.
     const excused = ({ workerId, startedAtMs }: JobProcess): boolean => {
       const resumedAtMs = this.view.guardResumedAtMs(workerId);
       return this.view.isFrozen(workerId) || (startedAtMs <= resumedAtMs && now <= resumedAtMs + RESUME_GRACE_MS);
@@ -234,13 +240,13 @@ export class SchedulerChecker {
     );
   }
 
-  /** An entry as nobody applied it before. */
+  /** Checks a log entry and updates the model. Called once for each entry, when the first replica applies it. */
   private learn(applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void {
     const { replies, events } = applied;
     this.view.learned(applied);
     const specs = new Map<string, JobSpec>();
     const current = new Map<string, string | undefined>();
-    // One that comes again is answered from the client session, and says nothing new.
+    // A duplicate command gets its cached reply from the client session, and changes nothing.
     const isNew = envelopes.map(({ origin }) =>
       this.isNew(`${origin.nodeId}/${origin.incarnation}/${origin.sequence}`),
     );
@@ -377,7 +383,7 @@ export class SchedulerChecker {
     job.reopened += 1;
   }
 
-  /** A job ends as its mode says, and as what happened to its processes allows. */
+  /** Checks that a job's final state is justified by its execution mode and by what happened to its processes. */
   private finished(job: KnownJob, state: string): void {
     const { spec, lostAttempts, jobId, processes } = job;
     const at = (): string => `${jobId} (${spec.mode}) ${state} after ${lostAttempts} losses`;

@@ -20,7 +20,7 @@ import type { Streams } from './streams.js';
 import { runWorkflowClients } from './workflow-clients.js';
 
 export interface ClientModules {
-  /** A promise of the scheduler was broken. */
+  /** Fails the run. Called when a client sees a broken guarantee. */
   readonly failed: (error: unknown) => void;
   readonly plan: SchedulerPlan;
   readonly time: VirtualClock;
@@ -35,13 +35,13 @@ const DEADLINE_MS = 3_000;
 const MACHINE = 'clients';
 const POLICIES = Object.keys(PLACEMENT_POLICIES) as PlacementPolicy[];
 const OPERATORS_SALT = 0x5eed;
-/** What an operator hears of a job that went on meanwhile. */
+/** The errors that an operator can expect when the job has changed state in the meantime. */
 const REFUSALS = ['JOB_STATE_UNFIT', 'JOB_UNKNOWN', 'JOB_RETIRED'];
 type Callable = Pick<MethodCodec<unknown, unknown, unknown, unknown>, 'requestSerialize' | 'responseDeserialize'>;
-/** Of a job whose mode does not want idempotency: its submission is not repeated when the outcome is unknown. */
+/** The fraction of submissions without an idempotency key. They are not retried when their outcome is unknown. */
 const KEYLESS_RATE = 0.1;
 
-/** Clients of the cluster: they submit, repeat, cancel and read through any coordinator, and check what they are told. */
+/** Simulated clients that submit, resubmit, cancel and read jobs through any coordinator, and check the responses. */
 export class SchedulerClients {
   readonly acknowledged = new Set<string>();
   readonly latencies = new LatencyHistogram();
@@ -79,7 +79,7 @@ export class SchedulerClients {
     });
   }
 
-  /** Calls that have no answer yet, and what operators have begun and will take back. */
+  /** The number of unanswered calls, plus operator actions still in progress, such as a pause that will be undone. */
   get unanswered(): number {
     return this.underWay + this.operators.underWay;
   }
@@ -107,12 +107,12 @@ export class SchedulerClients {
     this.operators.stop();
   }
 
-  /** Whoever makes schedules is through, and none fires any more. */
+  /** True once the schedule client has finished and no schedule fires any more. */
   get schedulesAreQuiet(): boolean {
     return this.schedules.quiet;
   }
 
-  /** What a client finds ends the run; nobody else waits for it. */
+  /** Runs a client task in the background. If the task throws, the run fails. */
   private go(work: Promise<void>): void {
     work.catch((error: unknown) => this.modules.failed(error));
   }
@@ -154,7 +154,7 @@ export class SchedulerClients {
     return answer.jobIds;
   }
 
-  /** P7: whoever asks any coordinator sees the job, and nothing older than what anybody has seen before. */
+  /** Checks P7: a read on any coordinator finds the job, at a revision no older than any that was read before. */
   private async read(jobId: string): Promise<void> {
     const { checker } = this.modules;
     const atLeast = this.seenRevision.get(jobId) ?? 0;
@@ -171,7 +171,10 @@ export class SchedulerClients {
     await this.call('cancel', METHODS.cancel, { jobId, reason: 'simulated' }, true);
   }
 
-  /** Asks one coordinator after the other; undefined when nobody knows the outcome and it must not be repeated. */
+  /**
+   * Tries the coordinators in turn until one responds. Returns undefined if the error is one of `refusals`, or if the
+   * outcome is unknown and `repeat` is false.
+   */
   private async call<RequestInput, Response>(
     method: string,
     codec: Pick<MethodCodec<unknown, RequestInput, Response, unknown>, 'requestSerialize' | 'responseDeserialize'>,
@@ -191,7 +194,8 @@ export class SchedulerClients {
         } catch (error) {
           const failure = toRpcError(error);
           if (refusals.includes(failure.reason)) return undefined;
-          // Members that were never all up together have not agreed on the newest level yet.
+          // The feature level stays low until all members have been up at the same time, so that error is retryable
+          // too.
           const retryable = isTransient(failure) || failure.reason === 'FEATURE_LEVEL_TOO_LOW';
           const detail = (): string => `${method}: ${failure.status} ${failure.reason} ${failure.message}`;
           checker.expect(retryable, 'no client is answered by anything but success or try again', detail);
@@ -211,7 +215,7 @@ export class SchedulerClients {
     const queue = random.pick(['default', 'default', 'default', ...Object.keys(plan.queues)]);
     const placement: PlacementPolicy = random.chance(0.4) ? 'leastLoaded' : random.pick(POLICIES);
     const exitCode = random.chance(0.1) ? 1 : 0;
-    // The longer ones outlast the leases of a worker that is cut off.
+    // The long jobs outlast the lease of a worker that is cut off.
     const workMs = random.chance(0.2) ? random.integer(2_500, 5_500) : random.integer(10, plan.maxWorkMs);
     return {
       task: {
@@ -239,7 +243,7 @@ export class SchedulerClients {
     };
   }
 
-  /** When and how often it runs. */
+  /** Picks a job's random priority, delay, start deadline and retry policy. */
   private timing(mode: JobSpec['mode']): Partial<JobSpec> {
     const { random } = this.modules;
     const retry: RetryPolicy = {

@@ -18,15 +18,15 @@ export interface SchedulerFaultModules {
   readonly crash: (node: SimulatedCoordinator) => void;
 }
 
-/** What an agent needs to end what a dead guard left: until then nothing else befalls that machine. */
+/** How long an agent needs to kill a dead guard's processes. No new fault targets the machine during that time. */
 const ORPHAN_CLEANUP_MS = 1_500;
 
-/** How long a leader that goes on after a pause hears nothing of its peers. */
+/** How long a leader stays cut off from its peers after it resumes from a pause. */
 const ISOLATED_AFTER_RESUME_MS = 400;
 
 type Repair = () => void;
 
-/** Lets the injections of the plan strike. Each draws from its own salt, so that leaving one out changes no other. */
+/** Injects the plan's faults. Each has its own random seed (`salt`), so removing one doesn't change the others. */
 export class SchedulerFaults {
   private readonly repairs = new Set<Repair>();
   private readonly busy = new Map<string, number>();
@@ -40,7 +40,7 @@ export class SchedulerFaults {
     }
   }
 
-  /** All that is broken is repaired now, and nothing breaks any more. */
+  /** Stops injecting faults, and repairs all active ones. */
   heal(): void {
     this.healed = true;
     for (const repair of [...this.repairs]) repair();
@@ -59,7 +59,7 @@ export class SchedulerFaults {
     this.modules.time.after(durationMs, once);
   }
 
-  /** Breaks something; gives what repairs it, or undefined when there is nothing to break. */
+  /** Injects a fault, and returns the function that repairs it. Returns undefined if there is no suitable target. */
   private begin(kind: SchedulerFault, random: SeededRandom): Repair | undefined {
     const { coordinators } = this.modules;
     const leader = coordinators.find(({ serving }) => serving);
@@ -112,7 +112,8 @@ export class SchedulerFaults {
         disk.level = random.pick(['low', 'full'] as const);
         return () => (disk.level = 'ok');
       case 'damagedImage':
-        // What rotted on every disk before it was fetched from another is lost: no scheduler gets it back.
+        // Damage only one checkpoint at a time: if all copies were damaged before a repair, the state would be lost for
+        // good.
         if (this.modules.coordinators.some((it) => !it.disk.hasIntactCheckpoint)) return undefined;
         if (!node.alive || !disk.damageCheckpoint()) return undefined;
         this.modules.crash(node);
@@ -156,14 +157,17 @@ export class SchedulerFaults {
     }
   }
 
-  /** One that isn't in the middle of another fault of its own: a guard that dies with its agent leaves what nobody can end. */
+  /**
+   * Picks a worker that has no active machine fault. Such faults must not overlap: if a guard and its agent died
+   * together, nothing in the simulation could kill their processes.
+   */
   private pickWorker(random: SeededRandom): WorkerMachine | undefined {
     const now = this.modules.time.nowMs;
     const fit = this.modules.workers.filter(({ workerId }) => (this.busy.get(workerId) ?? 0) <= now);
     return fit.length === 0 ? undefined : random.pick(fit);
   }
 
-  /** The machine is busy with a fault of its own, and for a while after its repair. */
+  /** Excludes the worker from further faults until `cooldownMs` after this fault is repaired. */
   private reserve(worker: WorkerMachine, repair: Repair, cooldownMs = ORPHAN_CLEANUP_MS): Repair {
     this.busy.set(worker.workerId, Number.POSITIVE_INFINITY);
     return () => {
@@ -233,8 +237,9 @@ export class SchedulerFaults {
   }
 
   /**
-   * Deposed meanwhile, it goes on with heartbeats in its sockets that were sent under its successor. Unheard by its peers for a
-   * while longer, it doesn't learn of that at once: whatever it then says, it must not vouch for (P8).
+   * Pauses the leader, which is deposed meanwhile. On resume it finds heartbeats that were sent after its successor
+   * took over. With `alsoCut` it stays isolated a little longer and doesn't learn of the successor, but it still must
+   * not acknowledge those heartbeats (P8).
    */
   private leaderStopped(leader: SimulatedCoordinator, alsoCut: boolean): Repair | undefined {
     const resume = stopped(leader);
@@ -246,7 +251,7 @@ export class SchedulerFaults {
     };
   }
 
-  /** From the other coordinators, and from agents and clients too if `wholly`. */
+  /** Cuts a coordinator off from the other coordinators, and also from agents and clients if `wholly` is set. */
   private isolateNode({ nodeId }: SimulatedCoordinator, wholly: boolean): Repair {
     const others = nodeNames(this.modules.coordinators).filter((name) => name !== nodeId);
     return this.cut(both([nodeId], wholly ? [...others, ...this.workerNames(), 'clients'] : others), false);

@@ -13,7 +13,10 @@ const CALL_DEADLINE_MS = 5_000;
 const FIRST_SEQUENCE = 2 ** 50;
 const RETRY_MS = 150;
 
-/** The guard's last word, as `worker-agent/src/guard/final-report.ts` says it, over simulated connections. True when it was taken. */
+/**
+ * Sends a guard's final report over simulated connections, mirroring the worker agent's `final-report.ts`. Returns true
+ * if a coordinator accepted the report.
+ */
 export async function reportGuardEnded(
   caller: Caller,
   report: FinalReport,
@@ -42,7 +45,7 @@ export async function reportGuardEnded(
   return false;
 }
 
-/** A session in the agent's place, for the results that nobody was told of. */
+/** Opens a session on the agent's behalf, to deliver the results that the agent never reported. */
 function deliver(
   caller: Caller,
   address: string,

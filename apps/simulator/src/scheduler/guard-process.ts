@@ -24,12 +24,12 @@ export interface GuardProcessModules {
   readonly table: ProcessTable;
   readonly files: WorkerFiles;
   readonly orphanGraceMs: number;
-  /** Makes the guard; tests make a broken one. */
+  /** Creates the guard. Tests use this to insert a broken guard. */
   readonly createGuard: (options: ConstructorParameters<typeof Guard>[0], modules: GuardModules) => Guard;
   readonly event: (name: string) => void;
 }
 
-/** How long a byte takes over a socket within the machine. */
+/** The latency of a local socket. */
 const LOCAL_MS = 0.1;
 
 /** One end of the socket between agent and guard. */
@@ -61,7 +61,7 @@ export class LocalSocket {
     );
   }
 
-  /** What was sent before still arrives. Also the kernel's doing, when the process died. */
+  /** Closes the socket. Messages that were already sent still arrive. Also called when the owning process dies. */
   close(): void {
     const { peer } = this;
     if (!this.open) return;
@@ -76,7 +76,7 @@ export class LocalSocket {
   }
 }
 
-/** The process of a guard: the real Guard over simulated processes and files. */
+/** A guard process: the real `Guard`, running on simulated processes and files. */
 export class GuardProcess {
   private readonly guard: Guard;
   private readonly sockets = new Set<LocalSocket>();
@@ -99,7 +99,7 @@ export class GuardProcess {
     );
   }
 
-  /** An agent connects; gives its end of the socket. */
+  /** Connects an agent to this guard, and returns the agent's end of the socket. */
   connect(agent: SimulatedProcess): LocalSocket {
     const [agentEnd, guardEnd] = LocalSocket.pair(agent, this.process, this.modules.time);
     this.sockets.add(guardEnd);
@@ -115,7 +115,7 @@ export class GuardProcess {
     return agentEnd;
   }
 
-  /** What it started runs on. */
+  /** Kills the guard. The job processes that it started keep running. */
   die(): void {
     if (!this.process.alive) return;
     this.process.kill();

@@ -1,7 +1,7 @@
 import type { NetworkCounts, SeededRandom, SimulatedNetwork } from '@synod/testkit';
 import type { VirtualClock } from '@synod/testkit';
 
-/** Between which machines nothing crosses at the moment, in which direction; for packets and for connections alike. */
+/** Tracks which directed links between machines are cut. A cut affects both packets and streams. */
 export class Links<M> {
   private readonly cuts = new Map<string, number>();
   private readonly restoreListeners: (() => void)[] = [];
@@ -12,7 +12,10 @@ export class Links<M> {
     return this.network.counts;
   }
 
-  /** Gives what mends it. Cuts of the same link add up; packets of a clogged one are held and released, those of a cut one are lost. */
+  /**
+   * Cuts a link, and returns a function that undoes the cut. The link works again when all its cuts are undone. With
+   * `clog`, packets are held and delivered later instead of being lost.
+   */
   cut(from: string, to: string, clog: boolean): () => void {
     const link = `${from}>${to}`;
     this.cuts.set(link, (this.cuts.get(link) ?? 0) + 1);
@@ -36,11 +39,11 @@ export class Links<M> {
   }
 }
 
-/** Delays of connections, whose bytes come in order and are repeated until they arrive. */
+/** The delays of simulated streams. Like TCP, a stream keeps its order and retransmits lost frames. */
 export interface StreamDelays {
   readonly minDelayMs: number;
   readonly maxDelayMs: number;
-  /** Share of frames that are lost once, and come after a retransmission. */
+  /** The fraction of frames that are lost once and arrive after a retransmission. */
   readonly lossRate: number;
 }
 

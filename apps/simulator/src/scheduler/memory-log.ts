@@ -10,7 +10,7 @@ import type { SnapshotFiles } from './snapshots.js';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { SimulatedProcess } from './process.js';
 
-/** The disk of one coordinator: what it holds survives its processes, and each flush takes its time, hangs or fails. */
+/** The simulated disk of one coordinator. Its content survives restarts, and its flushes can be slow, hang or fail. */
 export class CoordinatorDisk {
   readonly content = newMemoryDisk();
   readonly snapshots: SnapshotFiles = { outgoing: undefined, incoming: undefined };
@@ -32,7 +32,7 @@ export class CoordinatorDisk {
     private readonly random: SeededRandom,
   ) {}
 
-  /** Resolves when the store is open, or never when the process dies before. `onFatal` is called when a flush failed. */
+  /** Opens the log. Never resolves if the process dies first. `onFatal` is called when a flush fails. */
   async openLog(
     process: SimulatedProcess,
     identityIfNew: () => LogIdentity,
@@ -78,13 +78,13 @@ export class CoordinatorDisk {
     return this.checkpoint;
   }
 
-  /** False from when the image rots until it is made anew, or has come from another member. */
+  /** False from the moment the checkpoint is damaged until it is rebuilt or fetched from another member. */
   get hasIntactCheckpoint(): boolean {
     const { state, absence, damagedKeys } = this.checkpointContent;
     return damagedKeys.size === 0 && (state !== undefined || absence === 'new');
   }
 
-  /** Bits of the image rot while nobody looks: one record of it can't be read any more. */
+  /** Silently corrupts one record of the checkpoint. Returns false if the checkpoint has no records. */
   damageCheckpoint(): boolean {
     const keys = [...this.checkpointContent.records.keys()];
     const key = keys.length === 0 ? undefined : this.random.pick(keys);
@@ -92,7 +92,7 @@ export class CoordinatorDisk {
     return key !== undefined;
   }
 
-  /** The process that has it open is killed: what is not flushed is lost. */
+  /** Called when the coordinator's process is killed. All unflushed writes are lost. */
   crash(): void {
     if (this.open?.oldestSinceMs !== undefined) this.lostFlushes += 1;
     this.open?.store.crash();

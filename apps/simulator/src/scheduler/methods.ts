@@ -6,7 +6,7 @@ type Job = typeof services.JobService.service;
 type Schedule = typeof services.ScheduleService.service;
 type Queue = typeof services.QueueService.service;
 
-/** The calls that the simulation carries. */
+/** The RPC methods that the simulation supports. */
 interface Methods {
   readonly session: Agent['Session'];
   readonly heartbeat: Agent['Heartbeat'];

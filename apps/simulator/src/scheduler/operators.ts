@@ -8,7 +8,9 @@ export interface OperatorModules {
   readonly plan: Pick<SchedulerPlan, 'queues' | 'operations' | 'meanOperationMs' | 'faultPhaseMs'>;
   readonly random: SeededRandom;
   readonly checker: SchedulerChecker;
-  /** Asks until there is an answer; undefined when it is refused, because the job went on meanwhile. */
+  /**
+   * Sends a request, and retries until it gets a response. Returns undefined if the job's state no longer allows it.
+   */
   readonly call: (
     method: 'setQueue' | 'pauseQueue' | 'resumeQueue' | 'redriveQueue' | 'retryJob' | 'changeJob',
     request: unknown,
@@ -20,14 +22,14 @@ export interface OperatorModules {
 const LONGEST_PAUSE_MS = 1_200;
 const MOST_REDRIVEN = 5;
 
-/** People who set up queues and then meddle: with limits, with jobs, and with those that failed. */
+/** Simulated human operators. They configure queues, and then change limits, pause queues, and move or retry jobs. */
 export class Operators {
   private stopped = false;
   private begun = 0;
 
   constructor(private readonly modules: OperatorModules) {}
 
-  /** What they have begun and not yet ended, such as a pause. */
+  /** The number of operations in progress, such as a queue pause that has not been resumed yet. */
   get underWay(): number {
     return this.begun;
   }
@@ -83,7 +85,7 @@ export class Operators {
     }
   }
 
-  /** One of the jobs that the log has now. */
+  /** Picks a random job that satisfies `isWanted`, or undefined if there is none. */
   private pick(isWanted: (job: KnownJob) => boolean): string | undefined {
     const wanted = [...this.modules.checker.jobs.values()].filter(isWanted);
     return wanted.length === 0 ? undefined : this.modules.random.pick(wanted).jobId;

@@ -1,18 +1,24 @@
 import type { JobSpec, Step } from '@synod/jobs';
 import type { SimulatedResult } from './workflow-shapes.js';
 
-/** `due`: it is to become a job. `open`: it, or something that it needs, has not ended. */
+/**
+ * The state of a step or array task. `due`: its job should be created now. `open`: its job, or a step that it needs,
+ * has not finished.
+ */
 export type Standing = 'open' | 'due' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 
-/** The rules of workflows and arrays once more, by recursion over what the events told. It shares no code with the state machine. */
+/**
+ * An independent model of the rules for workflows and arrays, computed recursively from job events. It shares no code
+ * with the state machine that it checks.
+ */
 export class ParentModel {
   readonly steps: ReadonlyMap<string, Step>;
-  /** By the name of a part. */
+  /** The states known so far, by step name or array index. */
   readonly known = new Map<string, Standing>();
   live = 0;
   cancelRequested = false;
 
-  /** `size` is undefined for a broadcast. */
+  /** `size` is the number of array tasks. It is undefined for a broadcast or a workflow. */
   constructor(
     readonly spec: JobSpec,
     private readonly size: number | undefined,
@@ -27,7 +33,7 @@ export class ParentModel {
       : Array.from({ length: this.size }, (_, index) => String(index));
   }
 
-  /** No more parts may be made. */
+  /** True after a cancellation or `maxFailed` failures, when no more child jobs may be created. */
   get isStopped(): boolean {
     const maxFailed = this.spec.array?.maxFailed ?? 0;
     return (
@@ -43,7 +49,7 @@ export class ParentModel {
     return standing;
   }
 
-  /** Notes which steps behind this one will never run. */
+  /** Records which steps downstream of the named step will never run. */
   settleBehind(name: string): void {
     for (const step of this.steps.values()) {
       if (
@@ -57,7 +63,7 @@ export class ParentModel {
     }
   }
 
-  /** Of a step that succeeded, as JSON. */
+  /** Returns the result of a succeeded step, as JSON. */
   resultOf(name: string): string {
     const { job, forEach } = this.steps.get(name) as Step;
     const own = job.task.kind === 'exec' ? (job.task.args[3] ?? '') : '';
@@ -72,7 +78,9 @@ export class ParentModel {
     return JSON.parse(this.resultOf(stepIn(expression))) as SimulatedResult;
   }
 
-  /** What didn't succeed, and all behind it, is to run again; or else everything. */
+  /**
+   * Models a retry: failed and cancelled steps run again, with everything downstream. If there are none, all steps do.
+   */
   reopen(): void {
     this.cancelRequested = false;
     const again = new Set(this.names.filter((name) => isBad(this.standing(name))));

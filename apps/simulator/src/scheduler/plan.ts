@@ -16,51 +16,51 @@ export interface WorkerPlan {
   readonly clock: MachineClockPlan;
 }
 
-/** Every agent is stopped in order and started again, one after the other. */
+/** A rolling restart, in which every agent in turn is shut down gracefully and started again. */
 export interface RollingRestartPlan {
   readonly onStop: 'drain' | 'keep';
   readonly fromMs: number;
-  /** Between one agent's SIGTERM and that of the next: several may be on their way at the same time. */
+  /** The time between one agent's SIGTERM and the next agent's. Several restarts can be in progress at once. */
   readonly everyMs: number;
-  /** Time that what runs has to end by itself; longer than it takes, nothing is moved. */
+  /** How long a stopping agent waits for running jobs. If they all finish in time, no job moves to another worker. */
   readonly stopTimeoutMs: number;
-  /** From an agent's end to the start of the next one in its place. */
+  /** The time between an agent's exit and the start of its replacement. */
   readonly downMs: number;
 }
 
-/** All that one seed decides before a run of the scheduler. */
+/** Everything that a seed determines before a run of the scheduler world starts. */
 export interface SchedulerPlan extends BasePlan {
   readonly coordinators: readonly MachineClockPlan[];
   readonly workers: readonly WorkerPlan[];
   readonly link: LinkFaults;
   readonly stream: StreamDelays;
   readonly maxFlushMs: number;
-  /** Slots of the log that are kept below the image. */
+  /** How many slots below the checkpoint stay in the log. */
   readonly keptSlots: number;
   readonly orphanGraceMs: number;
-  /** Share of crashes that peers notice as a broken connection at once. */
+  /** The fraction of crashes that peers notice immediately as a broken connection. */
   readonly noticedRate: number;
   readonly jobs: number;
   readonly meanThinkMs: number;
-  /** The longest that the work of most jobs takes. */
+  /** The longest run time of a normal job. Some jobs are deliberately longer. */
   readonly maxWorkMs: number;
   readonly cancelRate: number;
-  /** What is set of queues, beside one of which nothing is. */
+  /** The settings of each configured queue. The `default` queue also exists, and has no settings. */
   readonly queues: Readonly<Record<string, PlannedQueue>>;
-  /** What operators do, and how often on average. */
+  /** The operations that operators perform. `meanOperationMs` is the average time between two of them. */
   readonly operations: readonly Operation[];
   readonly meanOperationMs: number;
-  /** Events that a coordinator keeps. */
+  /** How many events a coordinator keeps for watchers. */
   readonly keptEvents: number;
-  /** With more than these, each is wanted to send fewer heartbeats. */
+  /** With more workers than this, coordinators ask each worker to send heartbeats less often. */
   readonly manyWorkers: number;
-  /** In the world of that name. */
+  /** Set only in the rolling-restart world. */
   readonly rollingRestart?: RollingRestartPlan;
-  /** In the world of workflows: the size of the large one. */
+  /** The number of steps in the large workflow. Set only in the workflows world. */
   readonly workflowSteps?: number;
 }
 
-/** Whole, as the log has it; 0: no limit. */
+/** The complete settings of a queue, as stored in the log. A limit of 0 means unlimited. */
 export interface PlannedQueue {
   readonly maxRunning: number;
   readonly maxRunningPerKey: number;
@@ -74,7 +74,10 @@ export type Operation = (typeof OPERATIONS)[number];
 export const SCHEDULER_WORLD = 'scheduler';
 const PLAN_VERSION = 2;
 
-/** Drift that the margin of a lease covers: 700 ms of at most 6 s, less the time for killing. */
+/**
+ * The clock drift that a lease's safety margin covers. The margin is 700 ms on at most 6 s, minus the time to kill a
+ * job.
+ */
 const MAX_DRIFT = 0.02;
 
 export function planScheduler(seed: number): SchedulerPlan {
@@ -127,7 +130,7 @@ export function planScheduler(seed: number): SchedulerPlan {
   };
 }
 
-/** Narrow enough to be felt, wide enough for a run to end. */
+/** Picks queue limits that are low enough to be reached, but high enough for the run to finish. */
 export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
   const tokens = random.integer(4, 12);
   return {
@@ -142,8 +145,8 @@ export function planQueues(random: SeededRandom): Record<string, PlannedQueue> {
 }
 
 /**
- * In this part of a run, of the time of faults, nothing befalls coordinators: a new leader counts every worker as heard, so without
- * such a calm nobody would be declared lost.
+ * A window of the fault phase, as fractions of its length, in which no fault targets coordinators. A new leader
+ * restarts every worker's timeout, so without this window no worker would ever be declared lost.
  */
 const CALM = [0.38, 0.78] as const;
 
@@ -151,7 +154,7 @@ function affectsWorkers(kind: SchedulerFault): boolean {
   return /^(agent|guard|machine)/.test(kind);
 }
 
-/** Longer than leases, shorter and longer than a guard waits for its agent. */
+/** Worker faults with durations that outlast a lease, or fall on either side of a guard's wait for its agent. */
 const WORKER_FAULTS: readonly (readonly [SchedulerFault, minMs: number, maxMs: number])[] = [
   ['agentIsolated', 4_000, 9_000],
   ['agentCrash', 200, 700],
@@ -160,7 +163,7 @@ const WORKER_FAULTS: readonly (readonly [SchedulerFault, minMs: number, maxMs: n
   ['machineStopped', 4_000, 9_000],
 ];
 
-/** The leader falls three times at the least: there a run shows what its successors are worth. */
+/** Plans the faults of a run. Every run loses its leader at least three times, to test failover. */
 function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faultPhaseMs: number): Injection[] {
   const all: Injection[] = [];
   const add = (kind: SchedulerFault, atMs: number, durationMs: number): void => {
@@ -170,7 +173,7 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
     const kind = random.pick(['leaderCrash', 'leaderStopped', 'leaderIsolated'] as const);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(700, 2_000));
   }
-  // And what leases, guards and their grace are for happens in every run.
+  // Every run also gets two worker faults that exercise leases, guards and the guard's grace period.
   for (const fraction of [0.2, 0.42]) {
     const [kind, minMs, maxMs] = random.pick(WORKER_FAULTS);
     add(kind, (fraction + random.between(-0.04, 0.04)) * faultPhaseMs, random.integer(minMs, maxMs));
@@ -188,7 +191,7 @@ function injections(random: SeededRandom, kinds: readonly SchedulerFault[], faul
   return all.sort((left, right) => left.atMs - right.atMs);
 }
 
-/** Long enough to matter: leases last 2 to 5 seconds, a guard waits for its agent up to 2. */
+/** Returns a mean duration long enough to matter: leases last 2 to 5 s, and a guard waits up to 2 s for its agent. */
 function meanDurationMs(kind: SchedulerFault): number {
   switch (kind) {
     case 'agentIsolated':

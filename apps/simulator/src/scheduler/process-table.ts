@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import type { StartOrder } from '@synod/worker-agent';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 
-/** A command that runs, as the world sees it. */
+/** A simulated job process, as the checkers see it. */
 export interface JobProcess {
   readonly pid: number;
   readonly workerId: string;
@@ -11,7 +11,7 @@ export interface JobProcess {
   readonly fencingToken: string;
   readonly startedAtMs: number;
   readonly given?: Pick<StartOrder, 'env' | 'results'>;
-  /** Undefined while it lives. */
+  /** How the process ended, or undefined while it is running. */
   end: { readonly atMs: number; readonly code: number | null; readonly signal: NodeJS.Signals | null } | undefined;
 }
 
@@ -25,18 +25,18 @@ interface Entry {
   readonly exits: EventEmitter;
   readonly code: number;
   readonly ignoresTerm: boolean;
-  /** Of its work, while frozen. */
+  /** The run time that was left at `resumedAtMs`, or at the moment of the freeze while the machine is frozen. */
   remainingMs: number;
   resumedAtMs: number;
   cancel: () => void;
 }
 
-/** The command line of a simulated job. */
+/** Returns the arguments of a simulated job: its run time, its exit code and whether it ignores SIGTERM. */
 export function commandLine(durationMs: number, exitCode: number, ignoresTerm: boolean): string[] {
   return [String(durationMs), String(exitCode), ignoresTerm ? 'ignore' : 'obey'];
 }
 
-/** The processes of the jobs on one machine. They outlive their guard; they end with the machine. */
+/** The job processes on one machine. They survive the death of their guard, but not a power loss. */
 export class ProcessTable {
   frozen = false;
   private readonly entries = new Map<number, Entry>();
@@ -91,12 +91,12 @@ export class ProcessTable {
     return true;
   }
 
-  /** A command here is a single process. */
+  /** Returns the processes of a command. A simulated command always has just one. */
   membersOf(pid: number): { readonly pid: number; readonly group: number; readonly startTicks: string }[] {
     return this.entries.has(pid) ? [{ pid, group: pid, startTicks: '' }] : [];
   }
 
-  /** The machine does not run for a while. */
+  /** Pauses the work of all processes until `thaw` is called. */
   freeze(): void {
     this.frozen = true;
     for (const entry of this.entries.values()) {
@@ -110,7 +110,7 @@ export class ProcessTable {
     for (const entry of this.entries.values()) this.work(entry);
   }
 
-  /** The machine is gone, and all that ran on it. */
+  /** Kills all processes, as when the machine loses power. */
   powerOff(): void {
     for (const entry of [...this.entries.values()]) this.end(entry, null, 'SIGKILL');
     this.frozen = false;

@@ -1,11 +1,11 @@
 import type { CancelTimer, Clock, Timers } from '@synod/base';
 import type { VirtualClock } from '@synod/testkit';
 
-/** The clocks of one machine, which all its processes share: they run a little fast or slow, and the wall clock may jump. */
+/** The clocks that all processes of one machine share. They run slightly fast or slow, and the wall clock can jump. */
 export class MachineClock implements Clock {
   constructor(
     private readonly time: VirtualClock,
-    /** Seconds that pass here while one second passes. */
+    /** How many seconds pass on this machine in one true second. */
     readonly rate: number,
     private wallOffsetMs: number,
   ) {}
@@ -25,8 +25,8 @@ export class MachineClock implements Clock {
 }
 
 /**
- * One process: all that runs in it runs through `enter` or its timers, so that it can be stopped for a while and killed. What
- * was in memory of a killed one can't act any more: every way out of it asks whether it lives.
+ * A simulated OS process. All of its code runs through `enter` or its timers, so the simulation can pause or kill it.
+ * Objects of a killed process have no effect, because every simulated output first checks that the process is alive.
  */
 export class SimulatedProcess implements Timers {
   private state: 'running' | 'stopped' | 'dead' = 'running';
@@ -43,7 +43,7 @@ export class SimulatedProcess implements Timers {
     return this.state !== 'dead';
   }
 
-  /** By SIGSTOP. */
+  /** True while the process is paused, as by SIGSTOP. */
   get stopped(): boolean {
     return this.state === 'stopped';
   }
@@ -56,7 +56,7 @@ export class SimulatedProcess implements Timers {
     if (this.state === 'running') this.state = 'stopped';
   }
 
-  /** As an event loop does: first the timers that came due meanwhile, then what lies in the sockets. */
+  /** Resumes a paused process. Like an event loop, it first runs the overdue timers and then handles queued input. */
   resume(): void {
     if (this.state !== 'stopped') return;
     this.state = 'running';
@@ -70,7 +70,7 @@ export class SimulatedProcess implements Timers {
     this.dueInputs = [];
   }
 
-  /** Runs this in the process: at once, when it goes on, or never. */
+  /** Runs `work` in the process: immediately if it is running, on resume if it is paused, and never if it is dead. */
   enter(work: () => void): void {
     if (this.state === 'running') work();
     else if (this.state === 'stopped') this.dueInputs.push(work);
@@ -91,7 +91,7 @@ export class SimulatedProcess implements Timers {
     };
   }
 
-  /** Like Node's, it makes up for nothing: while the process is stopped, it fires once. */
+  /** Like `setInterval`, this doesn't make up for missed ticks: after a pause, the callback fires only once. */
   every(intervalMs: number, callback: () => void): CancelTimer {
     let cancel: CancelTimer = () => undefined;
     const arm = (): void => {

@@ -9,7 +9,7 @@ import type {
 } from '@synod/jobs';
 import { NO_QUEUE_SETTINGS } from '@synod/jobs';
 
-/** A start of a queue with a rate: earliest and latest time that its command can have had. */
+/** A job start in a rate-limited queue, with the earliest and latest timestamp that its command can have had. */
 interface Start {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -19,7 +19,7 @@ interface KnownTask {
   spec: JobSpec;
   readonly submittedNotBeforeMs: number;
   failures: number;
-  /** Somebody ended its wait, or let it run again: its delay holds no more. */
+  /** True once the job has been manually retried or redriven, after which its delay no longer applies. */
   wasRetried: boolean;
 }
 
@@ -29,15 +29,15 @@ export interface QueueCheckerModules {
 }
 
 /**
- * Limits of queues, rates, delays and retries, counted once more from what the log did: each entry once, in order. It knows nothing
- * of how the state machine counts. That nothing leaks shows at the end: all jobs end, and no queue runs any more.
+ * Checks queue limits, rates, delays and retries by recounting them from the log, independently of the state machine.
+ * It must see each entry once, in order. Leaks show up at the end of the run, when every running count must be zero.
  */
 export class QueueChecker {
   private readonly settings = new Map<string, QueueSettings>();
   private readonly paused = new Set<string>();
-  /** What was set with a revision of a queue. */
+  /** The settings of each queue revision, keyed by queue name and revision. */
   private readonly bySetting = new Map<string, QueueSettings>();
-  /** By queue, and by queue and key. */
+  /** Counts of running jobs, keyed by queue name, and also by queue name plus limit key. */
   private readonly running = new Map<string, number>();
   private readonly starts = new Map<string, Start[]>();
   private readonly tasks = new Map<string, KnownTask>();
@@ -114,7 +114,7 @@ export class QueueChecker {
     if (after === undefined) return;
     this.settings.set(queue, after);
     if (after.maxRunning > 0 && (this.running.get(queue) ?? 0) > after.maxRunning) event('limitFellBelowWhatRuns');
-    // What was started under another rate says nothing about this one: at most a burst is left over.
+    // Starts under the old rate don't count against the new rate: at most one burst carries over.
     if (JSON.stringify(before.rate) !== JSON.stringify(after.rate)) this.starts.delete(queue);
   }
 
@@ -157,7 +157,7 @@ export class QueueChecker {
     return running;
   }
 
-  /** In no stretch of time more than the burst and what came in meanwhile. */
+  /** Checks that no time window has more starts than the burst plus the tokens added during that window. */
   private checkRate(queue: string, rate: NonNullable<QueueSettings['rate']>, start: Start): void {
     const starts = this.starts.get(queue) ?? [];
     this.starts.set(queue, starts);
@@ -169,7 +169,7 @@ export class QueueChecker {
       const most = rate.burst + Math.floor((stretchMs * rate.tokens) / rate.perMs);
       this.modules.expect(count <= most, 'no rate is exceeded', () => `${queue}: ${count} starts in ${stretchMs} ms`);
       if (count === rate.burst) this.modules.event('burstWasUsed');
-      // What lies further back than a full bucket takes allows more in any case.
+      // Stop at windows several times the bucket's refill time, because longer windows only allow more starts.
       if (stretchMs > 4 * fullAfterMs) return;
     }
   }

@@ -8,26 +8,29 @@ import { schedulerWorld } from './world.js';
 
 export const ROLLING_RESTART_WORLD = 'rolling-restart';
 
-/** How agents are restarted: the seed says which. */
+/** How agents are restarted. The seed selects the style. */
 type RestartStyle = 'drained' | 'kept' | 'hurried';
 const STYLES: readonly RestartStyle[] = ['drained', 'kept', 'hurried'];
 
 const WORKERS = 200;
 const FROM_MS = 1_500;
-/** Of 200 agents, 50 are on their way at the same time when their jobs take two seconds. */
+/** The time between restarts. With jobs that take two seconds, 50 of the 200 agents are restarting at once. */
 const EVERY_MS = 40;
-/** The longest job takes 5.5 s. */
+/** A stop timeout that lets every job finish: the longest takes 5.5 s. */
 const PATIENT_MS = 6_500;
 const HURRIED_MS = 300;
 const DOWN_MS = 150;
 const JOBS_PER_WORKER = 10;
 const CAPACITY = 2;
-/** What limits queues of a cluster of six workers would keep one of 200 idle. */
+/**
+ * The usual plan's queue limits suit this many workers. They are scaled up, or most of the 200 workers would be idle.
+ */
 const WORKERS_OF_USUAL_PLAN = 6;
 
 /**
- * All workers of a cluster restarted one after the other, faster than one at a time, under load. All links and disks are well, so that
- * nothing may be lost: beside what is checked in every run of the scheduler, this world checks what a restart in order promises.
+ * Restarts all workers of a loaded cluster in turn, with several restarts overlapping. Links and disks have no faults,
+ * so nothing may be lost. In addition to the scheduler world's checks, this world checks the guarantees of a graceful
+ * restart.
  */
 export function rollingRestartWorld(): World<SchedulerPlan> {
   const scheduler = schedulerWorld();
@@ -74,10 +77,10 @@ function planRollingRestart(seed: number): SchedulerPlan {
     })),
     coordinators: calm.coordinators.slice(0, 3),
     jobs,
-    // Submissions have three jobs on the average, and are to last until the last agent is back.
+    // A submission has three jobs on average, and submissions must continue until the last agent is back.
     meanThinkMs: (faultPhaseMs * 3) / jobs,
     queues: widened(calm.queues, WORKERS / WORKERS_OF_USUAL_PLAN),
-    // A job that somebody has run again starts twice, and rightly so.
+    // No operators: a manual retry would legitimately start a job twice, which this world reports as a violation.
     operations: [],
     keptEvents: 200_000,
     orphanGraceMs: 2_000,
@@ -105,7 +108,7 @@ function widened(queues: SchedulerPlan['queues'], factor: number): SchedulerPlan
   );
 }
 
-/** A job of that many jobs per worker and second is not enough of a load. */
+/** A run with fewer jobs per worker than this had too little load to prove anything. */
 const LEAST_JOBS_PER_WORKER = 5;
 
 function brokenPromise({ plan, checker }: SchedulerRun, { events, simulatedMs }: RunReport): RunReport['failure'] {
@@ -146,7 +149,9 @@ function mayRunOnce({ spec }: KnownJob): boolean {
   return spec.mode === 'atMostOnce';
 }
 
-/** Started another time though no process of it had failed by itself, which its retry policy would answer so. */
+/**
+ * True if the job was started again although the previous process had not exited with an error that justifies a retry.
+ */
 function wasStartedUnasked({ processes }: KnownJob): boolean {
   return processes.slice(0, -1).some(({ end }) => end === undefined || end.code === 0 || end.code === null);
 }

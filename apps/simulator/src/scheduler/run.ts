@@ -22,20 +22,26 @@ import { Streams } from './streams.js';
 import { Watchers } from './watchers.js';
 import { WorkerMachine } from './worker-machine.js';
 
-/** Broken parts in place of real ones: what tests of the simulation put to see that it notices. */
+/** Hooks with which tests insert broken components, to check that the simulator detects them. */
 export interface SchedulerModules {
   readonly alterCoordinator?: (parts: CoordinatorParts) => void;
   readonly createGuard?: (options: ConstructorParameters<typeof Guard>[0], modules: GuardModules) => Guard;
 }
 
-/** After the last repair: for all jobs to end, and all replicas to be equal. The time begins anew whenever fewer jobs are open. */
+/**
+ * After the last fault is repaired, all jobs must finish and all replicas converge within this time. The limit is
+ * extended as long as the number of unfinished jobs keeps falling.
+ */
 const HEALING_LIMIT_MS = 60_000;
-/** A supervisor starts a coordinator again that ended itself. */
+/** The delay before a simulated supervisor restarts a coordinator that exited. */
 const RESTART_MS = 400;
-/** The whole state is looked at each so many slots, and more seldom when it holds more than so many jobs. */
+/**
+ * The slot interval for checking the invariants of the whole state. It grows for plans with more than `USUAL_JOBS`
+ * jobs.
+ */
 const INVARIANTS_EACH_SLOTS = 64;
 const USUAL_JOBS = 500;
-/** What runs and ends well while there is no leader for this time has survived an outage of the control plane. */
+/** A period without a leader counts as a control-plane outage if it lasts at least this long. */
 const OUTAGE_MS = 1_000;
 const SAMPLE_MS = 100;
 
@@ -49,12 +55,12 @@ const quiet: Logger = {
   child: () => quiet,
 };
 
-/** Everything that waits for nothing but promises and immediates happens before the next event. */
+/** Lets pending promises and immediates run, so that they finish before the next simulated event. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 }
 
-/** One run of the whole scheduler; all of it follows from the plan. */
+/** One simulated run of the whole scheduler, fully determined by its plan. */
 export class SchedulerRun {
   readonly time = new VirtualClock();
   readonly events = new Counts();
@@ -143,7 +149,7 @@ export class SchedulerRun {
   }
 
   async execute(): Promise<RunReport> {
-    // A rejection that nobody handles ends the process of a real coordinator; here it ends the run.
+    // An unhandled rejection would crash a real coordinator, so here it fails the run.
     const unhandled = (error: unknown): void => this.fail(error);
     process.on('unhandledRejection', unhandled);
     try {
@@ -202,7 +208,7 @@ export class SchedulerRun {
     this.struck.add('clockRate', drifting.length);
   }
 
-  /** Runs events until the condition holds; false when that takes longer than the limit. */
+  /** Runs events until the condition holds. Returns false if it still doesn't hold after `limitMs`. */
   private async pass(condition: () => boolean, limitMs: number): Promise<boolean> {
     let late = false;
     const cancel = this.time.after(limitMs, () => (late = true));
@@ -218,7 +224,9 @@ export class SchedulerRun {
     return condition();
   }
 
-  /** A queue that runs one job at a time may have work left for minutes: that is no violation, a standstill is. */
+  /**
+   * Waits for the cluster to converge. A slow queue may need minutes, so this gives up only when no progress is made.
+   */
   private async converge(): Promise<boolean> {
     for (let open = Number.POSITIVE_INFINITY; this.checker.openJobs < open;) {
       open = this.checker.openJobs;
@@ -357,7 +365,7 @@ export class SchedulerRun {
     this.notice(node);
   }
 
-  /** Some of the others notice a crash as broken connections, a moment later. */
+  /** Makes some of the other coordinators notice a crash as a broken connection, after a short delay. */
   private notice(lost: SimulatedCoordinator): void {
     for (const node of this.coordinators) {
       if (node === lost || !this.random.chance(this.plan.noticedRate)) continue;
@@ -373,7 +381,9 @@ export class SchedulerRun {
     return this.workersById.get(workerId);
   }
 
-  /** A violation ends the run; it must not be thrown into the product's code, which would take it for its own. */
+  /**
+   * Runs a check, and fails the run if it throws. The error must not reach the product's code, which might catch it.
+   */
   private checked(check: () => void): void {
     try {
       check();

@@ -11,21 +11,21 @@ import type {
 import { Violation } from '../common/violation.js';
 import { intervalOf } from './schedules.js';
 
-/** A schedule as the events of the log tell of it. */
+/** A schedule's state, reconstructed from the log's events. */
 interface KnownSchedule {
   spec: ScheduleSpec;
   paused: boolean;
-  /** Up to here each nominal time is decided, or was passed over and the ledger says so. */
+  /** Every nominal time up to this one has been decided, or is recorded in the ledger as not taken. */
   throughMs: number;
 }
 
-/** A definition that made or changed a schedule, and the applied time at which it did. */
+/** A spec that created or changed a schedule, and the log time at which it was applied. */
 interface Definition {
   readonly spec: ScheduleSpec;
   readonly atMs: number;
 }
 
-/** A job of a firing. */
+/** A job that a schedule's firing created. */
 interface FiredJob {
   readonly scheduleId: string;
   readonly overlap: OverlapPolicy;
@@ -34,8 +34,8 @@ interface FiredJob {
 }
 
 /**
- * Each nominal time of a schedule is decided once and none is passed over, from the moment at which it is made: the times are computed
- * here once more. Each decision is the one that its policies ask for, and of jobs that may not overlap one is active at a time.
+ * Checks schedules by recomputing their times independently. From a schedule's creation on, each nominal time must be
+ * decided exactly once, and as its policies require. Jobs that may not overlap must be active one at a time.
  */
 export class ScheduleChecker {
   /** How many nominal times were decided. */
@@ -47,7 +47,10 @@ export class ScheduleChecker {
 
   constructor(private readonly event: (name: string) => void) {}
 
-  /** An entry as nobody applied it before; `isNew` says which of its commands were not answered before. Returns the specs of jobs that it fired. */
+  /**
+   * Checks a log entry when the first replica applies it. `isNew` is false for the entry's duplicate commands. Returns
+   * the specs of the jobs that the entry's firings created.
+   */
   learn(
     { events, replies }: AppliedEntry,
     envelopes: readonly CommandEnvelope[],
@@ -56,7 +59,7 @@ export class ScheduleChecker {
     const definitions: Definition[] = [];
     const startedByHand = new Set<string>();
     envelopes.forEach(({ body, stampMs }, index) => {
-      // Time goes on within an entry, with each of its commands.
+      // Time advances within an entry: each command has its own timestamp.
       this.timeMs = Math.max(this.timeMs, stampMs);
       const reply = replies[index];
       if (body.type === 'retryJob' && reply?.type === 'jobChanged') startedByHand.add(body.jobId);
@@ -116,7 +119,7 @@ export class ScheduleChecker {
     return known.spec;
   }
 
-  /** The one that follows what is decided, and so many in a row. */
+  /** Checks that the decision starts at the first undecided nominal time, and covers `count` consecutive times. */
   private checkTimes({ spec, throughMs: before }: KnownSchedule, decision: FiringDecision, at: string): void {
     const { everyMs, offsetMs } = intervalOf(spec);
     const next = (Math.floor((before - offsetMs) / everyMs) + 1) * everyMs + offsetMs;
@@ -157,7 +160,7 @@ export class ScheduleChecker {
         return;
       }
       case 'jobReopened': {
-        // By somebody's wish, beside whatever runs; so is one that waited for others and was started by hand.
+        // A manually retried job may overlap with others, as may a waiting job that was started manually.
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).add(event.jobId);
         return;
@@ -181,7 +184,7 @@ export class ScheduleChecker {
   private begins(jobId: string, job: FiredJob): void {
     const { overlap, waits } = job;
     const active = this.activeOf(job);
-    // Back from a wait for its next try: it was active all the time.
+    // A job that returns from its retry backoff has been active all along.
     if (active.has(jobId)) return;
     if (overlap !== 'allowAll' && active.size > 0) {
       throw new Violation('of a schedule without overlap one job is active', `${jobId} beside ${[...active].join()}`);

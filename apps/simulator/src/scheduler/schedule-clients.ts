@@ -7,7 +7,9 @@ export interface ScheduleClientModules {
   readonly random: SeededRandom;
   /** Resolves after this delay on the clients' clock. */
   readonly wait: (delayMs: number) => Promise<void>;
-  /** Asks until there is an answer when `repeat`; a refusal that is in `allowed` is one. */
+  /**
+   * Sends a request, retrying until it gets a response if `repeat` is set. The errors in `allowed` count as responses.
+   */
   readonly call: <Method extends ScheduleMethod>(
     method: Method,
     request: Parameters<(typeof METHODS)[Method]['requestSerialize']>[0],
@@ -17,12 +19,12 @@ export interface ScheduleClientModules {
   readonly isStopped: () => boolean;
 }
 
-/** Longer than a coordinator goes on with a command whose caller has left. */
+/** Longer than a coordinator keeps processing a command after its caller has disconnected. */
 const FORGOTTEN_MS = 4_000;
 
-/** Those who make schedules, and change them now and then. */
+/** A simulated client that creates schedules and occasionally changes them. */
 export class ScheduleClients {
-  /** All that it began is over, and nothing fires any more. */
+  /** True once this client has finished and has paused all of its schedules. */
   quiet = false;
 
   constructor(private readonly modules: ScheduleClientModules) {}
@@ -35,7 +37,7 @@ export class ScheduleClients {
       await wait(random.between(500, 2_500));
       if (restless && !isStopped()) await this.change(random.pick(SCHEDULE_IDS));
     }
-    // A try that nobody waits for any more may come late, and set one going again.
+    // An abandoned request may still arrive and resume a schedule, so wait for those before pausing.
     await wait(FORGOTTEN_MS);
     for (const scheduleId of SCHEDULE_IDS) await this.pause(scheduleId);
     this.quiet = true;
@@ -69,5 +71,5 @@ export class ScheduleClients {
   }
 }
 
-/** What was deleted a moment ago. */
+/** The error that is expected for a schedule that was just deleted. */
 const UNKNOWN = ['SCHEDULE_UNKNOWN'];

@@ -5,7 +5,7 @@ import { schedulerWorld } from './world.js';
 const world = schedulerWorld();
 
 describe('the simulated scheduler', () => {
-  // That a seed gives the same run twice is seen by every campaign.
+  // Determinism is not tested here, because every campaign checks it.
   it('acknowledges hundreds of commands under several leaders, and every job ends', async () => {
     const report = await world.simulate(world.plan(11));
     expect(report.failure).toBeUndefined();

@@ -20,10 +20,10 @@ const SECOND = 1_000;
 const OVERLAPS = ['skip', 'bufferOne', 'bufferAll', 'cancelOther', 'terminateOther', 'allowAll'] as const;
 const CATCH_UPS = ['NONE', 'LATEST', 'ALL', 'WINDOW'] as const;
 
-/** Ids of the schedules of a run. */
+/** The ids of the schedules that every run creates. */
 export const SCHEDULE_IDS = ['tick-1', 'tick-2', 'tick-3'] as const;
 
-/** A schedule that is due each second or two, on a clock of its zone or at even times, with policies as they come. */
+/** Creates a cron or interval schedule that is due every one or two seconds, with random policies. */
 export function randomSchedule(random: SeededRandom): WireScheduleSpecInput {
   const catchUp = random.pick(CATCH_UPS);
   const everyMs = random.pick([1, 1, 2]) * SECOND;
@@ -62,7 +62,7 @@ function firedJob(workMs: number): JobSpec {
   };
 }
 
-/** How its times follow one another. Of cron expressions only those above are known. */
+/** Returns a schedule's period and offset. Only the two cron expressions of `randomSchedule` are supported. */
 export function intervalOf({ timing }: ScheduleSpec): { readonly everyMs: number; readonly offsetMs: number } {
   const parsed = parseTiming(timing);
   if (parsed.kind === 'every') return parsed;
@@ -71,7 +71,7 @@ export function intervalOf({ timing }: ScheduleSpec): { readonly everyMs: number
 
 export type ScheduleMethod = 'setSchedule' | 'deleteSchedule' | 'pauseSchedule' | 'resumeSchedule' | 'triggerSchedule';
 
-/** As `services/schedule-service.ts` answers. */
+/** Handles the schedule RPCs, mirroring the coordinator's real handlers. */
 export function answerSchedules(
   method: ScheduleMethod,
   end: CallEnd,

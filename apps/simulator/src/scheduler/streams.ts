@@ -3,10 +3,10 @@ import type { RpcError } from '@synod/rpc';
 import type { StreamModules } from './links.js';
 import type { SimulatedProcess } from './process.js';
 
-/** What the owner of one end of a call hears. */
+/** The callbacks for one end of a call. */
 export interface EndListener {
   data(bytes: Uint8Array): void;
-  /** The call is over; without an error, in order. Once, and never because of this end's own `close`. */
+  /** Called once when the call ends, with no error for a normal end. Not called after this end's own `close`. */
   closed(error: RpcError | undefined): void;
 }
 
@@ -15,14 +15,14 @@ type Frame =
   | { readonly kind: 'data'; readonly bytes: Uint8Array }
   | { readonly kind: 'close'; readonly error: RpcError | undefined };
 
-/** A process that takes calls, on a machine that has one such process at a time. */
+/** A server process that accepts calls. A machine has at most one at a time. */
 export interface Listener {
   readonly process: SimulatedProcess;
   accept(method: string, end: CallEnd): void;
 }
 
 const RETRANSMISSION_MS = 200;
-/** When a silent connection is given up, as `libs/rpc` sets it: time to the ping and time to its answer. The client's, then the server's. */
+/** Keepalive timeouts of the client and the server. Each is the ping interval plus the ping timeout from `libs/rpc`. */
 const KEEPALIVE_MS = [6_000, 10_000] as const;
 const KEEPALIVE_CHECK_INTERVAL_MS = 500;
 
@@ -46,14 +46,14 @@ export class CallEnd {
     if (this.open && this.process?.alive === true) this.streams.carry(this, { kind: 'data', bytes });
   }
 
-  /** Ends the call, with a status when an error is given. */
+  /** Closes the call. If an error is given, the other end receives it as the status. */
   close(error?: RpcError): void {
     if (!this.open || this.process?.alive !== true) return;
     this.open = false;
     this.streams.carry(this, { kind: 'close', error });
   }
 
-  /** The process heard that the other end is gone. */
+  /** Notifies this end's process that the other end has closed the call or is gone. */
   broken(error: RpcError | undefined): void {
     if (!this.open) return;
     this.open = false;
@@ -61,7 +61,10 @@ export class CallEnd {
   }
 }
 
-/** Calls between processes: connections that keep order, stall while a link is cut, and break when that lasts or a process dies. */
+/**
+ * Simulates calls between processes. A call keeps its order, stalls while its link is cut, and breaks when the cut
+ * lasts too long or a process dies.
+ */
 export class Streams {
   private readonly listeners = new Map<string, Listener>();
   private calls: [CallEnd, CallEnd][] = [];
@@ -85,7 +88,7 @@ export class Streams {
     return client;
   }
 
-  /** SIGKILL: the kernel closes its connections. When the whole machine stopped, nobody does. */
+  /** Closes a dead process's calls. Peers are notified, as by the kernel, unless the whole machine went down. */
   processDied(process: SimulatedProcess, machineIsUp: boolean): void {
     for (const ends of this.calls) {
       for (const end of ends) {
@@ -104,7 +107,7 @@ export class Streams {
     else this.schedule(from, peer, frame, method);
   }
 
-  /** Nothing is sent before the connection stands, nor over a link that is cut. */
+  /** Whether frames can be sent: the connection must be established, and the link must not be cut. */
   private passes(from: CallEnd, to: CallEnd): boolean {
     return to.process !== undefined && !this.modules.links.isCut(from.machine, to.machine);
   }
@@ -127,7 +130,10 @@ export class Streams {
     });
   }
 
-  /** A connection that can't be made now is tried until the keepalive of the client gives up; a refused one breaks at once. */
+  /**
+   * Establishes a connection. Over a cut link it retries until the client's keepalive expires. If no server is
+   * listening, the call fails at once.
+   */
   private accept(client: CallEnd, server: CallEnd, method: string): void {
     const { time, links } = this.modules;
     if (!client.open) return;
@@ -157,7 +163,7 @@ export class Streams {
     for (const frame of from.held.splice(0)) this.schedule(from, to, frame, '');
   }
 
-  /** Keepalive: an end whose pings find no answer for too long is broken. */
+  /** Breaks the calls whose keepalive pings have been unanswered for too long. */
   private checkKeepalives(): void {
     this.calls = this.calls.filter(([client, server]) => client.open || (server.open && server.process !== undefined));
     for (const [client, server] of this.calls) {

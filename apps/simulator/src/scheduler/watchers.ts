@@ -7,7 +7,7 @@ import { serverStreamCall } from './calls.js';
 import type { Caller } from './calls.js';
 import { METHODS } from './methods.js';
 
-/** An event as every watcher has to see it. */
+/** An event that every watcher must receive. */
 interface Expected {
   readonly position: EventPosition;
   readonly cursor: string;
@@ -26,8 +26,9 @@ const WATCHERS = 2;
 const AGAIN_MS = 100;
 
 /**
- * Watchers that follow all events from the beginning, go on by cursor at another coordinator whenever a call breaks, and know
- * from the log what they have to see: each event once, in order. What a coordinator keeps no longer is skipped, up to where it says.
+ * Clients that watch all events from the start, and resume by cursor on another coordinator when their stream breaks.
+ * They check against the log that they receive each event once, in order. If a coordinator has discarded old events,
+ * they skip to its oldest cursor.
  */
 export class Watchers {
   private readonly expected: Expected[] = [];
@@ -38,7 +39,7 @@ export class Watchers {
     this.watchers = Array.from({ length: WATCHERS }, (_, at) => new Watcher(modules, this.expected, at));
   }
 
-  /** An entry as nobody applied it before. */
+  /** Records a log entry's events as expected. Called once for each entry, when the first replica applies it. */
   learn({ slot, timeMs, events }: AppliedEntry): void {
     for (const [index, event] of events.entries()) {
       const position = { slot, index };
@@ -54,7 +55,7 @@ export class Watchers {
     for (const watcher of this.watchers) this.modules.go(watcher.follow());
   }
 
-  /** Whether each has seen all that has happened. */
+  /** Whether every watcher has received all events so far. */
   get caughtUp(): boolean {
     return this.watchers.every((watcher) => watcher.next === this.expected.length);
   }
@@ -65,7 +66,7 @@ export class Watchers {
 }
 
 class Watcher {
-  /** Place of the event that it has to see next. */
+  /** The index in `expected` of the event that this watcher must receive next. */
   next = 0;
   private cursor = cursorToWire({ slot: 0, index: 0 });
 
@@ -109,7 +110,7 @@ class Watcher {
     this.next += 1;
   }
 
-  /** The oldest that is kept there: never before what was seen, and all in between is known to be missed. */
+  /** Skips to the oldest cursor that the coordinator still has, which must be ahead of this watcher's cursor. */
   private skipTo(oldestCursor: string): void {
     const oldest = cursorFromWire(oldestCursor);
     if (compareEventPositions(oldest, cursorFromWire(this.cursor)) <= 0) {

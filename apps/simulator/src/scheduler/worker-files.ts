@@ -4,7 +4,7 @@ import type { Spool, SpoolEntry } from '@synod/storage';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { SimulatedProcess } from './process.js';
 
-/** The disk of one worker's machine: files of attempts, the agent's spool and its restart number. */
+/** The disk of one worker machine: the attempts' files, the agent's spool and its incarnation number. */
 export class WorkerFiles {
   readonly directory: ReturnType<typeof dataDirectory>;
   incarnation = 0;
@@ -24,7 +24,7 @@ export class WorkerFiles {
     return text === undefined ? undefined : JSON.parse(text);
   }
 
-  /** As the agent reads what its guards wrote. */
+  /** Returns the interface through which the agent reads the files that its guards wrote. */
   attemptFiles(): AttemptFiles {
     const { directory } = this;
     const paths = (key: string) => attemptDirectory(directory, key);
@@ -54,7 +54,7 @@ export class WorkerFiles {
   }
 }
 
-/** A spool whose flushes take a moment; one that was not flushed when its process died is lost. */
+/** A spool whose flushes take simulated time. Writes that are not flushed when the process dies are lost. */
 export class SimulatedSpool implements Spool {
   constructor(
     private readonly durable: Map<string, Uint8Array>,
@@ -96,7 +96,7 @@ export class SimulatedSpool implements Spool {
     return Promise.resolve();
   }
 
-  /** In the order of the calls: a flush takes as long for each. */
+  /** When the latest flush completes. Later flushes never complete earlier, which keeps writes in order. */
   private lastFlushAtMs = 0;
 
   private flushed(write: () => void): Promise<void> {

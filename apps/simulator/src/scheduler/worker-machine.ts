@@ -26,7 +26,7 @@ import { OFFERED } from './workflow-shapes.js';
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];
   readonly processes: ProcessListener;
-  /** A heartbeat that was sent at this true time was acknowledged in the name of this leader. */
+  /** Called when `leader` has acknowledged a heartbeat. `sentAtMs` is the true time at which the heartbeat was sent. */
   readonly heard: (workerId: string, sentAtMs: number, leader: Ballot) => void;
 }
 
@@ -45,19 +45,24 @@ interface RunningAgent {
   readonly session: WorkerSession;
   readonly heartbeats: Heartbeats;
   socket: LocalSocket | undefined;
-  /** It stops in order: it wants no other guard. */
+  /** True during a graceful shutdown, when the agent must not start a new guard. */
   stopping: boolean;
 }
 
-/** How an agent that is asked to stop does it: as its option `--on-stop` says. */
+/** What an agent does with running jobs when it is asked to stop: the values of its `--on-stop` option. */
 export type AgentStop = 'drain' | 'keep';
 
-/** A worker's machine: its agent, the guard, the processes of jobs, and a disk. Agent and guard run the product's own code. */
+/**
+ * A worker machine with its agent, guard, job processes and disk. The agent and the guard run the product's real code.
+ */
 export class WorkerMachine {
   readonly files: WorkerFiles;
   readonly table: ProcessTable;
   guard: GuardProcess | undefined;
-  /** When its guard went on after it was stopped; infinite while it is. What ran before is ended by it only then. */
+  /**
+   * When the guard last resumed from a pause, or Infinity while it is paused. It can't kill any process before that
+   * time.
+   */
   guardResumedAtMs = 0;
   private running: RunningAgent | undefined;
   private readonly random: SeededRandom;
@@ -85,7 +90,7 @@ export class WorkerMachine {
     return this.guard?.process.alive === true ? this.guard.process : undefined;
   }
 
-  /** Held attempts and reports that nobody has acknowledged. */
+  /** The number of attempts that the agent still holds, including finished ones whose reports are unacknowledged. */
   get unsettled(): number {
     return this.running?.agent.held().length ?? 0;
   }
@@ -161,7 +166,7 @@ export class WorkerMachine {
     this.obtainGuard(running, () => session.start());
   }
 
-  /** SIGKILL. Its guard sees the socket close. */
+  /** Kills the agent, as SIGKILL does. Its guard sees the socket close. */
   crashAgent(machineIsUp = true): void {
     const { running } = this;
     if (running === undefined || !running.process.alive) return;
@@ -171,7 +176,10 @@ export class WorkerMachine {
     this.running = undefined;
   }
 
-  /** SIGTERM, and a start of the next agent a while after the end. Resolves when it starts. */
+  /**
+   * Stops the agent gracefully, as SIGTERM does, and starts a new one `downMs` later. Resolves when the new agent
+   * starts.
+   */
   async restartAgent(onStop: AgentStop, stopTimeoutMs: number, downMs: number): Promise<void> {
     const { running } = this;
     if (running === undefined || !running.process.alive) return;
@@ -181,7 +189,7 @@ export class WorkerMachine {
     this.startAgent();
   }
 
-  /** The product's own order of things. */
+  /** Stops the agent with the product's real shutdown sequence. */
   private stopInOrder(running: RunningAgent, onStop: AgentStop, stopTimeoutMs: number): Promise<void> {
     const { process, agent, session, heartbeats } = running;
     const nothing = { start: () => undefined, stop: () => Promise.resolve() };
@@ -209,7 +217,7 @@ export class WorkerMachine {
     ).stop();
   }
 
-  /** As `GuardLink` does. */
+  /** Disconnects from the guard or asks it to exit, mirroring the agent's `GuardLink`. */
   private leaveGuard({ process, socket }: RunningAgent, how: 'leave' | 'retire'): Promise<void> {
     if (socket === undefined) return Promise.resolve();
     if (how === 'leave') {
@@ -223,7 +231,7 @@ export class WorkerMachine {
     });
   }
 
-  /** All ends at once, and nobody is told. */
+  /** Kills every process on the machine at once, without closing its network connections. */
   powerOff(): void {
     this.table.powerOff();
     this.guard?.process.kill();
@@ -232,7 +240,9 @@ export class WorkerMachine {
     this.crashAgent(false);
   }
 
-  /** Connects to the guard that runs or starts one, as `GuardLink` does; calls `first` when one has welcomed the agent. */
+  /**
+   * Connects to the running guard or starts a new one, mirroring `GuardLink`. Calls `first` after the first welcome.
+   */
   private obtainGuard(running: RunningAgent, first: () => void): void {
     const { process } = running;
     if (this.guardProcess === undefined) {
@@ -246,7 +256,7 @@ export class WorkerMachine {
     const socket = guard?.connect(process);
     if (guard === undefined || socket === undefined) return;
     const cancel = process.after(GUARD_WELCOME_TIMEOUT_MS, () => {
-      // It answers nothing: it is frozen, and replaced.
+      // The guard didn't respond, so it is assumed to be frozen and is replaced.
       this.modules.event('guardReplaced');
       guard.die();
     });
@@ -284,7 +294,9 @@ export class WorkerMachine {
     return { addresses: this.modules.coordinators, security: {}, worker };
   }
 
-  /** As `orphans.ts`: kills what a dead guard left, until nothing of it is left. */
+  /**
+   * Kills the processes that a dead guard left behind, and waits until they are gone. Mirrors the agent's `orphans.ts`.
+   */
   private async endOrphans(process: SimulatedProcess, orphans: readonly Orphan[]): Promise<void> {
     const keys = new Set(orphans.map(({ key }) => key));
     this.modules.event('orphansEndedByAgent');
@@ -304,7 +316,10 @@ export class WorkerMachine {
   }
 }
 
-/** Notes by true time when each heartbeat was sent, so that the checker can tell whether its acknowledgement is a lie. */
+/**
+ * A heartbeat stream that records the true send time of each heartbeat, so the checker can validate its
+ * acknowledgement.
+ */
 class HeartbeatCall extends ClientCall<WireHeartbeatRequestInput, WireHeartbeatResponse> {
   acknowledged: (sentAtMs: number, leader: Ballot) => void = () => undefined;
   nowMs: () => number = () => 0;

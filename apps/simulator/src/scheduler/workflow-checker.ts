@@ -5,26 +5,29 @@ import type { JobProcess } from './process-table.js';
 import type { QueueCheckerModules } from './queue-checker.js';
 import { OFFERED } from './workflow-shapes.js';
 
-/** An attempt that holds resources, by the log. */
+/** An attempt that holds resources, according to the log. */
 interface Holder {
   readonly workerId: string;
   readonly attempt: number;
-  /** Once its process was seen. */
+  /** The GPUs given to the attempt. Empty until its process starts. */
   gpus: readonly string[];
 }
 
-/** Holds workflows and arrays against {@link ParentModel}, and counts resources once more: each entry once, in order. */
+/**
+ * Checks workflows and arrays against {@link ParentModel}, and recounts resource usage independently. It must see each
+ * log entry once, in order.
+ */
 export class WorkflowChecker {
   private readonly parents = new Map<string, ParentModel>();
   private readonly specs = new Map<string, JobSpec>();
-  /** By job, the results that it must be given. */
+  /** For each job, the results of earlier steps that its process must receive. */
   private readonly owed = new Map<string, readonly (readonly [step: string, result: string])[]>();
   private readonly holders = new Map<string, Holder>();
   private readonly pinned = new Set<string>();
 
   constructor(private readonly modules: QueueCheckerModules) {}
 
-  /** Adds the specs of parts to those of the jobs that the entry submitted. */
+  /** Checks the events of one log entry, and adds the specs of newly created child jobs to `specs`. */
   learn(events: readonly JobEvent[], specs: Map<string, JobSpec>): void {
     for (const event of events) {
       if (!('jobId' in event)) continue;
@@ -43,7 +46,7 @@ export class WorkflowChecker {
     }
   }
 
-  /** A parent fails by its parts, and a part of a broadcast when its worker goes. */
+  /** A parent job can fail because its children failed, and a broadcast's child job because its worker left. */
   mayFailWithoutProcess(jobId: string): boolean {
     return this.parents.has(jobId) || this.pinned.has(jobId);
   }
@@ -93,7 +96,7 @@ export class WorkflowChecker {
     if (part === undefined || parent === undefined) return;
     parent.known.set(partName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
     parent.live -= 1;
-    // Now, as a later cancellation must not take back what was skipped.
+    // Record skipped steps now, so that a later cancellation doesn't turn them into cancelled steps.
     if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(partName(part));
   }
 

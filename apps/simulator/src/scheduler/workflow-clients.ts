@@ -6,7 +6,7 @@ import { randomArray, randomWorkflow } from './workflow-shapes.js';
 
 export interface WorkflowClientModules {
   readonly random: SeededRandom;
-  /** Asks until there is an answer. */
+  /** Sends a request, and retries until it gets a response. */
   readonly call: (method: 'submit' | 'cancel' | 'retryJob', request: unknown) => Promise<unknown>;
   readonly wait: (delayMs: number) => Promise<void>;
   readonly stateOf: (jobId: string) => string | undefined;
@@ -16,7 +16,10 @@ export interface WorkflowClientModules {
 
 const SMALL_ONES = 10;
 
-/** Submits one workflow of this size, and small ones and arrays beside it. Some are cancelled, and what ends in time runs once more. */
+/**
+ * Submits one workflow with `steps` steps, plus several small workflows and arrays. Some of the small ones are
+ * cancelled. Any that finishes without success before the clients stop is retried once.
+ */
 export async function runWorkflowClients(steps: number, modules: WorkflowClientModules): Promise<void> {
   const { random } = modules;
   const small = Array.from({ length: SMALL_ONES }, () =>

@@ -2,7 +2,7 @@ import type { InnerSpec, JobSpec, Resources, Step } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import { commandLine } from './process-table.js';
 
-/** What each simulated worker offers: little enough to be taken before its capacity is. */
+/** The resources that each simulated worker offers. They are small enough to run out before its capacity does. */
 export const OFFERED: Resources = { cpu: 2, gpu: 2, licence: 1 };
 
 const WANTED: readonly Resources[] = [
@@ -14,13 +14,16 @@ const WANTED: readonly Resources[] = [
   { licence: 1 },
 ];
 
-/** The result that a simulated command leaves. */
+/** The result that a simulated command returns. */
 export interface SimulatedResult {
   readonly rows: number;
   readonly files: readonly string[];
 }
 
-/** A chain, a fan or a tangle, by how far back its steps reach; they stand in any order. */
+/**
+ * Creates a random workflow with shuffled steps. `reach` limits how far back a step's dependencies can be, so the shape
+ * ranges from a chain to a wide, tangled graph.
+ */
 export function randomWorkflow(random: SeededRandom, size: number): JobSpec {
   const reach = random.pick([size / 25, size / 5, size].map(Math.ceil));
   const failureRate = random.pick([0, 3 / size, 0.03]);
@@ -29,7 +32,7 @@ export function randomWorkflow(random: SeededRandom, size: number): JobSpec {
   return { ...PLAIN, queue: 'narrow', task: { kind: 'workflow', steps: random.shuffle(steps) } };
 }
 
-/** An array or a broadcast. */
+/** Creates a random array job or broadcast job. */
 export function randomArray(random: SeededRandom): JobSpec {
   const job = randomJob(random, 0.3);
   const limits = { maxRunning: random.pick([0, 3, 8]), maxFailed: random.pick([0, 4]) };

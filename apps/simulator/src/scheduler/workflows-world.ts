@@ -13,7 +13,10 @@ const MUST_REACH = {
   resourceWasFull: 'all of a resource of a worker was held',
 };
 
-/** The scheduler's world and its faults, with a workflow of 1,000 steps, small ones, arrays and broadcasts in place of most jobs. */
+/**
+ * The scheduler world with its usual faults, but most jobs are replaced by a workflow of 1,000 steps, small workflows,
+ * arrays and broadcasts.
+ */
 export function workflowsWorld(): World<SchedulerPlan> {
   const scheduler = schedulerWorld();
   return {

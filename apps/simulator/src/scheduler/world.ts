@@ -6,7 +6,10 @@ import type { SchedulerPlan } from './plan.js';
 import { SchedulerRun } from './run.js';
 import type { SchedulerModules } from './run.js';
 
-/** Coordinators, agents and guards: the product's own code for all that decides, on simulated machines, disks and networks. */
+/**
+ * The world that tests coordinators, agents and guards: the product's real logic on simulated machines, disks and
+ * networks.
+ */
 export function schedulerWorld(modules: SchedulerModules = {}): World<SchedulerPlan> {
   return {
     name: SCHEDULER_WORLD,

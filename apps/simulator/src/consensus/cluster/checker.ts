@@ -15,7 +15,7 @@ import { Violation } from '../../common/violation.js';
 import type { DurableLog } from './durable-log.js';
 import { GoverningSets } from './governing-sets.js';
 
-/** The one value of a ballot at some slot (I3). */
+/** The value that one ballot proposed for one slot. There can be only one (I3). */
 interface Proposed {
   readonly ballot: Ballot;
   readonly entry: Entry;
@@ -25,17 +25,18 @@ interface Proposed {
 }
 
 interface SlotHistory {
-  /** By ballot. */
+  /** The values proposed for this slot, keyed by ballot. */
   readonly values: Map<string, Proposed>;
   chosen: Proposed | undefined;
 }
 
 /**
- * Sees everything that happens on all nodes, and knows what no node can know: which values are chosen, by counting flushed
- * accepts of members that never lost their disk. Throws a `Violation` at the first event that breaks an invariant: agreement, I1 to I6, I9,
- * I11, and reads that see what was acknowledged before them. `durability.ts` watches what copies are left.
+ * Observes every node, and so knows what no single node can: which values are chosen. It counts the flushed accepts of
+ * members that never lost their disk. It throws a `Violation` at the first event that breaks agreement, I1 to I6, I9,
+ * I11, or the rule that a read sees everything acknowledged before it. `durability.ts` checks that enough copies
+ * remain.
  *
- * Slots are judged in order, as the members who choose one follow from the slots below it.
+ * Slots are evaluated in order, because the members that choose a slot are determined by the slots below it.
  */
 export class Checker {
   readonly members: GoverningSets;
@@ -59,17 +60,17 @@ export class Checker {
     this.highest = startsAfter;
   }
 
-  /** Every slot up to here is chosen. */
+  /** Every slot up to and including this one is chosen. */
   get chosenThroughSlot(): Slot {
     return this.chosenThrough;
   }
 
-  /** The highest slot of which any client has seen an answer. */
+  /** The highest slot that has been acknowledged to any client. */
   get acknowledgedThroughSlot(): Slot {
     return this.acknowledgedThrough;
   }
 
-  /** The highest slot for which anybody has proposed anything. */
+  /** The highest slot for which any leader has proposed a value. */
   get highestSlot(): Slot {
     return this.highest;
   }
@@ -82,20 +83,20 @@ export class Checker {
     return this.slots.get(slot)?.chosen;
   }
 
-  /** The first leader that proposed what is chosen there. */
+  /** Returns the first leader that proposed the value chosen for this slot. */
   firstLeaderAt(slot: Slot): NodeId | undefined {
     const { values, chosen } = this.history(slot);
     const ballots = [...values.values()].filter(({ value }) => value === chosen?.value).map(({ ballot }) => ballot);
     return ballots.sort(compareBallots)[0]?.nodeId;
   }
 
-  /** Who proposed other members last, while nobody can know that they are chosen. */
+  /** The leader that proposed the latest membership change, while that change is not yet chosen. */
   get changingLeader(): NodeId | undefined {
     const { proposedMembers: proposed } = this;
     return proposed !== undefined && proposed.slot > this.chosenThrough ? proposed.leader : undefined;
   }
 
-  /** Somebody leads, or led, with a higher ballot: this one's owner is deposed, whether it knows or not. */
+  /** True if a leader with a higher ballot has been elected, whether or not this ballot's owner knows it. */
   isDeposed(ballot: Ballot): boolean {
     return compareBallots(this.highestLeader, ballot) > 0;
   }
@@ -104,7 +105,7 @@ export class Checker {
     if (compareBallots(ballot, this.highestLeader) > 0) this.highestLeader = ballot;
   }
 
-  /** A node starts from its disk: what it replays must be chosen, and so must be all that its image holds. */
+  /** Called when a node starts from its disk. Its checkpoint and the entries that it replays must all be chosen. */
   onStart(node: NodeId, log: DurableLog, checkpointSlot: Slot, replay: readonly SlotEntry[]): void {
     this.promisedInOrder.set(node, log.promised);
     this.expectTrulyChosen(node, Math.max(checkpointSlot, log.trimmedThroughSlot, log.chosenThroughSlot));
@@ -112,7 +113,7 @@ export class Checker {
     this.members.note(node, Math.max(checkpointSlot, replay.at(-1)?.slot ?? 0));
   }
 
-  /** The core asked for a write: I1, I2, I3 hold in the order of writes, whether they get flushed or not. */
+  /** Called when the core requests a write. I1, I2 and I3 must hold in write order, even for writes never flushed. */
   onWrite(node: NodeId, write: LogWrite): void {
     const promised = this.promisedInOrder.get(node) ?? ZERO_BALLOT;
     if (write.kind === 'promised') {
@@ -127,7 +128,7 @@ export class Checker {
     }
   }
 
-  /** A write is on the disk: it counts as a vote, and may make a value chosen. */
+  /** Called when a write is durable. A flushed accept counts as a vote, and may make a value chosen. */
   onFlushed(node: NodeId, write: LogWrite): void {
     if (write.kind === 'chosenThrough') this.members.note(node, write.slot);
     if (write.kind !== 'accepted') return;
@@ -140,7 +141,10 @@ export class Checker {
     else if (slot === this.chosenThrough + 1) while (this.chooseNext());
   }
 
-  /** A message leaves: what it reveals must be on the sender's disk (I6, P1), and a ballot has one user ever (P2). */
+  /**
+   * Called when a node sends a message. Everything that the message reveals must already be on the sender's disk (I6,
+   * P1), and only one process may ever use a ballot (P2).
+   */
   onSend(node: NodeId, incarnation: number, log: DurableLog, { body }: Message): void {
     switch (body.type) {
       case 'prepare':
@@ -175,7 +179,9 @@ export class Checker {
     }
   }
 
-  /** A node applies the slot after the one it applied before (I5); it must be chosen, with that value, and flushed here. */
+  /**
+   * Called when a node applies a slot. It must be the next slot (I5), chosen with this value, and flushed on the node.
+   */
   onApply(node: NodeId, log: DurableLog, applied: Slot, slot: Slot, entry: Entry): void {
     this.expect(slot === applied + 1, 'I5', `${node} applies ${slot} after ${applied}`);
     this.expectChosen(node, slot, entry);
@@ -188,14 +194,14 @@ export class Checker {
     );
   }
 
-  /** A snapshot takes the place of the state: never of one that is further. */
+  /** Called when a node installs a snapshot. The snapshot must be ahead of the state that it replaces. */
   onInstalled(node: NodeId, applied: Slot, slot: Slot, digest: string): void {
     this.expect(slot > applied, 'I5', `${node} installs a snapshot at ${slot}, it has applied ${applied}`);
     this.expectTrulyChosen(node, slot);
     this.onMachineDigest(node, slot, digest);
   }
 
-  /** I11: equal slots, equal state. */
+  /** Checks I11: nodes that have applied the same slot have the same state. */
   onMachineDigest(node: NodeId, slot: Slot, digest: string): void {
     const known = this.machineDigests.get(slot);
     if (known === undefined) this.machineDigests.set(slot, digest);
@@ -206,12 +212,12 @@ export class Checker {
     this.acknowledgedThrough = Math.max(this.acknowledgedThrough, slot);
   }
 
-  /** Reads are answered from the state as it is: it must be as far as the core says. */
+  /** Reads use the node's current state, so that state must have reached the slot that the core named for the read. */
   onReadable(node: NodeId, applied: Slot, appliedSlot: Slot): void {
     this.expect(applied >= appliedSlot, 'linearizable read', `${node} has applied ${applied}, not ${appliedSlot}`);
   }
 
-  /** A read saw the state at `appliedSlot`; whatever was acknowledged before the read was asked must be in it (P7). */
+  /** Checks that a read answered at `appliedSlot` includes everything acknowledged before the read was sent (P7). */
   onRead(node: NodeId, acknowledgedBefore: Slot, appliedSlot: Slot): void {
     const fresh = appliedSlot >= acknowledgedBefore;
     this.expect(
@@ -225,7 +231,7 @@ export class Checker {
     if (!condition) throw new Violation(invariant, detail);
   }
 
-  /** Judges the slot above all that are chosen. */
+  /** Marks the first unchosen slot as chosen if one of its values has a quorum. Returns whether it did. */
   private chooseNext(): boolean {
     const slot = this.chosenThrough + 1;
     const history = this.slots.get(slot);
@@ -243,8 +249,9 @@ export class Checker {
   }
 
   /**
-   * A majority of those who govern the slot has flushed it. Not for a leader that went on with the members before them: it proposed something
-   * else where they were chosen, so nothing that it proposed above can be chosen.
+   * True if a majority of the slot's voters has flushed this proposal. A leader that missed the last membership change
+   * is an exception: it proposed a different value in the slot of that change, so none of its later proposals can be
+   * chosen.
    */
   private hasQuorum(slot: Slot, { ballot, flushedBy }: Proposed): boolean {
     const set = this.members.at(slot);

@@ -2,7 +2,7 @@ import type { Slot } from '@synod/consensus';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import { Digest } from '../../common/digest.js';
 
-/** A durable image of applied state. */
+/** A durable checkpoint of the applied state. */
 export interface StoredCheckpoint {
   readonly slot: Slot;
   readonly content: Uint8Array;
@@ -13,7 +13,7 @@ export function hashOf(content: Uint8Array): string {
   return new Digest().bytes(content).value();
 }
 
-/** The write-behind image of one node, in an environment of its own beside the log: it lags, and is lost on its own. */
+/** One node's checkpoint storage. It is separate from the log, lags behind it, and can be lost independently. */
 export class SimulatedCheckpointStore {
   private stored: StoredCheckpoint | undefined;
   private damagedNow = false;
@@ -28,22 +28,22 @@ export class SimulatedCheckpointStore {
     private readonly base: Slot = 0,
   ) {}
 
-  /** Without an image the state is that of a group that has done nothing yet. */
+  /** The slot of the durable checkpoint, or the group's base slot if there is no checkpoint. */
   get slot(): Slot {
     return this.stored?.slot ?? this.base;
   }
 
-  /** Bits of it are flipped, whether anybody noticed or not. */
+  /** Whether the checkpoint is corrupted, even if the node hasn't noticed yet. */
   get isDamaged(): boolean {
     return this.damagedNow;
   }
 
-  /** The slot of the newest image that is durable or on its way. */
+  /** The slot of the newest checkpoint that is durable or being written. */
   get newestSlot(): Slot {
     return this.queue.at(-1)?.checkpoint.slot ?? this.slot;
   }
 
-  /** Reads it whole, which finds damage by the hash: a damaged image is dropped. */
+  /** Reads the checkpoint. Reading detects damage, as a hash check would, and a damaged checkpoint is dropped. */
   read(): StoredCheckpoint | undefined {
     if (this.damagedNow) this.drop();
     return this.stored;
@@ -54,25 +54,25 @@ export class SimulatedCheckpointStore {
     this.next();
   }
 
-  /** The disk comes with this image. */
+  /** Sets the checkpoint that is on the disk before the first start. */
   preload(checkpoint: StoredCheckpoint): void {
     this.stored = checkpoint;
   }
 
-  /** Puts a snapshot in place of all, and of what is on its way; until it is durable the image is the one before. */
+  /** Cancels pending writes and writes a snapshot instead. The old checkpoint stays until the snapshot is durable. */
   replace(slot: Slot, content: Uint8Array, done: () => void): void {
     this.crash();
     this.write(slot, content, done);
   }
 
-  /** Flips a bit; false when there is nothing to damage. */
+  /** Corrupts the checkpoint. Returns false if there is no checkpoint. */
   damage(): boolean {
     if (this.stored === undefined) return false;
     this.damagedNow = true;
     return true;
   }
 
-  /** The process ends: what isn't durable is lost. */
+  /** Discards all writes that are not yet durable. */
   crash(): void {
     this.generation += 1;
     this.queue = [];

@@ -7,22 +7,24 @@ import type { Group } from './group.js';
 import { commandName, encodeCommand, KeyValueMachine } from './key-value.js';
 import type { KvInput } from './key-value.js';
 
-/** What clients may do with a node. */
+/** The requests that clients can send to a node. */
 export interface Gateway {
   readonly nodeIds: readonly NodeId[];
   propose(nodeId: NodeId, proposals: readonly Proposal[]): void;
   read(nodeId: NodeId, readId: number): void;
 }
 
-/** What one client saw of one operation. Times are positions in the order of all calls and returns, so none are equal. */
+/**
+ * One operation as a client saw it. Times are positions in the global order of calls and returns, so all are distinct.
+ */
 export interface SeenOperation {
-  /** Name of the command in the log; undefined for a read. */
+  /** The command's name in the log, or undefined for a read. */
   readonly name: string | undefined;
   readonly input: KvInput;
   calledAt: number;
   output: string | undefined;
   returnedAt: number | undefined;
-  /** Of a read that was answered. */
+  /** For an answered read, the slot at which it was answered. */
   appliedSlot: Slot;
 }
 
@@ -32,12 +34,12 @@ interface Pending {
   readonly command: Uint8Array;
   readonly seen: SeenOperation;
   readonly askedAtMs: number;
-  /** The attempt under way; answers to older ones count too. */
+  /** The id of the latest attempt. A reply to an earlier attempt also completes the command. */
   proposalId: number;
   over: boolean;
 }
 
-/** One attempt at a command; only the newest of each is followed up. */
+/** One attempt to send a command. Only a command's latest attempt is retried after a refusal or timeout. */
 interface Attempt {
   readonly pending: Pending;
   readonly proposalId: number;
@@ -57,17 +59,17 @@ interface ClientState {
 
 const RETRY_AFTER_MS = 400;
 const SURGE_COMMANDS = 60;
-/** The client that speaks only when it is told. */
+/** The id of a special client that sends nothing by itself. It is used for surges and for the final checks. */
 const SURGE_CLIENT = 0;
 
 /**
- * Clients that each send a burst of commands to a few keys, or a read, wait for the answers, think, and go on. A command without an
- * answer is sent again, to another node, so it may be in the log more than once; sessions let it be done once. Some give up after
- * a time-out and never learn what became of their command.
+ * Simulated clients. Each sends a read or a burst of commands on a few keys, waits for the replies, pauses and repeats.
+ * An unanswered command is retried on another node, so it can appear in the log more than once; sessions ensure that it
+ * executes once. Some clients give up after a timeout and never learn their command's outcome.
  */
 export class Clients {
   readonly latencies = new LatencyHistogram();
-  /** Commands that the present group acknowledged, by name, with the slot that was told. */
+  /** The commands that the current group has acknowledged: maps each command's name to the slot in the reply. */
   readonly acknowledged = new Map<string, Slot>();
   readonly proposed = new Set<string>();
   private history: SeenOperation[] = [];
@@ -96,19 +98,19 @@ export class Clients {
     }
   }
 
-  /** No new commands; those that wait are sent again until they are answered. */
+  /** Stops sending new commands. Pending commands are still retried until they are answered. */
   stop(): void {
     this.stopped = true;
   }
 
-  /** Ever, by whatever group. */
+  /** The number of commands acknowledged by all groups, including former ones. */
   get acknowledgedCount(): number {
     return this.acknowledgedBefore + this.acknowledged.size;
   }
 
   /**
-   * Another group goes on with some state. What that lacks is lost, whatever was answered; who waits for an answer asks again, as of a store
-   * that began with these values.
+   * Switches to a recovered or restored group. Anything missing from its initial state is lost, even if it was
+   * acknowledged. The history therefore restarts from that state's values, and pending commands count as new calls.
    */
   switchToGroup({ checker, startsAfter: appliedSlot, origin }: Group): void {
     const truth = origin.truth ?? new KeyValueMachine();
@@ -135,7 +137,7 @@ export class Clients {
     return count;
   }
 
-  /** One more command on each key, to a node that serves; gives a test for their answers. */
+  /** Sends one more command for each key to the given node. Returns a function that tells whether all are answered. */
   askOnceMore(nodeId: NodeId | undefined): () => boolean {
     this.client(SURGE_CLIENT).leader = nodeId;
     const waiting: (() => boolean)[] = [];
@@ -147,7 +149,10 @@ export class Clients {
     return () => waiting.every((answered) => answered());
   }
 
-  /** Reads every key at the node that serves then, again until it is answered; gives a test for the answers. */
+  /**
+   * Returns a function to poll, which reads each key in turn from the current leader and retries failed reads. The
+   * function returns true once every key has been read.
+   */
   readAll(serving: () => NodeId | undefined): () => boolean {
     const { keys } = this;
     let current: SeenOperation | undefined;
@@ -163,7 +168,7 @@ export class Clients {
     return next;
   }
 
-  /** Many commands for one node at once, as if many clients had come; they are sent again like all others. */
+  /** Sends a large burst of commands to one node. They are retried like any other commands. */
   surge(nodeId: NodeId): void {
     if (this.stopped) return;
     this.client(SURGE_CLIENT).leader = nodeId;
@@ -185,7 +190,7 @@ export class Clients {
     });
   }
 
-  /** What was refused together is sent again together. */
+  /** Retries refused commands. A client's commands that were refused together are resent together. */
   onRefused(proposalIds: readonly number[], _reason: RefusalReason, leader: NodeId | undefined): void {
     const byClient = new Map<number, Attempt[]>();
     for (const proposalId of proposalIds) {
@@ -195,7 +200,7 @@ export class Clients {
       attempts.push({ pending, proposalId });
       byClient.set(pending.clientId, attempts);
     }
-    // Where nobody knows a leader, there is nothing to be won by asking at once.
+    // Wait longer when no leader is known, because an immediate retry would be refused too.
     const [minMs, maxMs] = leader === undefined ? [20, 100] : [1, 20];
     for (const [clientId, attempts] of byClient) {
       this.redirect(clientId, leader);
@@ -221,7 +226,10 @@ export class Clients {
     for (const readId of readIds) this.giveUpRead(readId, leader);
   }
 
-  /** What the linearizability checker is given. Reads without an answer say nothing. `orderOf` tells when a command took effect. */
+  /**
+   * Returns the history for the linearizability checker, without unanswered reads, which constrain nothing. `orderOf`
+   * gives the position at which a command took effect, as a hint for the search.
+   */
   operations(orderOf: (name: string) => number, orderOfSlot: (slot: Slot) => number): Operation<KvInput, string>[] {
     return this.history
       .filter(({ name, returnedAt }) => name !== undefined || returnedAt !== undefined)
@@ -262,7 +270,7 @@ export class Clients {
     }
   }
 
-  /** A value that some client saw a moment ago, so that a swap has a chance. */
+  /** Returns a value that a client recently saw for this key, so that a compare-and-swap has a chance to succeed. */
   private lastSeen(key: string): string {
     for (let index = this.history.length - 1; index >= Math.max(0, this.history.length - 30); index -= 1) {
       const seen = this.history[index];
@@ -296,7 +304,7 @@ export class Clients {
 
   private readSomewhere(clientId: number): void {
     const { random, gateway } = this;
-    // Readers are often where the leader was, or never: that is where a stale read would show.
+    // Send half of the reads to a random node, because stale reads would come from followers and former leaders.
     const target = random.chance(0.5) ? random.pick(gateway.nodeIds) : this.target(clientId);
     this.read(clientId, `k${random.integer(0, this.plan.keys - 1)}`, target);
   }

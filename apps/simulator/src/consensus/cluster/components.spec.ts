@@ -188,7 +188,9 @@ describe('a checkpoint', () => {
   });
 });
 
-/** A fetcher and two servers, whose messages a test may lose. */
+/**
+ * Sets up one node that fetches a snapshot and two that serve it. A test can drop a server's messages through `lost`.
+ */
 function transfers(content: string) {
   const clock = new VirtualClock();
   const events = new Counts();

@@ -5,27 +5,30 @@ import { digestOf } from './checker.js';
 import type { DurableLog } from './durable-log.js';
 import type { GoverningSet } from './governing-sets.js';
 
-/** A member's durable state as the all-seeing checker looks at it. */
+/** A member's durable state, as the durability checker sees it. */
 export interface DurableView {
   readonly nodeId: NodeId;
   readonly log: DurableLog;
-  /** Slot of the durable image that can be read; 0 when there is none. */
+  /** The slot of the member's readable checkpoint, or 0 if it has none. */
   readonly goodCheckpointSlot: Slot;
   /**
-   * Part of what the member acknowledged, or may have to serve, isn't on its disk, or isn't for sure: its disk is lost, or lied and
-   * isn't durable yet; records are damaged; or the image is lost or damaged while the log below it is trimmed.
+   * True if some data that the member acknowledged, or may have to serve, is not safely on its disk. The causes are: a
+   * lost disk, writes acknowledged before they were durable, damaged log records, a damaged checkpoint, or a lost
+   * checkpoint with the log below it trimmed.
    */
   readonly impaired: boolean;
 }
 
 /**
- * Watches that a good copy is left of everything chosen: I7, images that are never ahead, and the fault budget.
+ * Checks that a good copy of every chosen slot remains: I7, checkpoints never ahead of the applied state, and the fault
+ * budget.
  *
- * The budget: at any time at most a minority of the members is impaired. Every chosen slot was flushed by a quorum; what each of them
- * flushed it keeps in its log, or in an image when the log is trimmed. So while a minority is impaired at least one member of
- * each quorum holds the slot for sure. That is all that Paxos promises, and all that faults may take from it.
+ * The fault budget says that at most a minority of the members is impaired at any time. Every chosen slot was flushed
+ * by a quorum, and each member keeps what it flushed in its log or, after a trim, in a checkpoint. So while only a
+ * minority is impaired, at least one member of each quorum still holds the slot. Paxos promises no more than that, so
+ * faults must not do more damage.
  *
- * While members change, this holds for those before the change, as long as they are needed, and for those after it.
+ * During a membership change, the budget applies to the new members, and to the old members while they are needed.
  */
 export class DurabilityChecker {
   private readonly checkpointHashes = new Map<Slot, string>();
@@ -35,20 +38,20 @@ export class DurabilityChecker {
     private readonly views: () => readonly DurableView[],
   ) {}
 
-  /** True when this node's durable state may be damaged now; that of one without a vote may at any time. */
+  /** True if the fault budget allows damaging this node's durable state now. A non-voter can always be damaged. */
   mayImpair(node: NodeId): boolean {
     return this.checker.members.inUse.every((set) => {
       return !set.voters.has(node) || this.impairedOf(set, node).length + 1 <= set.voters.size - set.quorum;
     });
   }
 
-  /** No more than a minority of these voters is impaired: so they may be the members. */
+  /** True if only a minority of these voters is impaired, so that they can safely become the group's members. */
   mayGovern(voters: readonly NodeId[]): boolean {
     const impaired = this.views().filter((view) => view.impaired && voters.includes(view.nodeId));
     return impaired.length * 2 < voters.length;
   }
 
-  /** Whoever may have chosen something in these slots, one of these took part, and has all that it acknowledged. */
+  /** True if every quorum that could have chosen one of these slots includes a survivor that is not impaired. */
   meetEachQuorum(survivors: readonly DurableView[], fromSlot: Slot, throughSlot: Slot): boolean {
     return this.checker.members.spans(fromSlot, throughSlot).every(({ set: { voters, quorum } }) => {
       const sound = survivors.filter(({ nodeId, impaired }) => !impaired && voters.has(nodeId));
@@ -56,13 +59,16 @@ export class DurabilityChecker {
     });
   }
 
-  /** Who has left ends, or its disk is wiped: nobody may need it any more. */
+  /** Checks that a removed node is no longer needed. Called before the node stops or its disk is wiped. */
   expectUnneeded(node: NodeId): void {
     const isNeeded = this.checker.members.needs(node);
     expectThat(!isNeeded, 'P11', `${node} goes before a majority of the present members knows that they are it`);
   }
 
-  /** An image became durable: of chosen slots only, that this node has applied, with the content of all images of that slot. */
+  /**
+   * Called when a checkpoint becomes durable. It may cover only chosen slots that the node has applied, and must equal
+   * every other checkpoint of the same slot.
+   */
   onCheckpoint(node: NodeId, slot: Slot, applied: Slot, hash: string): void {
     expectThat(slot <= applied, 'I7', `checkpoint of ${node} at ${slot} is ahead of what it applied, ${applied}`);
     expectThat(
@@ -75,7 +81,10 @@ export class DurabilityChecker {
     else expectThat(known === hash, 'I11', `checkpoint of ${node} at slot ${slot} differs`);
   }
 
-  /** The core asked for a trim: the durable image covers it (I7), and a quorum still holds each slot, but for the impaired. */
+  /**
+   * Called when the core requests a trim. The durable checkpoint must cover the trimmed slots (I7), and a quorum, minus
+   * the impaired members, must still hold each of them.
+   */
   onTrim(node: NodeId, from: Slot, throughSlot: Slot, checkpointSlot: Slot): void {
     expectThat(
       throughSlot <= checkpointSlot,
@@ -85,7 +94,9 @@ export class DurabilityChecker {
     this.expectHolders(from, throughSlot, `${node} trims`);
   }
 
-  /** After damage was done: what is chosen is still held by all of a quorum that aren't impaired, and by one at the least. */
+  /**
+   * Checks after a fault that a quorum, minus the impaired members, still holds each chosen slot. At least one must.
+   */
   expectGoodCopies(why: string): void {
     this.expectHolders(1, this.checker.chosenThroughSlot, why);
   }
@@ -117,9 +128,9 @@ export class DurabilityChecker {
 }
 
 /**
- * Whether a cluster that is well again has to repair a record that `host` found damaged; not when nobody can and nobody needs it:
- * the host has the slot in its image, which is at `imageSlot` as far as the host knows, and all others trimmed it, or have it damaged
- * themselves. The next trim takes such a record along.
+ * Whether a healed cluster must repair a log record that a host found damaged. No repair is required if it is both
+ * unnecessary and impossible: the host's checkpoint (at `checkpointSlot`) covers the slot, and every other host has
+ * trimmed the record or has it damaged too. The next trim removes such a record.
  */
 export function mustBeRepaired(slot: Slot, checkpointSlot: Slot, others: readonly Pick<DurableView, 'log'>[]): boolean {
   return slot > checkpointSlot || others.some(({ log }) => log.trimmedThroughSlot < slot && !log.damaged.has(slot));

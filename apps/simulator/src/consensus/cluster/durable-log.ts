@@ -1,28 +1,28 @@
 import { commandsOf, ZERO_BALLOT } from '@synod/consensus';
 import type { AcceptedEntry, Ballot, DurableState, Entry, LogWrite, NodeId, Slot, SlotEntry } from '@synod/consensus';
 
-/** What a node's log holds for sure: what survives a crash. */
+/** The durable content of a node's log, which survives a crash. */
 export class DurableLog {
   promised: Ballot = ZERO_BALLOT;
   chosenThroughSlot: Slot;
   trimmedThroughSlot: Slot;
-  /** As written; a damaged record is here too, for the checker, and `damaged` names it. */
+  /** The entries as written. Damaged records stay here for the checker, and are also listed in `damaged`. */
   readonly accepted = new Map<Slot, AcceptedEntry>();
-  /** Slots that the log lists and whose record can't be read: unknown, never empty (P14). */
+  /** Slots whose record exists but can't be read. They must be treated as unknown, never as empty (P14). */
   readonly damaged = new Set<Slot>();
-  /** Those of them that a process found: at its start, or when it read them for a peer. */
+  /** The damaged slots that the process has noticed, either at startup or while reading them for a peer. */
   readonly foundDamaged = new Set<Slot>();
   readonly peers = new Map<NodeId, string>();
-  /** Damaged records that were written anew. */
+  /** The number of damaged records that have been rewritten. */
   repaired = 0;
 
-  /** `base`: the slot from which the group counts. */
+  /** `base` is the slot from which the group numbers its slots. */
   constructor(private readonly base: Slot = 0) {
     this.chosenThroughSlot = base;
     this.trimmedThroughSlot = base;
   }
 
-  /** Gives what takes the write back, as a power cut does to a disk that lied. */
+  /** Stores a write. Returns a function that undoes it, which simulates a power cut on a disk that lied. */
   store(write: LogWrite): () => void {
     switch (write.kind) {
       case 'promised': {
@@ -48,8 +48,9 @@ export class DurableLog {
   }
 
   /**
-   * What a process finds that starts with an image at `imageSlot`, and the entries that it replays on top of it. The log may know less
-   * than the image, or have a gap below it, when the process ended after a snapshot was installed and before the log was cut.
+   * Returns the durable state for a process that starts with a checkpoint at `imageSlot`, and the entries to replay on
+   * top. The log can be behind the checkpoint, or have a gap below it, if the process crashed between installing a
+   * snapshot and trimming the log.
    */
   load(imageSlot: Slot): { readonly durable: DurableState; readonly replay: readonly SlotEntry[] } {
     const replay: SlotEntry[] = [];
@@ -81,7 +82,7 @@ export class DurableLog {
     return { durable, replay };
   }
 
-  /** Entries from a slot up, as far as they can be read. */
+  /** Reads entries from `fromSlot` upward, and stops at the first missing or damaged record. */
   entries(fromSlot: Slot, throughSlot: Slot, maxBytes: number): ReadEntries {
     const entries: SlotEntry[] = [];
     let bytes = 0;
@@ -98,14 +99,14 @@ export class DurableLog {
     return { entries, damagedSlot: undefined };
   }
 
-  /** Flips a bit in the record of a slot; false when there is none. */
+  /** Corrupts the record of a slot. Returns false if the slot has no record. */
   damage(slot: Slot): boolean {
     if (!this.accepted.has(slot)) return false;
     this.damaged.add(slot);
     return true;
   }
 
-  /** The disk is gone, and an empty one in its place. */
+  /** Empties the log, as if the disk had been replaced. */
   lose(): void {
     this.promised = ZERO_BALLOT;
     this.chosenThroughSlot = this.base;

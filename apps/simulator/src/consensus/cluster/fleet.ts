@@ -7,19 +7,19 @@ import type { HostModules } from './host-modules.js';
 import { diskOf, GROUP_ID } from './identity.js';
 
 export interface FleetModules extends Omit<HostModules, 'ownClock' | 'createReplica'> {
-  /** Wraps or replaces the replica of a node; tests put broken ones here. */
+  /** Wraps or replaces a node's replica. Tests use this to insert broken replicas. */
   readonly wrapReplica:
     | ((create: (durable: DurableState) => Replica, durable: DurableState, nodeId: NodeId) => Replica)
     | undefined;
 }
 
-/** What a node has been told of the group when it starts for the first time. */
+/** What a node knows about the group when it first starts. */
 interface Introduction {
   readonly members: MemberSet;
   readonly contacts: MemberSet | undefined;
 }
 
-/** All hosts of a group: those with which it began, and whoever joins, until it is gone for good. */
+/** All hosts of a group: the founding hosts and those that joined later, until they are wiped. */
 export class Fleet {
   readonly hosts: SimulatedHost[] = [];
   private readonly former: SimulatedHost[] = [];
@@ -40,19 +40,19 @@ export class Fleet {
     return this.hosts.find(({ isServing }) => isServing);
   }
 
-  /** An empty node starts, and knows nothing but who the members are. */
+  /** Starts a new node with an empty disk. It knows only which members to contact. */
   join({ nodeId, storageId }: Member, contacts: MemberSet): void {
     this.add(nodeId, storageId, { members: memberSet([], [], -1), contacts }).start();
   }
 
-  /** A node is gone for good, and so is its disk. */
+  /** Permanently removes a node and its disk. */
   wipe(host: SimulatedHost): void {
     host.wipe();
     this.hosts.splice(this.hosts.indexOf(host), 1);
     this.former.push(host);
   }
 
-  /** Ends all processes; gives every host that there ever was, for what it counted. */
+  /** Collects the final counters of all hosts, and returns every host that ever existed, including wiped ones. */
   retire(): readonly SimulatedHost[] {
     for (const host of this.hosts) host.retire();
     return [...this.hosts, ...this.former];
@@ -60,11 +60,11 @@ export class Fleet {
 
   private add(nodeId: NodeId, disk: string, introduction: Introduction): SimulatedHost {
     const { plan, clock, random, wrapReplica, origin } = this.modules;
-    // Whoever joins has a clock like one of those before it.
+    // The plan only describes the founding nodes, so a joining node reuses the clock settings of one of them.
     const node = plan.nodes[(this.hosts.length + this.former.length) % plan.nodes.length];
     const { clock: skew } = node ?? { clock: { rate: 1, wallOffsetMs: 0 } };
     const { members, contacts } = introduction;
-    // A name that is used again after its node was removed makes other ballots.
+    // A joining node gets a new priority, so that its ballots differ from those of a removed node with the same name.
     const priority = contacts === undefined ? (node?.priority ?? 0) : MAX_PRIORITY + contacts.version;
     const host = new SimulatedHost(nodeId, disk, {
       ...this.modules,

@@ -40,7 +40,7 @@ describe('sets of members', () => {
     const checker = new Checker(FIRST, 10);
     const durability = new DurabilityChecker(checker, () => ['a', 'b', 'c'].map(view));
     expect(durability.mayImpair('a')).toBe(true);
-    // Of two voters neither may be impaired.
+    // With only two voters, the fault budget allows neither to be impaired.
     checker.members.await(memberSet(['a', 'b'], [], 1));
     expect([durability.mayImpair('a'), durability.mayImpair('c')]).toEqual([false, true]);
     sets.await(memberSet(['a', 'b'], [], 1));
@@ -54,14 +54,14 @@ describe('a value is chosen', () => {
   const noop: Entry = { kind: 'noop' };
   const command: Entry = { kind: 'commands', commands: [new Uint8Array([1])] };
 
-  /** Nodes that have promised more than any test asks for. */
+  /** Creates a checker in which every node has promised a ballot higher than any that the tests use. */
   function checkerOf(first: MemberSet): Checker {
     const checker = new Checker(first, 10);
     for (const node of 'abcdel') checker.onWrite(node, { kind: 'promised', ballot: ballotOf(9, 'a') });
     return checker;
   }
 
-  /** These nodes flush an entry. */
+  /** Reports to the checker that each of the nodes wrote and flushed the entry. */
   function flush(checker: Checker, slot: number, ballot: Ballot, entry: Entry, nodes: readonly NodeId[]): void {
     for (const node of nodes) {
       const write = { kind: 'accepted', accepted: { slot, ballot, entry } } as const;

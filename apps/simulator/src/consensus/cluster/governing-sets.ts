@@ -1,17 +1,20 @@
 import type { MemberSet, NodeId, Slot } from '@synod/consensus';
 
-/** A set of members, and the slots that it governs: those above `slot`, up to the slot of the next set. */
+/** A set of members. It governs (votes on) the slots above `slot`, up to and including the slot of the next set. */
 export interface GoverningSet {
   readonly version: number;
-  /** Where it was chosen; for those with whom the group began, the slot before its first. */
+  /** The slot in which this set was chosen. For the founding set, the slot before the group's first. */
   readonly slot: Slot;
   readonly voters: ReadonlySet<NodeId>;
   readonly quorum: number;
-  /** Voters whose disks say that everything through `slot` is chosen: they know for good that they are it. */
+  /**
+   * The voters that have durably recorded that everything through `slot` is chosen, and so know that this set is in
+   * force.
+   */
   readonly knownBy: Set<NodeId>;
 }
 
-/** Slots for which the same members have to answer. */
+/** A range of slots that one set of members is responsible for holding. */
 export interface Span {
   readonly set: GoverningSet;
   readonly fromSlot: Slot;
@@ -19,18 +22,18 @@ export interface Span {
 }
 
 /**
- * Who decides what, as it follows from the chosen slots alone. A set takes over from those before it when a quorum of its voters has
- * written down that it is chosen; until then the members before it are needed, too.
+ * Tracks which members vote on which slots, derived only from the chosen slots. A set takes over from earlier sets once
+ * a quorum of its voters has durably recorded that it is chosen. Until then the earlier members are still needed.
  */
 export class GoverningSets {
-  /** The last one that has taken over, and those after it. */
+  /** The latest set that has taken over, followed by any newer sets. */
   private needed: GoverningSet[] = [];
-  /** By version. */
+  /** Every chosen set, in version order. */
   readonly all: GoverningSet[] = [];
-  /** Sets that somebody was asked to propose, and that may still be chosen. */
+  /** Sets that a leader was asked to propose and that may still be chosen. */
   private awaited: GoverningSet[] = [];
 
-  /** `beginsAfter`: the slot whose state the group began with. */
+  /** `startsAfter` is the slot of the group's initial state. */
   constructor(
     first: MemberSet,
     private readonly startsAfter: Slot = 0,
@@ -42,21 +45,23 @@ export class GoverningSets {
     return this.all.at(-1) as GoverningSet;
   }
 
-  /** Who chooses the value of a slot, given that all slots below it are chosen. */
+  /** Returns the set that votes on this slot. All lower slots must already be chosen. */
   at(slot: Slot): GoverningSet {
     let index = this.all.length - 1;
     while (index > 0 && (this.all[index] as GoverningSet).slot >= slot) index -= 1;
     return this.all[index] as GoverningSet;
   }
 
-  /** An entry with this set is chosen; one that doesn't follow the latest changes nothing. */
+  /**
+   * Records that a membership entry was chosen. The entry is ignored unless its version directly follows the latest.
+   */
   reach(set: MemberSet, slot: Slot): void {
     if (set.version !== this.latest.version + 1) return;
     this.add(governing(set, slot));
     this.awaited = this.awaited.filter(({ version }) => version > set.version);
   }
 
-  /** The disk of a node says that everything through this slot is chosen. */
+  /** Notes that a node has durably recorded that everything through `chosenThroughSlot` is chosen. */
   note(nodeId: NodeId, chosenThroughSlot: Slot): void {
     for (let index = this.needed.length - 1; index > 0; index -= 1) {
       const set = this.needed[index] as GoverningSet;
@@ -68,24 +73,26 @@ export class GoverningSets {
     }
   }
 
-  /** From now on this set may be chosen, until another one of its version is. */
+  /** Records that this set may be chosen from now on, until some set with the same version is chosen. */
   await(set: MemberSet): void {
     const awaited = governing(set, Infinity);
     const isKnown = this.awaited.some((other) => isSame(other, awaited));
     if (set.version > this.latest.version && !isKnown) this.awaited.push(awaited);
   }
 
-  /** All sets a majority of which has to stay well: those that are needed, and those that may come. */
+  /** Every set that must keep a healthy majority: the sets still needed, and the sets that may yet be chosen. */
   get inUse(): readonly GoverningSet[] {
     return [...this.needed, ...this.awaited];
   }
 
-  /** The present members, or those before them, can't do without what this node has on its disk. */
+  /** True if the node is a voter in the current set, or in an earlier set that is still needed. */
   needs(nodeId: NodeId): boolean {
     return this.needed.some(({ voters }) => voters.has(nodeId));
   }
 
-  /** Slots from the first on, by who has to have them: those who govern them, or who took over since. */
+  /**
+   * Splits a slot range by the set that must hold each slot: the set that voted on it, or a later set that took over.
+   */
   spans(fromSlot: Slot, throughSlot: Slot): Span[] {
     return this.needed
       .map((set, index): Span => {

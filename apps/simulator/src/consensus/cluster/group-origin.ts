@@ -2,18 +2,20 @@ import type { MemberSet, Slot } from '@synod/consensus';
 import type { StoredCheckpoint } from './checkpoint-store.js';
 import type { KeyValueMachine } from './key-value.js';
 
-/** With what a group begins: nothing, or the state of another one that was recovered or restored. */
+/** The initial state of a group: empty, or recovered or restored from another group. */
 export interface GroupOrigin {
   readonly clusterId: string;
-  /** As its members know them. */
+  /** The cluster ids of the earlier groups that this group's members know about. */
   readonly formerClusterIds: readonly string[];
-  /** The group counts its slots from here. */
+  /** The group numbers its slots from this base. */
   readonly base: Slot;
   readonly members: MemberSet;
-  /** What its one member has on the disk, as the slot after the base. */
+  /**
+   * The checkpoint that the single founding member starts with, at slot `base + 1`. Undefined for a brand-new group.
+   */
   readonly inherited: StoredCheckpoint | undefined;
-  /** The group whose state it is. */
+  /** The origin of the group from which the state was taken. */
   readonly parent: GroupOrigin | undefined;
-  /** What a copy without any fault has done by then. */
+  /** The expected initial state, computed by a fault-free reference state machine. */
   readonly truth: KeyValueMachine | undefined;
 }

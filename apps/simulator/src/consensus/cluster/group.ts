@@ -19,7 +19,7 @@ export function foundingOrigin(plan: RunPlan): GroupOrigin {
   return { clusterId: CLUSTER_ID, formerClusterIds: [], base: 0, members, ...nothing };
 }
 
-/** A group of one member that goes on with what another group had. */
+/** Creates the origin of a one-member group that continues from another group's state. */
 export function successorOrigin(
   parent: GroupOrigin,
   succession: Succession,
@@ -41,7 +41,7 @@ export function successorOrigin(
 
 export type GroupModules = Omit<FleetModules, 'random' | 'checker' | 'durability' | 'origin'>;
 
-/** A group, who sees all of it, and who looks after its members. */
+/** One consensus group: its hosts, its checkers, and the operator that changes its members. */
 export class Group {
   readonly checker: Checker;
   readonly durability: DurabilityChecker;
@@ -63,7 +63,7 @@ export class Group {
     this.operator = new MemberOperator({ clock, random: random.fork(), fleet, checker, durability, origin });
   }
 
-  /** The slot whose state it began with. */
+  /** The slot of the group's initial state. */
   get startsAfter(): Slot {
     return this.origin.inherited?.slot ?? this.origin.base;
   }
@@ -73,7 +73,10 @@ export class Group {
     this.operator.start();
   }
 
-  /** All processes end, and nobody starts them again by himself; gives those that still could. */
+  /**
+   * Shuts down all hosts, which then stay down until `bringBack`. Returns the hosts that were not already out of the
+   * group.
+   */
   end(): readonly SimulatedHost[] {
     this.operator.stop();
     const left = this.fleet.hosts.filter(({ out }) => !out);

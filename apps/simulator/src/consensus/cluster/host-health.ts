@@ -4,15 +4,15 @@ import type { VirtualClock } from '@synod/testkit';
 const HEALTHY: HostHealth = Object.freeze({ happy: true, reason: '' });
 const FULL: HostHealth = Object.freeze({ happy: false, reason: 'diskFull', mayWrite: false });
 
-/** A flush that takes longer than this shows that the disk hangs (P17). */
+/** A flush that takes longer than this means that the disk is hung (P17). */
 const FLUSH_TIMEOUT_MS = 400;
 
-/** What a host tells its replica about itself: how old the oldest flush is, whether there is room, and what faults say. */
+/** Computes the health that a host reports to its replica, from flush age, disk space and injected faults. */
 export class HostHealthMonitor {
-  /** Why the host isn't well, as a fault has it; empty when it is. */
+  /** The reason set by an injected `unhealthy` fault, or empty if there is none. */
   unhealthyReason = '';
   full = false;
-  /** What the replica was told last. */
+  /** Whether the last health report to the replica said that the disk is full. */
   reportedFull = false;
   private readonly flushes = new Map<number, number>();
 

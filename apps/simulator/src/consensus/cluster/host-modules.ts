@@ -17,7 +17,7 @@ import type { GroupOrigin } from './group-origin.js';
 import type { StateMachineFactory } from './key-value.js';
 import type { Packet } from './packet.js';
 
-/** Makes the replica of a node; tests put broken ones here. `inForce`: the members that its state names, if any. */
+/** Creates a node's replica. `inForce` is the member set in the node's applied state, if there is one. */
 export type ReplicaFactory = (storageId: string, durable: DurableState, inForce: MemberSet | undefined) => Replica;
 
 /** A host whose state machine can answer reads. */

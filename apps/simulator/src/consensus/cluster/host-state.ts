@@ -6,19 +6,19 @@ import type { DurableLog } from './durable-log.js';
 import type { HostModules } from './host-modules.js';
 import type { SimulatedStateMachine } from './key-value.js';
 
-/** The process whose state it is. */
+/** The simulated process that owns a `HostState`. */
 export interface StateOwner {
   readonly nodeId: NodeId;
   readonly log: DurableLog;
   input(input: Input): void;
-  /** Now, or later if the process is paused; never once it has ended. */
+  /** Runs `work` now, or on resume if the process is paused. Drops it if the process has stopped. */
   whenRunning(work: () => void): void;
 }
 
-/** What a node has applied: the state machine, and its image on the disk, which follows a while later. */
+/** A node's applied state: the state machine in memory, and its checkpoint on disk, which lags behind. */
 export class HostState {
   readonly checkpoint: SimulatedCheckpointStore;
-  /** A snapshot is about to take the place of the state. */
+  /** True while a snapshot is being installed in place of the state. */
   isInstalling = false;
   private machine: SimulatedStateMachine;
   private applied: Slot = 0;
@@ -45,7 +45,7 @@ export class HostState {
     return this.machine.read(key);
   }
 
-  /** A process starts: with the image, and what it replays on top of it. */
+  /** Rebuilds the state at process start, from the checkpoint and the log entries above it. */
   load(checkpoint: StoredCheckpoint | undefined, replay: readonly SlotEntry[], chosenThroughSlot: Slot): void {
     const { checker, events } = this.modules;
     this.checkpointWasLost = this.owner.log.trimmedThroughSlot > this.checkpoint.slot;
@@ -68,7 +68,7 @@ export class HostState {
     return machine;
   }
 
-  /** Gives an answer for each command. */
+  /** Applies an entry, and returns one reply for each command in it. */
   apply(slot: Slot, entry: Entry): readonly string[] {
     const { checker } = this.modules;
     const { nodeId, log } = this.owner;
@@ -80,13 +80,13 @@ export class HostState {
     return replies;
   }
 
-  /** The process ends. */
+  /** Discards any unfinished checkpoint write or snapshot install. */
   crash(): void {
     this.isInstalling = false;
     this.checkpoint.crash();
   }
 
-  /** The applied state as it is now becomes durable in a while. */
+  /** Starts writing a checkpoint of the current state. The checkpoint becomes durable after a delay. */
   writeCheckpoint(): void {
     if (this.isInstalling || this.applied <= this.checkpoint.newestSlot) return;
     const { durability, events } = this.modules;
@@ -99,7 +99,10 @@ export class HostState {
     });
   }
 
-  /** The snapshot replaces image and state; until that is durable the image is the one before, and nothing is applied. */
+  /**
+   * Replaces the checkpoint and the state with a snapshot. Until the snapshot is durable, the old checkpoint stays in
+   * place and no entry may be applied.
+   */
   install(slot: Slot, snapshot: StoredCheckpoint | undefined): void {
     const { nodeId } = this.owner;
     expectThat(snapshot !== undefined, 'I5', `${nodeId} installs a snapshot at ${slot} that it doesn't have`);

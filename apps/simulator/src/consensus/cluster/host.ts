@@ -29,13 +29,16 @@ import type { SimulatedStateMachine } from './key-value.js';
 import type { Packet, SnapshotBody } from './packet.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
 
-/** What is left of a member whose group is gone. */
+/** What a recovery finds on a surviving member's disk. */
 export interface Remains {
   readonly durable: DurableState;
   readonly machine: SimulatedStateMachine;
 }
 
-/** One machine: a replica, its log, its image and its state machine; it can crash, restart, pause, be unwell and lose its disk. */
+/**
+ * One simulated machine with a replica, log, checkpoint and state machine. It can crash, restart, pause, become
+ * unhealthy and lose its disk.
+ */
 export class SimulatedHost implements DurableView {
   readonly log: DurableLog;
   readonly disk: SimulatedDisk<LogWrite>;
@@ -44,9 +47,9 @@ export class SimulatedHost implements DurableView {
   readonly counters: Partial<Record<keyof ReplicaCounters, number>> = {};
   readonly ownClock: NodeClock;
   alive = false;
-  /** It doesn't start again: it was removed, or refused because its disk was lost (I10). */
+  /** True if the host must not restart: it was removed or shut down, or was refused after losing its disk (I10). */
   out = false;
-  /** False from when its disk was lost: what it votes under its new storage id must not count. */
+  /** False once the host has lost its disk. Its votes under the new storage id must not count. */
   genuine = true;
   incarnation = 0;
   role: Role = 'follower';
@@ -60,7 +63,7 @@ export class SimulatedHost implements DurableView {
 
   constructor(
     readonly nodeId: NodeId,
-    /** Of the disk that it has now. */
+    /** Identifies the host's current disk, and changes when the disk is lost. */
     public storageId: string,
     private readonly modules: HostModules,
   ) {
@@ -92,19 +95,19 @@ export class SimulatedHost implements DurableView {
     return this.state.checkpoint;
   }
 
-  /** It has a vote in the latest set of members. */
+  /** Whether this host is a voter in the latest member set. */
   get voter(): boolean {
     return this.modules.checker.members.latest.voters.has(this.nodeId);
   }
 
-  /** It can tell that another disk under that name is a false one. */
+  /** Whether this host knows the other host's storage id, and so can detect an impostor with a different disk. */
   knowsDiskOf({ nodeId, storageId }: SimulatedHost): boolean {
     const inForce = this.state.members ?? this.modules.origin.members;
     const member = inForce.members.find((it) => it.nodeId === nodeId);
     return member?.storageId === storageId || this.log.peers.get(nodeId) === storageId;
   }
 
-  /** What the replica says of itself; undefined while it doesn't run. */
+  /** The replica's status, or undefined while the process is down or paused. */
   get status(): ReplicaStatus | undefined {
     return this.paused ? undefined : this.replica?.status();
   }
@@ -131,7 +134,7 @@ export class SimulatedHost implements DurableView {
     return log.trimmedThroughSlot > this.goodCheckpointSlot;
   }
 
-  /** The image is further than what the log itself knows chosen, as after an installed snapshot. */
+  /** True if the checkpoint is beyond the log's chosen slot, as happens right after a snapshot is installed. */
   get checkpointIsAhead(): boolean {
     return !this.isInstalling && this.checkpoint.slot > this.log.chosenThroughSlot;
   }
@@ -140,22 +143,22 @@ export class SimulatedHost implements DurableView {
     return this.state.isInstalling;
   }
 
-  /** What a reader that came here takes along to the leader; undefined while it doesn't run. */
+  /** The replica's current promise, which it attaches to reads that it forwards. Undefined while down or paused. */
   get promise(): HeldPromise | undefined {
     return this.paused ? undefined : this.replica?.promise;
   }
 
-  /** The state machine's content, for reads that consensus allowed. */
+  /** Reads a key from the state machine. Call this only after consensus has allowed the read. */
   read(key: string): string {
     return this.state.read(key);
   }
 
-  /** As it is now, for a machine of its own. */
+  /** Returns an independent copy of the current state machine. */
   copyState(): SimulatedStateMachine {
     return this.state.copy();
   }
 
-  /** Boots from the disk: the image, and what the log knows chosen above it. */
+  /** Starts the process from the disk: loads the checkpoint, and replays the chosen entries above it. */
   start(): void {
     if (this.alive || this.out) return;
     const { checker, clock, plan, events, createReplica } = this.modules;
@@ -174,40 +177,43 @@ export class SimulatedHost implements DurableView {
     }
   }
 
-  /** The disk comes with the state of another group, and the log begins behind it. */
+  /** Preloads the disk with another group's state. The log starts after that checkpoint. */
   inherit(checkpoint: StoredCheckpoint): void {
     this.checkpoint.preload(checkpoint);
     this.log.store({ kind: 'trimmed', throughSlot: checkpoint.slot });
     this.log.store({ kind: 'chosenThrough', slot: checkpoint.slot });
   }
 
-  /** What a recovery finds on the disk: the state, and what was accepted above it. */
+  /** Reads the disk as a recovery does: returns the applied state and the entries accepted above it. */
   survey(): Remains {
     const checkpoint = this.checkpoint.read();
     const { durable, replay } = this.log.load(this.checkpoint.slot);
     return { durable, machine: this.state.rebuild(checkpoint, replay) };
   }
 
-  /** Ends, and doesn't start again before it is called back. */
+  /** Stops the process, and prevents restarts until `bringBack` is called. */
   shutDown(): void {
     this.crash();
     this.out = true;
   }
 
-  /** Somebody starts it again. */
+  /** Restarts a host that was stopped by `shutDown`. */
   bringBack(): void {
     this.out = false;
     this.start();
   }
 
-  /** The process ends: loses memory and what isn't flushed. */
+  /** Kills the process, which loses its memory and all unflushed writes. */
   crash(): void {
     if (!this.alive) return;
     this.stop();
     this.disk.crash();
   }
 
-  /** The machine loses power. A disk that lied is lost with what it had acknowledged; true when so. */
+  /**
+   * Cuts the power, and returns true if acknowledged writes were lost because the disk had lied. In that case the whole
+   * disk counts as lost, unless `forgets` is set.
+   */
   cutPower(forgets: boolean): boolean {
     if (this.alive) this.stop();
     const lost = this.disk.cutPower() > 0;
@@ -215,7 +221,7 @@ export class SimulatedHost implements DurableView {
     return lost;
   }
 
-  /** The disk is gone. Whoever sets up an empty one in its place under the same node id will be refused. */
+  /** Replaces the disk with an empty one. Peers will refuse the node if it comes back under the same node id. */
   loseDisk(): void {
     this.crash();
     this.log.lose();
@@ -224,7 +230,7 @@ export class SimulatedHost implements DurableView {
     this.storageId += '+';
   }
 
-  /** Process and disk are gone for good. */
+  /** Permanently removes the process and its disk. */
   wipe(): void {
     this.loseDisk();
     this.out = true;
@@ -246,7 +252,7 @@ export class SimulatedHost implements DurableView {
     this.whenRunning(() => this.transfer.receive(packet.from, packet.body));
   }
 
-  /** Gives the replica an input, or later if the process is paused. */
+  /** Passes an input to the replica. If the process is paused, the input waits until it resumes. */
   input(input: Input): void {
     this.whenRunning(() => {
       this.observe(input);
@@ -256,7 +262,7 @@ export class SimulatedHost implements DurableView {
     });
   }
 
-  /** Adds what the replica counted to the host's totals. */
+  /** Adds the replica's counters to the host's totals. */
   retire(): void {
     const counters = this.replica?.status().counters;
     if (counters === undefined) return;
@@ -304,7 +310,7 @@ export class SimulatedHost implements DurableView {
     this.input({ type: 'timerTick', nowMs: ownClock.monotonicMs(), wallMs: ownClock.wallMs(), health });
   }
 
-  /** Counts moments that a campaign must have seen. */
+  /** Counts the rare situations that a campaign must reach. */
   private observe(input: Input): void {
     const { events, checker } = this.modules;
     if (input.type === 'message' && input.message.body.type === 'prepare' && this.isInstalling) {
@@ -314,7 +320,7 @@ export class SimulatedHost implements DurableView {
     if (input.type === 'read' && deposed) events.add('deposedLeadersAsked');
   }
 
-  /** A full disk: what would have to be written isn't answered. */
+  /** Counts the accepts and prepares that the replica ignored because its disk is full. */
   private observeSilence(input: Input, effects: readonly Effect[]): void {
     if (!this.health.reportedFull || input.type !== 'message') return;
     const { type } = input.message.body;
@@ -346,7 +352,7 @@ export class SimulatedHost implements DurableView {
         return this.changeRole(effect);
       case 'membersHeard':
       case 'membersRefused':
-        // The operator looks again and again, and asks again.
+        // Nothing to do: the operator polls the leader's status and retries its changes.
         return;
       case 'fetchSnapshot':
         events.add('snapshotsAsked');
@@ -364,7 +370,7 @@ export class SimulatedHost implements DurableView {
     }
   }
 
-  /** The replica says that this process must not go on. */
+  /** Stops the process after the replica has reported a fatal condition. */
   private end(code: Extract<Effect, { type: 'fatal' }>['code']): void {
     const { durability, events } = this.modules;
     if (code === 'storageIdRefused') {
@@ -435,7 +441,7 @@ export class SimulatedHost implements DurableView {
 
   private store(writes: readonly LogWrite[]): () => void {
     const undo = writes.map((write) => this.log.store(write));
-    // What a node writes under a storage id that isn't its first must not count for anything.
+    // After a disk loss, the node's writes must not count as votes.
     if (this.genuine) for (const write of writes) this.modules.checker.onFlushed(this.nodeId, write);
     return () => {
       for (const takeBack of undo.reverse()) takeBack();
@@ -454,7 +460,10 @@ export class SimulatedHost implements DurableView {
     });
   }
 
-  /** A coordinator always has an image before long; in a run without them one comes when a peer asks, as the last copy may be in memory. */
+  /**
+   * Returns the checkpoint to send as a snapshot. If the plan has no periodic checkpoints, a peer's request triggers
+   * one: the last copy of the state may be in memory, and a real coordinator would write a checkpoint soon.
+   */
   private checkpointToSend(): StoredCheckpoint | undefined {
     if (this.isInstalling) return undefined;
     if (this.modules.plan.image.intervalMs === undefined) this.writeCheckpoint();

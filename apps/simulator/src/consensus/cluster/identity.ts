@@ -5,12 +5,12 @@ import type { RunPlan } from '../plan/plan.js';
 export const CLUSTER_ID = 'simulated';
 export const GROUP_ID = 0;
 
-/** The disk with which a node begins in a group. */
+/** Returns the storage id of a node's first disk in a group. */
 export function diskOf(nodeId: NodeId, clusterId = CLUSTER_ID): string {
   return clusterId === CLUSTER_ID ? `disk-${nodeId}` : `disk-${nodeId}-of-${clusterId}`;
 }
 
-/** Voters c1, c2, … and learners l1, l2, …; those who join later are n1, n2, … */
+/** Returns the founding members: voters c1, c2, … and learners l1, l2, … Nodes that join later are named n1, n2, … */
 export function firstMembers({
   size,
   learners,

@@ -3,7 +3,7 @@ import type { Entry, MemberSet, Slot } from '@synod/consensus';
 import type { SequentialModel } from '@synod/testkit';
 import { Digest } from '../../common/digest.js';
 
-/** What clients ask: of one key each, so that their histories fall apart by key. */
+/** A client operation. Each touches a single key, so that the history can be checked key by key. */
 export type KvInput =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
@@ -12,7 +12,10 @@ export type KvInput =
 
 const LONGEST_VALUE = 60;
 
-/** The next value and the answer: to `get` the value, to `append` the value as it is then, to `cas` whether it took place. */
+/**
+ * Returns the key's next value and the reply. `get` replies with the value, `append` with the new value, and `cas` with
+ * whether it swapped.
+ */
 export function perform(value: string, input: KvInput): readonly [next: string, output: string] {
   switch (input.kind) {
     case 'get':
@@ -20,7 +23,7 @@ export function perform(value: string, input: KvInput): readonly [next: string, 
     case 'put':
       return [input.value, ''];
     case 'append': {
-      // A long value is cut to a digest of itself: it stays short, and still tells what was appended in what order.
+      // Replace a long value by its digest, which is short but still depends on the order of all appends.
       const before = value.length > LONGEST_VALUE ? new Digest().text(value).value() : value;
       const next = `${before}.${input.value}`;
       return [next, next];
@@ -30,7 +33,7 @@ export function perform(value: string, input: KvInput): readonly [next: string, 
   }
 }
 
-/** One copy of the store, for the linearizability checker. */
+/** The sequential model of the store, for the linearizability checker. */
 export const KEY_VALUE_MODEL: SequentialModel<string, KvInput, string> = {
   initial: () => '',
   stateKey: (state) => state,
@@ -44,12 +47,12 @@ export const KEY_VALUE_MODEL: SequentialModel<string, KvInput, string> = {
 export interface KvCommand {
   readonly client: number;
   readonly sequence: number;
-  /** No command of this client below this one waits for an answer any more. */
+  /** The lowest sequence number for which this client may still be waiting for a reply. */
   readonly lowest: number;
   readonly input: KvInput;
 }
 
-/** Name of a command in reports, and of what it does once however often it is sent. */
+/** Returns the name that identifies a command in reports. All retries of a command share the name. */
 export function commandName({ client, sequence }: Pick<KvCommand, 'client' | 'sequence'>): string {
   return `${client}-${sequence}`;
 }
@@ -67,19 +70,19 @@ export function decodeCommand(bytes: Uint8Array): KvCommand {
   return { client: Number(client), sequence: Number(sequence), lowest: Number(lowest), input };
 }
 
-/** A replicated state machine as the simulator drives it: it sees every slot once, in order, on every node. */
+/** A replicated state machine as the simulator drives it. On every node it applies each slot once, in order. */
 export interface SimulatedStateMachine {
-  /** Those in force after what was applied; undefined for those of the first start. */
+  /** The member set after the applied entries, or undefined while the founding members are still in force. */
   readonly members: MemberSet | undefined;
-  /** One answer a command, in order. */
+  /** Applies an entry, and returns one reply for each command, in order. */
   apply(slot: Slot, entry: Entry): readonly string[];
   read(key: string): string;
-  /** Equal after equal slots on all nodes (I11). */
+  /** A digest of the state. It must be equal on all nodes that have applied the same slot (I11). */
   digest(): string;
-  /** All of its state, digest included: equal bytes for equal states. */
+  /** Serializes the whole state, including the digest. Equal states give equal bytes. */
   snapshot(): Uint8Array;
   restore(snapshot: Uint8Array): void;
-  /** Another group goes on with this state: it has members of its own. */
+  /** Forgets the members, because a new group with its own members continues from this state. */
   startNewGroup(): void;
 }
 
@@ -97,17 +100,17 @@ interface SnapshotContent {
   readonly members: MemberSet | undefined;
 }
 
-/** What answers a command whose client has gone on since: nobody waits for it. */
+/** The reply to a duplicate command whose client has already moved on and is not waiting for it. */
 const FORGOTTEN = 'forgotten';
 
-/** A few keys, and a session for each client: a command that is sent twice is done once (P9). */
+/** A small key-value store with a session for each client, so that a command sent twice executes once (P9). */
 export class KeyValueMachine implements SimulatedStateMachine {
   members: MemberSet | undefined;
   private readonly values = new Map<string, string>();
   private readonly sessions = new Map<number, Session>();
   private seen = new Digest();
 
-  /** `onEffect` sees each command that does something: neither one that was done before nor one that came too late. */
+  /** Calls `onEffect` for each command that actually executes, but not for duplicates or outdated commands. */
   apply(slot: Slot, entry: Entry, onEffect?: (command: KvCommand, index: number) => void): readonly string[] {
     this.seen.number(slot);
     if (entry.kind === 'members' && entry.set.version === (this.members?.version ?? 0) + 1) {
@@ -152,7 +155,7 @@ export class KeyValueMachine implements SimulatedStateMachine {
     this.members = undefined;
   }
 
-  /** This command has had its effect, if it ever has one. */
+  /** True if the command has already executed, or is too old to ever execute. */
   hasDone(command: Pick<KvCommand, 'client' | 'sequence'>): boolean {
     return !this.isNew(command);
   }

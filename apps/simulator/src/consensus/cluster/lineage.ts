@@ -23,32 +23,35 @@ export interface LineageModules {
   readonly createGroup: (origin: GroupOrigin) => Group;
 }
 
-/** What goes with the loss of a group. */
+/** What a fault supplies when it destroys a group. */
 export interface Disaster {
   readonly random: SeededRandom;
-  /** Repairs what is broken: the next group begins on other machines, and with other faults. */
+  /** Repairs all active faults, because the next group starts on fresh machines. */
   readonly endFaults: () => void;
 }
 
-/** A group that another one has replaced. */
+/** A group that has been replaced by a recovered or restored one. */
 interface FormerGroup {
   readonly group: Group;
-  /** Their machines are still there; somebody will start them again by mistake. */
+  /** The old group's hosts that still exist. They are restarted later, as if by mistake. */
   readonly remainingHosts: readonly SimulatedHost[];
-  /** The present group can't be reached from them: it has moved. */
+  /** True if the old hosts can't reach the current group, as if it had moved to another network. */
   readonly isApart: boolean;
   isBack: boolean;
 }
 
-/** Operators take their time: in so long no group takes as many slots as its successor is ahead. */
+/**
+ * The wall-clock gap between two recoveries. A new group's base slot derives from the clock, and no group uses up
+ * enough slots in an hour to reach its successor's base.
+ */
 const HOUR_MS = 3_600_000;
-/** Of a machine whose clock has lost its battery. */
+/** The wall-clock time on a machine whose clock battery has died: one minute after the epoch. */
 const DEAD_CLOCK_MS = 60_000;
 const POLL_INTERVAL_MS = 20;
 
 /**
- * The present group, and those before it that were recovered or restored. Their members come back: nobody may follow them who is a member of
- * the present group, or has heard of it.
+ * Tracks the current group and the groups that it replaced by recovery or restore. Members of former groups come back,
+ * and neither the current members nor clients that have seen the current group may follow them.
  */
 export class Lineage {
   private readonly former: FormerGroup[] = [];
@@ -64,12 +67,12 @@ export class Lineage {
     return this.latest;
   }
 
-  /** In the order in which they began. */
+  /** All groups, oldest first. */
   get all(): readonly Group[] {
     return [...this.former.map(({ group }) => group), this.latest];
   }
 
-  /** Whom clients find: all hosts of the present group, and those of former ones that are back. */
+  /** The nodes that clients can reach: all hosts of the current group, and the running hosts of former groups. */
   get nodeIds(): readonly NodeId[] {
     const names = this.latest.fleet.hosts.map(({ nodeId }) => nodeId);
     const back = this.former.flatMap(({ remainingHosts }) =>
@@ -85,7 +88,9 @@ export class Lineage {
     return hosts.find(({ alive }) => alive) ?? hosts[0];
   }
 
-  /** Names are used again: a packet comes to every host of that name, and some belong to another group. */
+  /**
+   * Delivers a packet to every host with the target's name. Groups reuse names, so some recipients are in other groups.
+   */
   deliver(from: NodeId, to: NodeId, packet: Packet): void {
     const clusterId = packet.kind === 'core' ? packet.message.header.clusterId : packet.clusterId;
     for (const group of this.all) {
@@ -99,7 +104,7 @@ export class Lineage {
     }
   }
 
-  /** Whether an answer of this group counts for clients that have heard of all groups that ever answered. */
+  /** Whether clients accept a reply from this group. They refuse a group once they have seen a later one. */
   isFollowed({ origin: { clusterId, base } }: Group): boolean {
     try {
       this.followed.follow(clusterId, base);
@@ -111,7 +116,10 @@ export class Lineage {
     return true;
   }
 
-  /** Some that vote and have their disks, of whom one at least has its state; mostly one that lacks something. Nobody when there are none. */
+  /**
+   * Picks the survivors for a recovery: voters with their disks, at least one of which has the group's state. Usually
+   * picks a single voter that lags behind. Returns an empty list if the pick has no usable state.
+   */
   survivors(random: SeededRandom): readonly SimulatedHost[] {
     const { latest, voters } = this;
     const able = voters.filter((host) => hasState(latest, host));
@@ -121,14 +129,17 @@ export class Lineage {
     return survivors.some((host) => able.includes(host)) ? survivors : [];
   }
 
-  /** Two of whom one has accepted what was chosen for a slot, and the other what was not, and neither knows: the moment to get it wrong. */
+  /**
+   * Two voters that accepted different values for a chosen slot, one of them the chosen value, while neither knows that
+   * the slot is chosen. This is the hardest case for a recovery.
+   */
   get disagreeingPair(): readonly SimulatedHost[] | undefined {
     const { latest, voters } = this;
     const pairs = voters.flatMap((one, index) => voters.slice(index + 1).map((other) => [one, other]));
     return pairs.find((pair) => pair.some((host) => hasState(latest, host)) && disagree(latest, pair));
   }
 
-  /** All others are declared gone for good, and come back later. */
+  /** Recovers the group from the survivors. All other members are declared permanently lost, but come back later. */
   recover(survivors: readonly SimulatedHost[], disaster: Disaster): void {
     const { events } = this.modules;
     if (this.isReplacing || survivors.length === 0) return;
@@ -139,7 +150,9 @@ export class Lineage {
     this.replace(disaster, createOrigin, survivors);
   }
 
-  /** As the group is now, with all that was acknowledged before; undefined when nobody can tell. */
+  /**
+   * Takes a backup that includes everything acknowledged so far. Returns undefined if no leader can provide one now.
+   */
   backUp(): Backup | undefined {
     const { latest } = this;
     const host = latest.fleet.serving;
@@ -150,7 +163,7 @@ export class Lineage {
     return { of: latest.origin, slot, atMs, machine: host.copyState(), truth: truthAt(latest, slot) };
   }
 
-  /** Twice: somebody may do so on two hosts, and the later one is to count. */
+  /** Restores the group from a backup. Half of the time it restores twice, and the second group must win. */
   restore(backup: Backup, disaster: Disaster): void {
     if (this.isReplacing) return;
     const times = disaster.random.chance(0.5) ? 2 : 1;
@@ -162,14 +175,14 @@ export class Lineage {
     this.modules.events.add(times === 1 ? 'restored' : 'restoredTwice');
   }
 
-  /** Those of former groups are back, and whoever could hear that there is another one has ended. */
+  /** True once all former groups are back, and each of their hosts that can learn of its successor has shut down. */
   get areSettled(): boolean {
     return this.former.every(
       (former) => former.isBack && former.remainingHosts.every((host) => !this.shouldShutDown(former, host)),
     );
   }
 
-  /** Members of former groups that still run. */
+  /** Describes the members of former groups that are still running. */
   describe(): string {
     const running = this.former.flatMap(({ remainingHosts, isApart }) => {
       return remainingHosts.filter(({ alive }) => alive).map((host) => `${host.describe()}${isApart ? ' apart' : ''}`);
@@ -177,7 +190,7 @@ export class Lineage {
     return running.length === 0 ? '' : `; of former groups: ${running.join('; ')}`;
   }
 
-  /** Nothing that a group has ever used is used again by a later one. */
+  /** Checks that no group reuses a cluster id or a slot of an earlier group. */
   expectApart(): void {
     const { all } = this;
     all.forEach(({ origin: { clusterId, base } }, index) => {
@@ -207,7 +220,7 @@ export class Lineage {
     checkOutcome(group, clients);
     const origin = createOrigin(group);
     const next = createGroup(origin);
-    // The directory of which the new group was made is its own now.
+    // The survivor whose data directory became the new group can't come back as a member of the old group.
     const isSpent = (host: SimulatedHost): boolean =>
       survivors.includes(host) && next.fleet.get(host.nodeId) !== undefined;
     const remainingHosts = left.filter((host) => !isSpent(host));
@@ -228,18 +241,23 @@ export class Lineage {
     return { newId: `${CLUSTER_ID}-${count + 1}`, wallMs };
   }
 
-  /** Whoever came back before anybody had heard of the present group would simply be followed. */
+  /**
+   * Restarts a former group once clients have seen the current one. Before that, they would rightly follow the old
+   * group.
+   */
   private comeBack(former: FormerGroup): void {
     const { serving } = this.latest.fleet;
     if (serving !== undefined && this.isFollowed(this.latest)) {
       former.isBack = true;
-      // Some were about to be wiped.
+      // Skip the hosts that were wiped in the meantime.
       const { hosts } = former.group.fleet;
       for (const host of former.remainingHosts) if (hosts.includes(host)) host.bringBack();
     } else this.modules.clock.after(POLL_INTERVAL_MS, () => this.comeBack(former));
   }
 
-  /** To a member of a group that was replaced, by one of the group that did so. */
+  /**
+   * Shuts down `from`, a member of a replaced group, if node `by` of the successor group can reach it with the news.
+   */
   private shutDownOutdated(clusterId: string, from: NodeId, by: NodeId): void {
     const outdated = this.former.find(({ group }) => group.origin.clusterId === clusterId)?.group.fleet.get(from);
     if (outdated?.alive !== true || this.modules.network.isCut(by, from)) return;
@@ -253,7 +271,10 @@ export class Lineage {
     });
   }
 
-  /** It runs, speaks to a member of the present group under its name, and belongs to a group whose state that one has. */
+  /**
+   * True if a former member is bound to learn of the current group: it is running, its group is an ancestor of the
+   * current one, and one of its peers' names now belongs to a reachable current member.
+   */
   private shouldShutDown({ group, isApart }: FormerGroup, host: SimulatedHost): boolean {
     const { origin, fleet } = this.latest;
     let ancestor = origin.parent;

@@ -18,40 +18,41 @@ export interface OperatorModules {
   readonly origin: GroupOrigin;
 }
 
-/** A change that somebody asked for, until a leader shows that it took place. */
+/** A requested membership change. It stays pending until a leader's member set shows that it has happened. */
 type ChangeRequest =
   | { readonly kind: 'join'; readonly nodeId: NodeId; readonly member: Member }
-  /** `handsOver`: a leader isn't removed before another one leads. */
+  /** With `handsOver`, a leader transfers leadership before it is removed. */
   | { readonly kind: 'leave'; readonly nodeId: NodeId; readonly handsOver: boolean };
 
 interface Change {
   readonly members: readonly Member[];
-  /** The leader is to go, and another one has to lead before. */
+  /** True if the change removes the leader, which must first transfer leadership. */
   readonly handsOver: boolean;
 }
 
 const POLL_INTERVAL_MS = 40;
-/** Members that a leader hasn't heard for so long count as silent. */
+/** A member counts as unreachable if the leader has received nothing from it for this long. */
 const HEARD_WITHIN_MS = 500;
-/** Who joins gets its vote when no more than this is missing in its log. */
+/** A joining node becomes a voter once its log is at most this many slots behind. */
 const CAUGHT_UP_SLOTS = 20;
-/** A member that was removed is told so by others, unless somebody ends it first. */
+/** The longest delay before a removed member is wiped. Until then it may learn of its removal from its peers. */
 const MAX_WIPE_DELAY_MS = 400;
 
 /**
- * Changes the members as coordinators and their operators do: who joins gets its vote when it has caught up; who is replaced leaves in the same
- * entry; a change waits while too few of the members after it answer, and is asked for again whoever leads. What a leader says that isn't needed
- * any more is wiped.
+ * Changes the membership as coordinators and human operators do. A joining node becomes a voter once it has caught up,
+ * and the member that it replaces leaves in the same entry. A change waits until a majority of the new members
+ * responds, and is retried with every new leader. Removed hosts are wiped once a leader reports that they are no longer
+ * needed.
  */
 export class MemberOperator {
   private requests: ChangeRequest[] = [];
-  /** The latest set that a leader has shown. */
+  /** The latest member set seen on a leader. */
   private known: MemberSet;
-  /** With the version of the set that was the first without them. */
+  /** Removed nodes, each with the version of the first member set that excludes it. */
   private readonly left = new Map<NodeId, number>();
-  /** Removed, and about to be wiped. */
+  /** The number of removed nodes that are about to be wiped. */
   private leaving = 0;
-  /** Names that are free again, with the disks that nodes of that name would have next. */
+  /** Node names that can be reused, each with the storage id that the next node of that name will have. */
   private readonly free = new Map<NodeId, string>();
   private joined = 0;
 
@@ -61,7 +62,7 @@ export class MemberOperator {
     this.known = modules.origin.members;
   }
 
-  /** Nobody looks after the group any more. */
+  /** Stops making membership changes. */
   stop(): void {
     this.cancelPolling();
   }
@@ -72,7 +73,7 @@ export class MemberOperator {
     });
   }
 
-  /** Who votes, or is to do so. */
+  /** The nodes that will be voters once all requested changes are done. */
   get voters(): NodeId[] {
     const leaving = new Set(
       this.requests.map((request) => (request.kind === 'leave' ? request.nodeId : request.member.replaces)),
@@ -83,7 +84,7 @@ export class MemberOperator {
     return [...present.map(({ nodeId }) => nodeId), ...joining].filter((id) => !leaving.has(id));
   }
 
-  /** A new node joins, or one with the name of another that is gone. */
+  /** Requests that a node joins. It gets a new name, or sometimes the name of a wiped node. */
   join(replaces?: NodeId): void {
     const [nodeId, storageId] = this.newNode();
     const member = { nodeId, address: '', storageId, votes: false };
@@ -94,7 +95,7 @@ export class MemberOperator {
     this.requests.push({ kind: 'leave', nodeId, handsOver });
   }
 
-  /** Nothing is left that the leader could do now, and whoever was removed is gone. */
+  /** True if the leader can make no further change now, and all removed nodes have been wiped. */
   isIdle(leader: SimulatedHost): boolean {
     const { status } = leader;
     return status !== undefined && this.left.size + this.leaving === 0 && this.possible(leader, status).length === 0;
@@ -127,7 +128,7 @@ export class MemberOperator {
     host.input({ type: 'changeMembers', set });
   }
 
-  /** Starts those that were taken in, and forgets wishes that came true. */
+  /** Handles a newer member set: starts the nodes that it adds, and drops the requests that it fulfils. */
   private learn(set: MemberSet): void {
     if (set.version <= this.known.version) return;
     const { fleet } = this.modules;
@@ -156,7 +157,7 @@ export class MemberOperator {
     }
   }
 
-  /** What could be changed now. */
+  /** Returns the membership changes that are safe to propose now. */
   private possible(host: SimulatedHost, status: ReplicaStatus): Change[] {
     const { members } = status.set;
     const promoted = this.promote(status);
@@ -165,7 +166,10 @@ export class MemberOperator {
     return changes.filter((change) => this.isSafeChange(change.members, host, status));
   }
 
-  /** Votes for those that joined and have caught up, in the place of whom they replace. */
+  /**
+   * Returns the members with caught-up learners promoted and the members they replace removed, or undefined for no
+   * change.
+   */
   private promote(status: ReplicaStatus): readonly Member[] | undefined {
     const { members } = status.set;
     const mayVote = (id: NodeId): boolean => mayBecomeVoter(id) && hasCaughtUp(id, status, CAUGHT_UP_SLOTS);
@@ -176,11 +180,11 @@ export class MemberOperator {
       .filter(({ nodeId }) => !gone.has(nodeId))
       .map((member) => (ready.includes(member) ? { ...member, votes: true } : member));
     const countOf = (all: readonly Member[]): number => all.filter(({ votes }) => votes).length;
-    // Two decide nothing when one is away: a lone member waits for a third.
+    // Two voters can't tolerate any failure, so a single voter waits until it can grow straight to three.
     return countOf(after) === 2 && countOf(members) === 1 ? undefined : after;
   }
 
-  /** A majority of them answers the leader, and has its disk. */
+  /** True if a majority of the proposed voters responds to the leader, and a majority has intact disks. */
   private isSafeChange(members: readonly Member[], host: SimulatedHost, { peers }: ReplicaStatus): boolean {
     const voters = members.filter(({ votes }) => votes).map(({ nodeId }) => nodeId);
     const nowMs = host.ownClock.monotonicMs();
@@ -193,12 +197,12 @@ export class MemberOperator {
   }
 }
 
-/** It isn't one of the learners that never vote. */
+/** False for the permanent learners (l1, l2, …), which never vote. */
 function mayBecomeVoter(nodeId: NodeId): boolean {
   return !nodeId.startsWith('l');
 }
 
-/** What a wish makes of these members; nothing if it has come true. */
+/** Returns the change that fulfils a request, or an empty list if the request is already fulfilled. */
 function grant(request: ChangeRequest, members: readonly Member[], leader: NodeId): Change[] {
   const { kind, nodeId } = request;
   const isIn = members.some((member) => member.nodeId === nodeId);

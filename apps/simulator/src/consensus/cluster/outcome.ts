@@ -6,17 +6,17 @@ import type { Group } from './group.js';
 import { commandName, decodeCommand, KEY_VALUE_MODEL, KeyValueMachine } from './key-value.js';
 
 const COMMANDS_PER_SLOT = 100_000;
-/** Enough for any history that the search is told the order of, with room for a few wrong turns. */
+/** Enough steps for the linearizability search when it has order hints, with room for some backtracking. */
 const MAX_SEARCH_STEPS = 300_000;
 
-/** What one copy that did the chosen commands in their order would have become. */
+/** A reference replica that has executed the chosen commands in order, without faults. */
 export interface TrueReplica {
   digestAt(slot: Slot): string;
 }
 
 /**
- * The end of a group: nothing acknowledged is lost, nothing is in the log that no client sent, and what clients saw could have been the
- * answers of one copy.
+ * The final checks for a group: no acknowledged command is lost, the log holds only commands that a client sent, and
+ * the clients' history is linearizable.
  */
 export function checkOutcome({ origin, startsAfter, checker }: Group, clients: Clients): TrueReplica {
   const machine = copyOf(origin.truth);
@@ -51,7 +51,7 @@ export function checkOutcome({ origin, startsAfter, checker }: Group, clients: C
   return { digestAt: (slot) => digests[slot - startsAfter] ?? '' };
 }
 
-/** A copy that has done what is chosen through this slot, and nothing else. */
+/** Returns a reference state machine that has applied exactly the chosen entries through `throughSlot`. */
 export function truthAt({ origin, startsAfter, checker }: Group, throughSlot: Slot): KeyValueMachine {
   const machine = copyOf(origin.truth);
   for (let slot = startsAfter + 1; slot <= throughSlot; slot += 1) {

@@ -2,9 +2,11 @@ import type { AcceptedEntry, Entry, Message, NodeId, Slot, SlotEntry } from '@sy
 import type { MessageCodec } from '@synod/testkit';
 import { latin1 } from './key-value.js';
 
-/** What hosts say to each other beside the core's messages, to carry a snapshot. */
+/** The messages with which hosts transfer snapshots. They are separate from the core's messages. */
 export type SnapshotBody =
-  /** Asks for chunk `nextChunk` of the snapshot at `slot`, or for the first of any snapshot above `aboveSlot`. */
+  /**
+   * Requests chunk `nextChunk` of the snapshot at `slot`, or else the first chunk of any snapshot above `aboveSlot`.
+   */
   | {
       readonly type: 'ask';
       readonly transfer: number;
@@ -17,7 +19,7 @@ export type SnapshotBody =
       readonly type: 'chunk';
       readonly transfer: number;
       readonly slot: Slot;
-      /** Of the whole snapshot: chunks of one slot and hash belong together, whoever sent them. */
+      /** The hash of the whole snapshot. Chunks with the same slot and hash fit together, even from different peers. */
       readonly hash: string;
       readonly chunkIndex: number;
       readonly chunkCount: number;
@@ -25,7 +27,7 @@ export type SnapshotBody =
     }
   | { readonly type: 'none'; readonly transfer: number };
 
-/** All that crosses the simulated network. */
+/** Any message that crosses the simulated network. */
 export type Packet =
   | { readonly kind: 'core'; readonly message: Message }
   | {
@@ -36,13 +38,13 @@ export type Packet =
       readonly body: SnapshotBody;
     };
 
-/** Core messages as JSON text: bytes are strings of one character each, and only where bytes can be. */
+/** Encodes core messages as JSON. The bytes of each command become a string with one character per byte. */
 export const jsonCodec: MessageCodec<Message> = {
   encode: (message) => JSON.stringify(withEntries(message, packEntry)),
   decode: (encoded) => withEntries(JSON.parse(String(encoded)) as Message, unpackEntry),
 };
 
-/** Packets, core messages of which are encoded by `codec`. */
+/** Returns a codec for packets that uses `codec` for core messages and JSON for snapshot messages. */
 export function packetCodec(codec: MessageCodec<Message>): MessageCodec<Packet> {
   return {
     encode: (packet) => (packet.kind === 'core' ? codec.encode(packet.message) : `s${JSON.stringify(packet)}`),
@@ -71,7 +73,7 @@ function changed<T extends { readonly entry: Entry }>(held: T, change: (entry: E
   return held.entry.kind !== 'commands' ? held : { ...held, entry: change(held.entry) };
 }
 
-/** The cast is the codec's own: packed entries never leave it. */
+/** Converts an entry's commands to strings. The cast is safe because packed entries never leave this codec. */
 function packEntry(entry: Entry): Entry {
   if (entry.kind !== 'commands') return entry;
   return { kind: 'commands', commands: entry.commands.map(latin1) as unknown as Uint8Array[] };

@@ -10,16 +10,16 @@ import type { Remains, SimulatedHost } from './host.js';
 import type { KeyValueMachine, SimulatedStateMachine } from './key-value.js';
 import { truthAt } from './outcome.js';
 
-/** A slot above what its finders know chosen is hardly ever higher. */
+/** How many slots above the survivors' known chosen slot to search. Chosen slots are rarely further ahead. */
 const OPEN_SLOTS = 64;
 
-/** Under which name a group begins, and when by the clock of its first host. */
+/** The cluster id of a new group, and its start time by the wall clock of its first host. */
 export interface Naming {
   readonly newId: string;
   readonly wallMs: number;
 }
 
-/** The state of a group at one moment, as a backup holds it. */
+/** A backup: the state of a group at one moment. */
 export interface Backup {
   readonly of: GroupOrigin;
   readonly slot: Slot;
@@ -28,7 +28,9 @@ export interface Backup {
   readonly truth: KeyValueMachine;
 }
 
-/** All that the group began with, and no gap up to its log: without it a member can't recover its group. */
+/**
+ * True if the host has the group's initial state, with no gap between checkpoint and log. A recovery needs such a host.
+ */
 export function hasState({ startsAfter }: Group, { log, goodCheckpointSlot }: SimulatedHost): boolean {
   return (
     log.trimmedThroughSlot <= goodCheckpointSlot && Math.max(log.chosenThroughSlot, goodCheckpointSlot) >= startsAfter
@@ -44,7 +46,9 @@ export function hasLastChosen({ checker }: Group, { log, goodCheckpointSlot }: S
   );
 }
 
-/** For a slot that none of them knows chosen one has accepted what was chosen, and another one something else. */
+/**
+ * True if, for a slot that no survivor knows to be chosen, one accepted the chosen value and another a different value.
+ */
 export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]): boolean {
   const known = Math.max(
     ...survivors.map(({ log, goodCheckpointSlot }) => Math.max(log.chosenThroughSlot, goodCheckpointSlot)),
@@ -60,8 +64,8 @@ export function disagree({ checker }: Group, survivors: readonly SimulatedHost[]
 }
 
 /**
- * Makes a group of one survivor, with what all of them have accepted, as `synod cluster recover` does. Whatever one of them can know is kept;
- * where they are enough to have a member of each quorum, that is all that was ever chosen.
+ * Creates a one-member group from everything that the survivors have accepted, as `synod cluster recover` does. Every
+ * chosen value that some survivor can know is kept. If the survivors intersect every quorum, no chosen value is lost.
  */
 export function recovered(
   group: Group,
@@ -86,7 +90,7 @@ export function recovered(
   return successorOrigin(group.origin, succession, host.nodeId, { machine, truth });
 }
 
-/** Makes a group of one new member with what the backup holds, as `synod cluster restore` does. */
+/** Creates a one-member group from a backup, as `synod cluster restore` does. */
 export function restored(backup: Backup, nodeId: NodeId, { newId, wallMs }: Naming): GroupOrigin {
   const { of, slot, atMs } = backup;
   return successorOrigin(of, succeed({ ...of, slot, atMs }, newId, wallMs), nodeId, backup);
@@ -96,7 +100,7 @@ function appliedOf({ durable }: Remains): Slot {
   return durable.chosenThroughSlot;
 }
 
-/** Everything chosen above `appliedSlot` that one of the survivors can know is among the entries. */
+/** Checks that `entries` includes every chosen value above `appliedSlot` that some survivor can know. */
 function expectAllKnown(
   { checker, durability }: Group,
   survivors: readonly SimulatedHost[],

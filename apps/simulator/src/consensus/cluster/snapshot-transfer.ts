@@ -11,13 +11,13 @@ export interface TransferModules {
   readonly events: Counts;
   readonly chunkBytes: number;
   readonly send: (to: NodeId, body: SnapshotBody) => void;
-  /** The durable image, unless it is damaged or there is none. */
+  /** Returns the durable checkpoint, or undefined if it is missing or damaged. */
   readonly checkpoint: () => StoredCheckpoint | undefined;
   readonly received: (slot: Slot) => void;
   readonly failed: (peer: NodeId) => void;
 }
 
-/** Chunks of one snapshot as far as they came; kept when a transfer breaks, to go on from there with any peer. */
+/** The chunks of a snapshot received so far. They survive a broken transfer, so that it can resume from any peer. */
 interface Partial {
   readonly slot: Slot;
   readonly hash: string;
@@ -29,7 +29,7 @@ interface Asking {
   readonly peer: NodeId;
   readonly transfer: number;
   readonly aboveSlot: Slot;
-  /** Chunks that were here before this transfer began. */
+  /** The number of chunks that had already been received when this transfer started. */
   readonly resumedFrom: number;
   unanswered: number;
   resumeCounted: boolean;
@@ -37,10 +37,12 @@ interface Asking {
 
 const ASK_AGAIN_AFTER_MS = 60;
 const MAX_UNANSWERED_REQUESTS = 5;
-/** Images that a server keeps for those who are reading them. */
+/** How many checkpoints a server keeps for peers that are still downloading them. */
 const MAX_PINNED = 3;
 
-/** Carries snapshots beside the core's messages: asks for one chunk after the other, again when one is lost, from where it was. */
+/**
+ * Transfers snapshots between hosts. It requests one chunk at a time, retries lost chunks and resumes broken transfers.
+ */
 export class SnapshotTransfer {
   private asking: Asking | undefined;
   private partial: Partial | undefined;
@@ -54,7 +56,7 @@ export class SnapshotTransfer {
     return this.asking?.peer;
   }
 
-  /** The core wants a snapshot. */
+  /** Starts fetching a snapshot newer than `aboveSlot` from a peer, at the core's request. */
   fetch(peer: NodeId, aboveSlot: Slot): void {
     this.transfers += 1;
     if (this.partial !== undefined && this.partial.slot <= aboveSlot) this.partial = undefined;
@@ -63,7 +65,7 @@ export class SnapshotTransfer {
     this.ask(this.asking);
   }
 
-  /** What was received, when the core says what becomes of it. */
+  /** Removes and returns the received snapshot, when the core decides to install or discard it. */
   take(slot: Slot): StoredCheckpoint | undefined {
     const { whole } = this;
     if (whole?.slot !== slot) return undefined;
@@ -71,7 +73,7 @@ export class SnapshotTransfer {
     return whole;
   }
 
-  /** The process ends: chunks and pins were in its memory. */
+  /** Discards the received chunks and pinned checkpoints, which exist only in memory. */
   crash(): void {
     this.asking = undefined;
     this.partial = undefined;

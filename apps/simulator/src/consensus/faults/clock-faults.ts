@@ -12,7 +12,7 @@ export const CLOCK_FAULTS: Readonly<Record<ClockKind, InjectFault>> = {
   },
 };
 
-/** Someone sets the wall clock, far or near, forward or back; later it is set right. */
+/** Moves a host's wall clock forward or back, by a small or large amount. Returns a function that corrects it. */
 function setWrong({ random, plan }: FaultContext, { ownClock }: SimulatedHost): () => void {
   const before = ownClock.wallOffsetMs;
   const { maxClockSkewMs } = plan.options;

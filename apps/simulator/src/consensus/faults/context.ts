@@ -15,26 +15,31 @@ export interface FaultModules {
   readonly network: SimulatedNetwork<Packet>;
   readonly counts: Counts;
   readonly events: Counts;
-  /** For what isn't part of one injection, such as who notices a broken connection. */
+  /** A source of randomness. Each injection replaces it with its own, seeded from its salt. */
   readonly random: SeededRandom;
-  /** Sends a node many commands at once, so that much is open when it crashes. */
+  /** Sends a node many commands at once, so that many slots are undecided when it crashes. */
   readonly surge: (host: SimulatedHost) => void;
-  /** A disk that lied comes back without what it had acknowledged, as if nothing were wrong: outside of what the protocol promises. */
+  /**
+   * If true, a disk that lied comes back without its acknowledged writes and undetected, which Paxos can't tolerate.
+   */
   readonly liarsReturn: boolean;
 }
 
-/** What one injection works with: its own source of randomness, and the node that it is about, if the plan names one. */
+/** The context of one injection. It has its own `random`, and `named` is the target node if the plan specifies one. */
 export interface FaultContext extends FaultModules, Disaster {
-  /** Those of the present group; so are all who look after it. */
+  /** The hosts of the current group. The checkers and the operator below also belong to that group. */
   readonly hosts: readonly SimulatedHost[];
   readonly checker: Checker;
   readonly operator: MemberOperator;
   readonly durability: DurabilityChecker;
   readonly named: SimulatedHost | undefined;
   readonly durationMs: number;
-  /** Some of those that lost a connection notice it after a moment. */
+  /** Makes a random subset of `hosts` notice, after a short delay, that the connection to `lost` has broken. */
   notice(lost: SimulatedHost, hosts: readonly SimulatedHost[]): void;
 }
 
-/** Breaks something; gives what repairs it, or undefined when there is nothing to break, or the fault budget forbids it. */
+/**
+ * Injects a fault, and returns the function that repairs it. Returns undefined if there is no suitable target or the
+ * fault budget forbids the fault.
+ */
 export type InjectFault = (context: FaultContext) => (() => void) | undefined;

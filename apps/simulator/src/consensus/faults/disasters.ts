@@ -7,8 +7,8 @@ const WATCH_EVERY_MS = 1;
 
 export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], InjectFault>> = {
   /**
-   * A leader whose messages get lost crashes, and the others go on without it. The group is lost when two of them are at odds about a slot, or
-   * when the time is over. Mostly those two are left.
+   * The leader loses messages and crashes, and the others continue. The group is destroyed as soon as two members
+   * disagree about a slot, or else when the fault ends. Usually those two members are the survivors.
    */
   recover: (context) => {
     const { clock, lineage, random } = context;
@@ -31,7 +31,7 @@ export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], Inject
       mend();
     };
   },
-  /** The backup is made now, and needed later. */
+  /** Takes a backup when the fault starts, and restores the group from it when the fault ends. */
   restore: (context) => {
     const { lineage } = context;
     const backup = lineage.backUp();

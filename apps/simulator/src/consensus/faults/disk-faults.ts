@@ -15,7 +15,7 @@ type DiskKind =
   | 'vanish'
   | 'lyingDisk';
 
-/** Writes that still fit on a disk that its host calls full: what was under way when it noticed. */
+/** How many writes still fit on a disk after it is reported full. This leaves room for writes already in flight. */
 const BALLAST_WRITES = 5_000;
 const MAX_FLIPPED_RECORDS = 6;
 const MAX_FLIPPED_VOTES = 40;
@@ -63,7 +63,10 @@ export const DISK_FAULTS: Readonly<Record<DiskKind, InjectFault>> = {
   lyingDisk,
 };
 
-/** What is left after the fatal end is on the disk or not; a supervisor starts the process again. */
+/**
+ * Fails a flush, which stops the process; `how` decides whether the writes reach the disk. The repair restarts the
+ * process.
+ */
 function failFlush(context: FaultContext, how: FlushFailure): (() => void) | undefined {
   const host = anyone(context, 0.7);
   return on(
@@ -76,7 +79,7 @@ function failFlush(context: FaultContext, how: FlushFailure): (() => void) | und
   );
 }
 
-/** Flips bits in records of the log, of a running process or of one that is about to start. */
+/** Corrupts log records of a host, either while it runs or while it is down. */
 function flipLog(context: FaultContext): (() => void) | undefined {
   const { random, durability } = context;
   if (random.chance(0.8)) return flipWhatIsLacking(context);
@@ -92,8 +95,8 @@ function flipLog(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * A slot is chosen by a bare quorum, and then one of its votes is damaged while the others of that quorum are down: who takes the
- * damaged record for an empty one fills the slot anew with those that never had it (P14).
+ * Lets a bare quorum choose a slot, then corrupts one of its votes while the rest of that quorum is down. A replica
+ * that treats the damaged record as empty would choose a new value with the nodes that never saw the slot (P14).
  */
 function flipVotes(context: FaultContext): (() => void) | undefined {
   const { checker, clock, random, durability, network, surge } = context;
@@ -138,7 +141,10 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
   };
 }
 
-/** One node is down; what it will ask for when it is back is damaged at the leader, or at another that may be damaged. */
+/**
+ * Crashes one node, then corrupts the records that it will need to catch up. They are corrupted on the leader, or on
+ * another node if the fault budget protects the leader.
+ */
 function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
   const { clock, random, durability, durationMs } = context;
   const alive = present(context).filter((host) => host.alive && host.genuine);
@@ -158,7 +164,9 @@ function flipWhatIsLacking(context: FaultContext): (() => void) | undefined {
   return () => laggard.start();
 }
 
-/** Near the end, where a vote may depend on it; what another one lacks, and may ask for; or anywhere. */
+/**
+ * Picks the slots that may be corrupted: those a lagging node still needs, the newest (whose votes may matter), or all.
+ */
 function rangeToDamage(context: FaultContext, host: SimulatedHost): number[] {
   const { random } = context;
   const slots = [...host.log.accepted.keys()].sort((left, right) => right - left);
@@ -168,7 +176,7 @@ function rangeToDamage(context: FaultContext, host: SimulatedHost): number[] {
   return random.chance(0.7) ? slots.slice(0, 40) : slots;
 }
 
-/** Flips bits in the image, which shows at the next start, or when the image is served. */
+/** Corrupts a host's checkpoint. The host notices at its next start, or when it serves the checkpoint as a snapshot. */
 function flipImage(context: FaultContext): (() => void) | undefined {
   const { random, durability } = context;
   const host = victim(context);
@@ -179,8 +187,8 @@ function flipImage(context: FaultContext): (() => void) | undefined {
 }
 
 /**
- * A lost disk is noticed by peers that know the storage id. One that has never heard of the node before would take the empty disk
- * for its first: so where the members aren't named with their disks, this is promised only when all have heard of the node.
+ * True if all voters know the host's storage id, so that they can detect the loss of its disk. A peer that has never
+ * had a message from the host would accept an empty disk as the original, unless the member set lists the storage ids.
  */
 function isKnownToAll({ hosts, plan }: FaultContext, host: SimulatedHost): boolean {
   if (plan.namesDisks) return true;
@@ -198,8 +206,8 @@ function vanish(context: FaultContext, host: SimulatedHost): () => void {
 }
 
 /**
- * The disk acknowledges before it is durable. The end of a process doesn't show it; a power cut does, and such a disk counts as
- * lost: there is no telling what else it forgot. Within the budget for as long as it lies.
+ * Makes a disk acknowledge writes before they are durable. A process crash doesn't reveal this, but a power cut does.
+ * The disk then counts as lost, because nobody knows what else it forgot. A lying disk counts against the fault budget.
  */
 function lyingDisk(context: FaultContext): (() => void) | undefined {
   const { clock, random, durationMs, liarsReturn } = context;
@@ -210,7 +218,7 @@ function lyingDisk(context: FaultContext): (() => void) | undefined {
   let repaired = false;
   const cutPower = (): void => {
     if (repaired) return;
-    // An idle disk has nothing to lie about.
+    // Wait until the disk has acknowledged a write that the power cut can lose.
     if (!host.disk.hasLied) return void clock.after(10, cutPower);
     host.cutPower(liarsReturn);
     host.disk.lie(undefined);

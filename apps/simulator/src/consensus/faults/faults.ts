@@ -22,12 +22,14 @@ const FAULTS: Readonly<Record<InjectedKind, InjectFault>> = {
 };
 
 const TRY_AGAIN_AFTER_MS = 50;
-/** A transfer of a snapshot may be over in a moment. */
+/**
+ * Faults that are retried at short intervals, because they need a snapshot transfer, which can be over very quickly.
+ */
 const WATCH_CLOSELY: ReadonlySet<string> = new Set(['crashServer']);
 const WATCH_EVERY_MS = 3;
 const WATCH_FOR_MS = 5_000;
 
-/** Carries the plan's injections out, each for its while; several may overlap. */
+/** Injects the plan's faults, and repairs each after its duration. Faults can overlap. */
 export class Faults {
   private readonly repairs = new Set<() => void>();
   private stopped = false;
@@ -37,14 +39,14 @@ export class Faults {
   start(): void {
     const { clock, plan } = this.modules;
     for (const injection of plan.injections) {
-      // What can't strike now, for want of a leader say, may strike a little later.
+      // A fault that can't be injected yet, for example because there is no leader, is retried for a while.
       const retryForMs = WATCH_CLOSELY.has(injection.kind) ? WATCH_FOR_MS : Math.max(500, injection.durationMs);
       const lastTryMs = injection.atMs + retryForMs;
       clock.after(injection.atMs, () => this.tryToInject(injection, new SeededRandom(injection.salt), lastTryMs));
     }
   }
 
-  /** No more faults; all that is broken is repaired now. */
+  /** Stops injecting faults, and repairs all active ones. */
   heal(): void {
     this.stopped = true;
     this.repairAll();

@@ -12,13 +12,13 @@ type MemberKind =
   | 'crashChanging'
   | 'splitChanging';
 
-/** A group of more is nothing that anybody runs, and takes time to simulate. */
+/** Larger groups are unrealistic and slow to simulate. */
 const MAX_VOTERS = 5;
 const SIZES = [1, 3, 5];
-/** A change is over in a few milliseconds. */
+/** The polling interval is short because a membership change takes only a few milliseconds. */
 const WATCH_EVERY_MS = 0.3;
 
-/** Wishes: the operator sees to them, and they outlast the time for which other faults last. */
+/** Membership changes. The operator carries them out, and they are not undone when the injection's duration ends. */
 export const MEMBER_FAULTS: Readonly<Record<MemberKind, InjectFault>> = {
   addMember: ({ operator }) => {
     if (operator.voters.length >= MAX_VOTERS) return undefined;
@@ -46,7 +46,9 @@ export const MEMBER_FAULTS: Readonly<Record<MemberKind, InjectFault>> = {
   splitChanging,
 };
 
-/** Somebody comes or goes; the leader that proposes it dies before anybody can know that it is chosen. */
+/**
+ * Adds or removes a member, and crashes the leader after it has proposed the change but before the change is chosen.
+ */
 function crashChanging(context: FaultContext): () => void {
   const { checker, hosts, operator, random } = context;
   const { voters } = operator;
@@ -60,8 +62,8 @@ function crashChanging(context: FaultContext): () => void {
 }
 
 /**
- * Some are replaced though all of them are well. As soon as the new ones are chosen, the leader goes on with them alone: those before don't know
- * it, and would be enough to choose something else.
+ * Replaces some healthy members. As soon as the change is chosen, the leader and the new members are cut off from the
+ * old members, who don't know of the change and are numerous enough to choose conflicting values.
  */
 function splitChanging(context: FaultContext): (() => void) | undefined {
   const { checker, hosts, operator, random } = context;
@@ -78,7 +80,7 @@ function splitChanging(context: FaultContext): (() => void) | undefined {
   });
 }
 
-/** Strikes at the first moment when `begin` finds it possible; gives what ends it, whether that moment came or not. */
+/** Polls `begin` until it injects its fault. Returns a function that stops polling and repairs the fault, if any. */
 function injectWhenPossible({ clock }: FaultContext, begin: () => (() => void) | undefined): () => void {
   let end: (() => void) | undefined;
   let isOver = false;
@@ -94,7 +96,7 @@ function injectWhenPossible({ clock }: FaultContext, begin: () => (() => void) |
   };
 }
 
-/** One whose disk was lost before is replaced, if there is any. */
+/** Replaces a voter whose disk is lost. If there is none, it first wipes a voter. */
 function replaceMember(context: FaultContext): (() => void) | undefined {
   const { durability, hosts, operator } = context;
   const isVoter = ({ nodeId }: { readonly nodeId: string }): boolean => operator.voters.includes(nodeId);

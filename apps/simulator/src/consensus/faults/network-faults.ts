@@ -17,7 +17,9 @@ export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
     const rest = others(context, [host]);
     return cut(context, pairs([host], context.random.chance(0.5) ? rest : rest.slice(0, 1)));
   },
-  /** One node alone reaches the others: the quorum-loss and constrained scenarios of OmniPaxos. */
+  /**
+   * Only one node can reach the others. This covers the quorum-loss and constrained-election scenarios of OmniPaxos.
+   */
   hub: (context) => {
     const rest = others(context, [anyone(context)]);
     return cutBothWays(context, pairs(rest, rest));
@@ -37,7 +39,7 @@ export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
   },
 };
 
-/** These reach each other, and nobody else. */
+/** Partitions the hosts in `side` from all other hosts. */
 export function cutOff(context: FaultContext, side: readonly SimulatedHost[]): (() => void) | undefined {
   return cutBothWays(context, pairs(side, others(context, side)));
 }

@@ -38,7 +38,10 @@ export function crash(context: FaultContext, hosts: readonly SimulatedHost[]): (
   };
 }
 
-/** A snapshot is under way: its source dies, so that it has to go on from another; or the leader does while it is being installed, or whoever installed it. */
+/**
+ * Crashes a node involved in a snapshot transfer: the sender (so that the transfer must resume from another peer), the
+ * leader during an install, or the receiver before it has trimmed its log.
+ */
 function crashServer(context: FaultContext): (() => void) | undefined {
   const { random, hosts } = context;
   const [leader] = leaders(context);
@@ -55,7 +58,9 @@ function crashServer(context: FaultContext): (() => void) | undefined {
   );
 }
 
-/** The leader's messages get lost more and more, then it crashes: some accepts reach few, some nobody. */
+/**
+ * Drops most of the leader's messages during a surge, then crashes it, so that some accepts reach few nodes or none.
+ */
 export function lossyCrash(context: FaultContext): (() => void) | undefined {
   const { clock, random, hosts, network, plan, surge } = context;
   const [victim] = context.named?.alive === true ? [context.named] : leaders(context);

@@ -9,7 +9,7 @@ import { leaders, present } from './targets.js';
 
 type RequestKind = 'transfer' | 'strangers';
 
-/** Far above what a run reaches, so that whoever believed a stranger would show it. */
+/** A round far above any that a run reaches, so that the effect is obvious if a node accepts a stranger's message. */
 const STRANGER_ROUND = 1_000_000;
 
 export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {
@@ -34,7 +34,10 @@ export const REQUESTS: Readonly<Record<RequestKind, InjectFault>> = {
   },
 };
 
-/** Of another cluster or group, of no member, of another version, or of a member's name with another disk. */
+/**
+ * Sends a message that the host must reject: from another cluster or group, from a non-member, with another format
+ * version or recipient, or from a member's name with the wrong storage id.
+ */
 function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
   const { random, network, events } = context;
   const others = context.hosts.filter((host) => host !== to);
@@ -53,9 +56,9 @@ function sendAsStranger(context: FaultContext, to: SimulatedHost): void {
     { ...honest, formatVersion: MESSAGE_FORMAT_VERSION + 1 },
     { ...honest, to: 'stranger' },
   ];
-  // Where members change, who lags must listen to those whom it doesn't know: they may be the present members.
+  // If the membership changes, a lagging node must accept unknown senders, because they may be the current members.
   if (!changesMembers(context.plan.injections)) lies.push({ ...honest, from: 'stranger' });
-  // Only who knows the true storage id can tell that this one is false.
+  // A node can detect a false storage id only if it knows the real one.
   if (posed !== to && to.knowsDiskOf(posed)) {
     lies.push({ ...honest, storageId: 'another-disk' }, { ...honest, storageId: 'another-disk' });
   }

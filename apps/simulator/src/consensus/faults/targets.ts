@@ -6,12 +6,12 @@ export function present({ hosts }: FaultContext): SimulatedHost[] {
   return hosts.filter(({ out }) => !out);
 }
 
-/** Those that lead or think that they do, the last leader among them. */
+/** Returns the hosts that believe they are the leader. This can include deposed leaders. */
 export function leaders({ hosts }: FaultContext): SimulatedHost[] {
   return hosts.filter(({ leads }) => leads);
 }
 
-/** The node that the plan names, or the leader with this chance, or any. */
+/** Picks the node that the plan names, or else the leader with probability `leaderChance`, or else a random host. */
 export function anyone(context: FaultContext, leaderChance = 0.3): SimulatedHost {
   const { named, random } = context;
   const [leader] = leaders(context);
@@ -20,14 +20,14 @@ export function anyone(context: FaultContext, leaderChance = 0.3): SimulatedHost
   return leader !== undefined && random.chance(leaderChance) ? leader : drawn;
 }
 
-/** Begins something with a live host; undefined when it isn't one. */
+/** Calls `begin` and returns `end` as the repair if the host is running. Otherwise returns undefined. */
 export function on(host: SimulatedHost, begin: () => void, end: () => void): (() => void) | undefined {
   if (!host.alive) return undefined;
   begin();
   return end;
 }
 
-/** Someone whose durable state may be damaged without more than a minority being so. */
+/** Picks a host whose durable state can be damaged within the fault budget, or undefined if there is none. */
 export function victim(context: FaultContext): SimulatedHost | undefined {
   const { durability, random, named } = context;
   if (named !== undefined) return durability.mayImpair(named.nodeId) ? named : undefined;

@@ -1,4 +1,4 @@
-/** What may go wrong in a run, each of them for a while, and what operators ask for. */
+/** The faults and operator requests that a plan can inject. */
 export const INJECTED_KINDS = [
   'crash',
   'crashLeader',
@@ -41,10 +41,10 @@ export const INJECTED_KINDS = [
 
 export type InjectedKind = (typeof INJECTED_KINDS)[number];
 
-/** Steady noise of links and clocks, on from the start where a plan has it. */
+/** Continuous link and clock noise. If a plan includes a kind, it is active from the start of the run. */
 export const NOISE_KINDS = ['loss', 'duplication', 'reordering', 'replay', 'clockRate'] as const;
 
-/** What operators change of who is in the group. */
+/** The kinds that change the group's membership. */
 export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
   'addMember',
   'removeMember',
@@ -57,13 +57,13 @@ export const MEMBER_KINDS: ReadonlySet<string> = new Set<InjectedKind>([
   'restore',
 ]);
 
-/** After them there is another group. */
+/** The kinds that replace the whole group with a new one. */
 export const DISASTERS = ['recover', 'restore'] as const;
 
-/** Those that strike in the midst of a change of members, which they have to wait for. */
+/** The kinds that wait for a membership change to be in progress, and so need a longer duration. */
 export const LASTING_KINDS: ReadonlySet<string> = new Set<InjectedKind>(['crashChanging', 'splitChanging']);
 
-/** Those that cost a leader the lead, as a rule. */
+/** The kinds that usually cause a leader change. */
 export const LEADER_KINDS = [
   'crashLeader',
   'isolateLeader',
@@ -72,7 +72,7 @@ export const LEADER_KINDS = [
   'wrongLeaderClock',
 ] as const;
 
-/** Those that make no sense in a cluster of one, or that its fault budget of nothing forbids. */
+/** The kinds that a single-node cluster can't have: they need peers, or exceed its fault budget of zero. */
 export const NEEDS_PEERS: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'lossyLeaderCrash',
   'isolate',
@@ -94,7 +94,7 @@ export const NEEDS_PEERS: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'splitChanging',
 ]);
 
-/** Those for which there is seldom an occasion: drawn twice as often. */
+/** The kinds whose preconditions are rarely met. Plans pick them twice as often to compensate. */
 export const SELDOM_POSSIBLE: ReadonlySet<InjectedKind> = new Set<InjectedKind>([
   'flipImage',
   'flipLog',

@@ -14,28 +14,28 @@ import {
 } from './fault-kinds.js';
 import type { InjectedKind } from './fault-kinds.js';
 
-/** Rises when a seed no longer means the same run. Plans kept in files don't mind. */
+/** Increment this when the same seed starts to produce a different run. Plans saved in files are not affected. */
 export const PLAN_VERSION = 5;
 
-/** Mostly enough for a node to join, catch up and get its vote. */
+/** Usually enough time for a node to join, catch up and become a voter. */
 const TIME_TO_JOIN_MS = 800;
 
-/** Disasters are drawn apart from all else: the other faults of a run are the same without them. */
+/** The seed offset for disasters. They use their own random sequence, so they don't affect the run's other faults. */
 const DISASTER_SEEDS = 2 ** 40;
 
-/** How a node keeps its image, cuts its log and carries snapshots. */
+/** How a node writes checkpoints, trims its log and transfers snapshots. */
 export interface CheckpointPlan {
-  /** Time between two images; undefined for none before a peer needs it, and so no trim. */
+  /** The time between checkpoints. If undefined, a checkpoint is written only when a peer asks for a snapshot. */
   readonly intervalMs: number | undefined;
   readonly maxFlushMs: number;
-  /** Slots that stay in the log below the image; undefined for no trim. */
+  /** How many slots below the checkpoint stay in the log. If undefined, the log is never trimmed. */
   readonly trimKeepSlots: number | undefined;
-  /** The host sometimes asks to trim more than its image covers: the core must clamp that. */
+  /** If true, the host sometimes asks to trim beyond its checkpoint, and the core must clamp the request. */
   readonly asksTooMuch: boolean;
   readonly chunkBytes: number;
 }
 
-/** Of those that are there from the first start. */
+/** The highest election priority of a founding node. */
 export const MAX_PRIORITY = 2;
 
 export interface NodePlan {
@@ -43,11 +43,14 @@ export interface NodePlan {
   readonly clock: ClockSkew;
 }
 
-/** All that one seed decides before the run begins. */
+/** Everything that a seed determines before the run starts. */
 export interface RunPlan extends BasePlan {
   readonly size: number;
   readonly learners: number;
-  /** The members of the first start are named with their disks, as new groups do; else each learns who the others are when it hears them. */
+  /**
+   * If true, the founding member set includes each member's storage id, as in new groups. Otherwise nodes learn their
+   * peers' storage ids from their first messages.
+   */
   readonly namesDisks: boolean;
   readonly nodes: readonly NodePlan[];
   readonly options: ReplicaOptions;
@@ -55,12 +58,12 @@ export interface RunPlan extends BasePlan {
   readonly disk: DiskFaults;
   readonly image: CheckpointPlan;
   readonly tickMs: number;
-  /** Share of crashes and cuts that peers notice as a broken connection. */
+  /** The fraction of crashes and cut links that peers notice as a broken connection. */
   readonly noticedRate: number;
   readonly meanThinkMs: number;
   readonly maxBurst: number;
   readonly readRate: number;
-  /** Share of time-outs after which a client gives up: nobody will ever know what became of the command. */
+  /** The fraction of timeouts after which a client gives up and never learns its command's outcome. */
   readonly giveUpRate: number;
   readonly keys: number;
   readonly paddingBytes: number;
@@ -99,7 +102,7 @@ export function changesMembers(injections: readonly Injection[]): boolean {
   return injections.some(({ kind }) => MEMBER_KINDS.has(kind));
 }
 
-/** As busy as can be in a few runs; the others leave the machine time for more runs. */
+/** Plans the client load. Only a few runs get the heaviest load, which leaves time for more runs. */
 function planLoad(random: SeededRandom) {
   const clients = random.integer(3, 12);
   const maxBurst = random.pick([1, 8, 16, 30]);
@@ -117,7 +120,7 @@ function planLoad(random: SeededRandom) {
 }
 
 function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm: boolean): NodePlan {
-  // Wall clocks differ by less than the bound, until a fault sets one wrong. Rates are off far more than any crystal's.
+  // Wall clocks stay within the skew limit until a fault changes them. The rates drift far more than real clocks do.
   const offsetMs = Math.min(2_000, Math.floor(maxClockSkewMs / 4));
   return {
     priority: random.chance(0.5) ? 0 : random.integer(0, MAX_PRIORITY),
@@ -128,7 +131,7 @@ function planNode(random: SeededRandom, { maxClockSkewMs }: ReplicaOptions, calm
   };
 }
 
-/** Swarm: each kind of noise is on in some runs and off in others, for one can hide what another would show. */
+/** Swarm testing: each kind of noise is off in some runs, because one kind can hide a bug that another would expose. */
 function planLink(random: SeededRandom): LinkFaults {
   return {
     dropRate: random.pick([0, 0, 0.005, 0.03, 0.1]),
@@ -150,7 +153,9 @@ function planCheckpoints(random: SeededRandom): CheckpointPlan {
   };
 }
 
-/** Each run has some kinds and not others. Whatever it draws, leaders are lost: there a run shows what recovery is worth. */
+/**
+ * Plans the faults from a random subset of the kinds. Every run also loses its leader several times, to test recovery.
+ */
 function planInjections(random: SeededRandom, size: number, faultPhaseMs: number, calm: boolean): Injection[] {
   const possible = INJECTED_KINDS.filter((kind) => !isDisaster(kind) && (size > 1 || !NEEDS_PEERS.has(kind)));
   const kinds: readonly InjectedKind[] = calm
@@ -176,7 +181,7 @@ function planInjections(random: SeededRandom, size: number, faultPhaseMs: number
   return injections;
 }
 
-/** Some groups are lost, once or twice. */
+/** Plans up to two disasters, in which the whole group is lost. Most runs have none. */
 function planDisasters(random: SeededRandom, faultPhaseMs: number): Injection[] {
   const count = random.pick([0, 0, 0, 0, 1, 1, 2]);
   return Array.from({ length: count }, () => ({
@@ -195,7 +200,7 @@ function inOrder(left: Injection, right: Injection): number {
   return left.atMs - right.atMs || left.salt - right.salt;
 }
 
-/** Tight limits are where the edges are: small windows, no cache, promises of many chunks. */
+/** Picks replica options, often with tight limits that expose edge cases: small windows, no cache, chunked promises. */
 function planOptions(random: SeededRandom): ReplicaOptions {
   const maxEntryBytes = random.pick([300, 300, 2_000, DEFAULT_REPLICA_OPTIONS.maxEntryBytes]);
   return {
