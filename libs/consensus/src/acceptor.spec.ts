@@ -15,7 +15,7 @@ const held = (slot: number, at: ReturnType<typeof ballot>, value: string): Accep
 const disk = (change: Partial<DurableState>): DurableState => ({ ...emptyDisk(), ...change });
 
 describe('acceptor, phase 1b', () => {
-  it('promises a higher ballot, and says so only after the flush (I6)', () => {
+  it('promises a higher ballot, and replies only after the flush (I6)', () => {
     const solo = new Solo();
     solo.receive('c2', prepare(b2(1)));
     expect(solo.sent('promised')).toEqual([]);
@@ -90,7 +90,7 @@ describe('acceptor, phase 1b', () => {
     expect(solo.sent('promised')[0]?.body).toMatchObject({ unknownSlots: [1, 2], accepted: [held(3, b2(2), 'x')] });
   });
 
-  it('knows again what a slot holds once it accepted there anew', () => {
+  it('knows a damaged slot again once it accepts a new entry there', () => {
     const solo = new Solo({ durable: disk({ promised: b2(3), unknownSlots: [1, 2] }) });
     solo.accept('c2', b2(3), 2, ['y']);
     solo.receive('c3', prepare(b3(4)));
@@ -132,7 +132,7 @@ describe('acceptor, phase 1b', () => {
 });
 
 describe('acceptor, phase 2b', () => {
-  it('accepts at its promise and says so only after the flush (P1)', () => {
+  it('accepts at its promise and replies only after the flush (P1)', () => {
     const solo = new Solo();
     solo.receive('c2', prepare(b2(1)));
     solo.flush();
@@ -262,7 +262,7 @@ describe('learner', () => {
   });
   const applied = (solo: Solo): string[] => solo.take('apply').map(({ slot, entry }) => `${slot}:${text(entry)}`);
 
-  it('applies what it accepted at the ballot of the leader that says so, in order', () => {
+  it('applies what it accepted at the ballot of the leader that reports it chosen, in order', () => {
     const solo = new Solo();
     solo.accept('c2', b2(1), 1, ['x', 'y', 'z']);
     solo.flush();
@@ -272,7 +272,7 @@ describe('learner', () => {
     expect(applied(solo)).toEqual(['3:z']);
   });
 
-  it('does not apply a value of an older ballot on the word of a new leader, it fetches (P6)', () => {
+  it('does not apply a value of an older ballot when a new leader reports the slot chosen, but fetches (P6)', () => {
     const solo = new Solo();
     solo.accept('c2', b2(1), 1, ['stale']);
     solo.flush();
@@ -310,7 +310,7 @@ describe('learner', () => {
     expect(applied(solo)).toEqual(['2:y', '3:z']);
   });
 
-  it('applies an entry after its own flush only, so that no image is ahead of the log', () => {
+  it('applies an entry after its own flush only, so that no checkpoint is ahead of the log', () => {
     const solo = new Solo();
     solo.accept('c2', b2(1), 1, ['x']);
     solo.receive('c2', chosen(b2(1), 1));
@@ -320,7 +320,7 @@ describe('learner', () => {
     expect(applied(solo)).toEqual(['1:x']);
   });
 
-  it('refuses the word of a deposed leader', () => {
+  it('refuses a deposed leader that reports slots chosen', () => {
     const solo = new Solo();
     solo.accept('c2', b2(1), 1, ['x']);
     solo.receive('c3', prepare(b3(2)));
@@ -330,7 +330,7 @@ describe('learner', () => {
     expect(solo.sent('nacked')).toMatchObject([{ to: 'c2', body: { promised: b3(2) } }]);
   });
 
-  it('writes how far slots are chosen with the next flush, and goes on from there after a restart', () => {
+  it('writes how far slots are chosen with the next flush, and resumes from there after a restart', () => {
     const solo = new Solo();
     solo.accept('c2', b2(1), 1, ['x']);
     solo.receive('c2', chosen(b2(1), 1));
@@ -343,7 +343,7 @@ describe('learner', () => {
     expect(applied(again)).toEqual(['2:y']);
   });
 
-  it('learns by a poll reply of its leader what a lost message would have told', () => {
+  it('learns chosen slots from a poll reply of its leader after a lost message', () => {
     const solo = new Solo();
     solo.tick();
     solo.accept('c2', b2(1), 1, ['x']);
@@ -352,7 +352,7 @@ describe('learner', () => {
     expect(applied(solo)).toEqual(['1:x']);
   });
 
-  it('does not take the word of a peer for that of its leader', () => {
+  it('does not treat the report of another peer as that of its leader', () => {
     const solo = new Solo();
     solo.tick();
     solo.accept('c2', b2(1), 1, ['x']);

@@ -21,7 +21,7 @@ export class Acceptor {
   private promisedToken = 0;
   private chosenThrough: Slot;
   private applied: Slot;
-  private image: Slot;
+  private checkpoint: Slot;
   private trimmed: Slot;
   private trimIsWritten = true;
   private installing: Slot | undefined;
@@ -34,12 +34,12 @@ export class Acceptor {
     this.durableBallot = durable.promised;
     this.chosenThrough = durable.chosenThroughSlot;
     this.applied = durable.chosenThroughSlot;
-    this.image = durable.imageSlot ?? 0;
+    this.checkpoint = durable.imageSlot ?? 0;
     this.trimmed = durable.trimmedThroughSlot ?? 0;
-    const describe = (): string => `trim ${this.trimmed}, image ${this.image}, applied ${this.applied}`;
-    assert(this.image <= this.applied, 'I7 trim <= flushed image <= applied', describe);
-    assert(this.trimmed <= this.image || this.imageLost, 'I7 trim <= flushed image <= applied', describe);
-    if (this.imageLost) env.counters.startsWithLostImage += 1;
+    const describe = (): string => `trim ${this.trimmed}, checkpoint ${this.checkpoint}, applied ${this.applied}`;
+    assert(this.checkpoint <= this.applied, 'I7 trim <= flushed image <= applied', describe);
+    assert(this.trimmed <= this.checkpoint || this.checkpointLost, 'I7 trim <= flushed image <= applied', describe);
+    if (this.checkpointLost) env.counters.startsWithLostImage += 1;
     else this.closeGap(durable);
     this.log = new EntryLog(this.applied, this.knownChosenSlot);
     this.unknownSlots = new Set((durable.unknownSlots ?? []).filter((slot) => slot > this.knownChosenSlot));
@@ -72,7 +72,7 @@ export class Acceptor {
 
   /** The slot of the durable image. */
   get imageSlot(): Slot {
-    return this.image;
+    return this.checkpoint;
   }
 
   /** Slots up to here are no longer in the log. */
@@ -89,7 +89,7 @@ export class Acceptor {
   }
 
   /** The log was trimmed above the state that is here: only a snapshot at or above the trim brings this replica back. */
-  get imageLost(): boolean {
+  get checkpointLost(): boolean {
     return this.chosenThrough < this.trimmed;
   }
 
@@ -251,8 +251,12 @@ export class Acceptor {
 
   /** The image is durable through `slot`. Has the log say that it knows that much chosen, or its own start couldn't tell. */
   imageFlushed(slot: Slot): void {
-    assert(slot <= this.applied, 'I7 trim <= flushed image <= applied', () => `image ${slot}, applied ${this.applied}`);
-    this.image = Math.max(this.image, slot);
+    assert(
+      slot <= this.applied,
+      'I7 trim <= flushed image <= applied',
+      () => `checkpoint ${slot}, applied ${this.applied}`,
+    );
+    this.checkpoint = Math.max(this.checkpoint, slot);
     if (this.env.mayWrite) this.env.outbox.persistHint(slot);
   }
 
@@ -262,7 +266,7 @@ export class Acceptor {
    */
   trim(throughSlot: Slot): void {
     const { counters, mayWrite } = this.env;
-    const through = Math.min(throughSlot, this.image);
+    const through = Math.min(throughSlot, this.checkpoint);
     if (through < throughSlot) counters.trimsClamped += 1;
     if (through <= this.trimmed || this.installing !== undefined || !mayWrite) return;
     this.markTrimmed(through);
@@ -285,7 +289,7 @@ export class Acceptor {
     assert(slot === this.installing, 'snapshotInstalled answers installSnapshot', () => String(slot));
     assert(slot > this.applied, 'I5 each slot applied once, in order', () => `snapshot ${slot} at ${this.applied}`);
     this.installing = undefined;
-    this.image = slot;
+    this.checkpoint = slot;
     if (this.chosenThrough < slot) {
       this.applied = slot;
       this.chosenThrough = slot;
@@ -326,16 +330,16 @@ export class Acceptor {
 
   /** See `DurableState.logChosenThroughSlot`: what lies between the log's own knowledge and the image can't be trusted. */
   private closeGap(durable: DurableState): void {
-    const unknown = this.chosenThrough > this.image ? this.chosenThrough : this.trimmed;
-    if ((durable.logChosenThroughSlot ?? unknown) >= this.image || this.trimmed === this.image) return;
+    const unknown = this.chosenThrough > this.checkpoint ? this.chosenThrough : this.trimmed;
+    if ((durable.logChosenThroughSlot ?? unknown) >= this.checkpoint || this.trimmed === this.checkpoint) return;
     this.env.counters.startsWithGap += 1;
     this.env.outbox.hintChosenThrough(this.chosenThrough);
-    this.markTrimmed(this.image);
+    this.markTrimmed(this.checkpoint);
   }
 
   private markTrimmed(slot: Slot): void {
-    const ordered = slot > this.trimmed && slot <= this.image && this.image <= this.applied;
-    assert(ordered, 'I7 trim <= flushed image <= applied', () => `${slot} <= ${this.image} <= ${this.applied}`);
+    const ordered = slot > this.trimmed && slot <= this.checkpoint && this.checkpoint <= this.applied;
+    assert(ordered, 'I7 trim <= flushed image <= applied', () => `${slot} <= ${this.checkpoint} <= ${this.applied}`);
     this.env.counters.slotsTrimmed += slot - this.trimmed;
     this.trimmed = slot;
     this.trimIsWritten = false;

@@ -22,7 +22,7 @@ describe('admission', () => {
     expect(solo.status.counters[counter]).toBe(1);
   });
 
-  it('tells a node that is no member who the members are, when it asks', () => {
+  it('sends the member set to a non-member that polls', () => {
     const solo = new Solo();
     solo.receive('c9', poll);
     solo.receive('c9', { type: 'confirm', ballot: ballot(1, 'c9'), confirmRound: 1 });
@@ -83,7 +83,7 @@ describe('admission', () => {
     expect(solo.status.promised.round).toBe(0);
   });
 
-  it('drops questions while thousands of answers wait for a disk that hangs, and goes on when it is back', () => {
+  it('drops requests while thousands of replies wait for a hung disk, and resumes when it recovers', () => {
     const solo = new Solo();
     solo.accept('c2', ballot(1, 'c2'), 1, ['x']);
     for (let i = 0; i < 5_000; i += 1) solo.receive('c2', { type: 'prepare', ballot: ballot(1, 'c2'), fromSlot: 1 });
@@ -100,7 +100,7 @@ describe('admission', () => {
 describe('identity of peers (I10)', () => {
   const b2 = ballot(1, 'c2');
 
-  it('is written when a peer is first heard, once, and known after a restart', () => {
+  it('is written once, at the first message from a peer, and known after a restart', () => {
     const solo = new Solo({ strangers: true });
     solo.receive('c2', poll);
     solo.receive('c2', poll);
@@ -140,7 +140,7 @@ describe('identity of peers (I10)', () => {
     expect(solo.status.role).toBe('leader');
   });
 
-  it('takes no stranger’s word for what is chosen: it could be said of a ballot of its predecessor', () => {
+  it('learns no chosen slots from an unidentified peer, which could be using a ballot of its predecessor', () => {
     const known = new Map([['c3', 'disk-c3']]);
     const accepted = [{ slot: 1, ballot: b2, entry: commands('not chosen') }];
     const solo = new Solo({ durable: { promised: b2, chosenThroughSlot: 0, accepted, peers: known } });
@@ -152,7 +152,7 @@ describe('identity of peers (I10)', () => {
     expect(solo.status.chosenThroughSlot).toBe(1);
   });
 
-  it('of the first wins, though it is not flushed yet: the second is told once it is', () => {
+  it('of the first wins, though it is not flushed yet: the second is rejected after the flush', () => {
     const solo = new Solo({ strangers: true });
     solo.receive('c2', poll);
     solo.receive('c2', poll, { storageId: 'second' });
@@ -188,7 +188,7 @@ describe('identity of peers (I10)', () => {
     expect(solo.status.stopped).toBe(false);
   });
 
-  it('is told with the level of features', () => {
+  it('is reported with the feature level', () => {
     const solo = new Solo({ featureLevel: 7 });
     solo.receive('c2', poll);
     expect(solo.sent('pollReply')[0]?.body).toMatchObject({ featureLevel: 7, unfitReason: '' });

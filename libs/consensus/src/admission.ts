@@ -29,7 +29,7 @@ export class Admission {
     private readonly env: Environment,
     private readonly sender: Sender,
     /** Told of a node that asks, and is no member. */
-    private readonly strangerAsks: (from: NodeId) => void,
+    private readonly onNonMemberPoll: (from: NodeId) => void,
     durablePeers: ReadonlyMap<NodeId, string> = new Map(),
   ) {
     this.known = new Map(durablePeers);
@@ -42,10 +42,10 @@ export class Admission {
     else if (header.clusterId !== sender.clusterId) counters.droppedWrongCluster += 1;
     else if (header.groupId !== sender.groupId) counters.droppedWrongGroup += 1;
     else if (header.to !== sender.from || header.from === sender.from) counters.droppedWrongAddressee += 1;
-    else if (SAID_BY_ALL.has(body.type) && ownsItsBallot(header.from, body)) return true;
+    else if (ALLOWED_FROM_ANYONE.has(body.type) && ownsItsBallot(header.from, body)) return true;
     else if (!membership.knows(header.from) && !(body.type === 'poll' && membership.meet(header.from))) {
       counters.droppedNotMember += 1;
-      if (body.type === 'poll') this.strangerAsks(header.from);
+      if (body.type === 'poll') this.onNonMemberPoll(header.from);
     } else if (!this.passes(header.from, header.storageId, body)) return false;
     else if (!ownsItsBallot(header.from, body)) counters.droppedForeignBallot += 1;
     else if (outbox.withheldCount >= MAX_WITHHELD_MESSAGES && asksForFlush(body)) counters.droppedOverloaded += 1;
@@ -106,7 +106,7 @@ export class Admission {
 }
 
 /** What counts though its sender may be no member, or none any more: who is one, and the last word of a leader that leaves. */
-const SAID_BY_ALL: ReadonlySet<MessageBody['type']> = new Set(['members', 'handOver']);
+const ALLOWED_FROM_ANYONE: ReadonlySet<MessageBody['type']> = new Set(['members', 'handOver']);
 
 /** What counts in a quorum. */
 const VOTES: ReadonlySet<MessageBody['type']> = new Set(['promised', 'accepted', 'confirmed']);

@@ -32,7 +32,7 @@ function follower(count: number, options = {}): Solo {
 }
 
 describe('asking for entries', () => {
-  it('goes on chunk by chunk until nothing is missing', () => {
+  it('continues chunk by chunk until nothing is missing', () => {
     const solo = new Solo();
     solo.receive('c2', chosen(5));
     expect(solo.sent('fetch')).toMatchObject([{ to: 'c2', body: { fromSlot: 1, throughSlot: 5 } }]);
@@ -71,7 +71,7 @@ describe('asking for entries', () => {
     expect(solo.sent('fetch').map(({ to }) => to)).toEqual(['c3']);
   });
 
-  it('waits a while before it fetches on the word of a poll reply: the leader’s word may be on its way', () => {
+  it('waits a while before it fetches because of a poll reply: the message from the leader may be in flight', () => {
     const solo = new Solo();
     solo.tick();
     solo.reply('c3', { chosenThroughSlot: 1 });
@@ -82,7 +82,7 @@ describe('asking for entries', () => {
     expect(solo.sent('fetch')).toMatchObject([{ to: 'c3', body: { fromSlot: 1, throughSlot: 1 } }]);
   });
 
-  it('does not ask a peer in a tight loop that has less than it said', () => {
+  it('does not fetch in a tight loop from a peer that has less than it reported', () => {
     const solo = new Solo();
     solo.receive('c2', chosen(3));
     solo.sent('fetch');
@@ -122,7 +122,7 @@ describe('asking for entries', () => {
     expect(applied(solo)).toEqual(['1:a']);
   });
 
-  it('raises its promise to that of who served it, so that what it holds names no second value (I2, I3)', () => {
+  it('raises its promise to that of the serving peer, so that what it holds names no second value (I2, I3)', () => {
     const solo = new Solo();
     solo.receive('c2', chosen(1));
     solo.receive('c3', { ...fetched(entriesOf(1, 'a'), 1), ballot: ballot(9, 'c9') });
@@ -132,7 +132,7 @@ describe('asking for entries', () => {
     expect(solo.status.promised).toEqual(ballot(9, 'c9'));
   });
 
-  it('says that it needs a snapshot when everybody trimmed what it lacks', () => {
+  it('reports that it needs a snapshot when all peers trimmed what it lacks', () => {
     const solo = new Solo();
     solo.receive('c2', chosen(9));
     expect(solo.status.needsSnapshot).toBe(false);
@@ -217,7 +217,7 @@ describe('serving entries', () => {
     expect(solo.take('loadEntries')).toMatchObject([{ fromSlot: 3, throughSlot: 9, maxBytes: 256 * 1024 }]);
   });
 
-  it('says what it trimmed instead of serving it', () => {
+  it('replies with its trim point when asked for trimmed slots', () => {
     const trimmed = { chosenThroughSlot: 9, imageSlot: 7, trimmedThroughSlot: 5 };
     const solo = new Solo({ durable: { ...emptyDisk(), promised: b2, ...trimmed } });
     solo.receive('c3', fetch(3, 9));

@@ -50,7 +50,8 @@ export class Catchup {
   /** True while no peer has what this replica needs next other than in a snapshot. */
   get needsSnapshot(): boolean {
     return (
-      this.acceptor.imageLost || (this.isBehind && this.sourcesOf(this.acceptor.chosenThroughSlot + 1).onlySnapshots)
+      this.acceptor.checkpointLost ||
+      (this.isBehind && this.sourcesOf(this.acceptor.chosenThroughSlot + 1).onlySnapshots)
     );
   }
 
@@ -158,7 +159,7 @@ export class Catchup {
    * entry is of use before the snapshot: the log holds nothing below its trim.
    */
   private get mayTake(): boolean {
-    return this.env.mayWrite && this.acceptor.installingSlot === undefined && !this.acceptor.imageLost;
+    return this.env.mayWrite && this.acceptor.installingSlot === undefined && !this.acceptor.checkpointLost;
   }
 
   /**
@@ -189,7 +190,7 @@ export class Catchup {
     const ahead = env.membership.others.filter(
       (peer) => !this.gone.has(peer) && this.chosenThroughOf(peer) >= Math.max(fromSlot, acceptor.trimmedThroughSlot),
     );
-    const able = acceptor.imageLost ? [] : ahead.filter((peer) => this.trimmedThroughOf(peer) < fromSlot);
+    const able = acceptor.checkpointLost ? [] : ahead.filter((peer) => this.trimmedThroughOf(peer) < fromSlot);
     const holders = ahead.filter((peer) => !this.silent.has(peer) || !able.includes(peer));
     const onlySnapshots = holders.length > 0 && able.every((peer) => this.silent.has(peer));
     return { able, holders, onlySnapshots };

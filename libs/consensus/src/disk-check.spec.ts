@@ -106,7 +106,7 @@ describe('an older copy of a disk', () => {
     expect(cluster.leader.texts).toContain('round 4');
   });
 
-  it('of a group of one is started like any other: there is nobody to know better', () => {
+  it('of a group of one is started like any other: no peer can detect the old copy', () => {
     const cluster = started(1);
     write(cluster, 'a');
     cluster.crash('c1');

@@ -43,7 +43,7 @@ export class DiskCheck {
   }
 
   /** What peers are told. Until it has passed, a node speaks of what it found: what it wrote since could hide what is missing. */
-  get toldFlushes(): number {
+  get reportedFlushes(): number {
     return this.isPassed ? this.flushes : (this.foundFlushes ?? 0);
   }
 

@@ -33,7 +33,7 @@ function elections(cluster: TestCluster): number {
 }
 
 describe('election under partial partitions (OmniPaxos, section 2)', () => {
-  it('quorum loss (N=5): the one node that hears a quorum takes over from a leader that hears one', () => {
+  it('quorum loss (N=5): the only node that reaches a quorum takes over from a leader that reaches one peer', () => {
     const { cluster, leader, others } = started(5);
     const [hub = ''] = others;
     onlyHub(cluster, hub);
@@ -107,13 +107,13 @@ describe('election under partial partitions (OmniPaxos, section 2)', () => {
 });
 
 describe('election with one-way links', () => {
-  it('a leader that is heard by nobody is replaced', () => {
+  it('a leader whose messages are all lost is replaced', () => {
     const { cluster, leader, others } = started(3);
     for (const other of others) cluster.cutOneWay(leader.nodeId, other);
     cluster.runUntil(() => others.some((id) => cluster.node(id).status.serving), 1_500);
   });
 
-  it('a leader that hears nobody is replaced', () => {
+  it('a leader that receives no messages is replaced', () => {
     const { cluster, leader, others } = started(3);
     for (const other of others) cluster.cutOneWay(other, leader.nodeId);
     cluster.runUntil(() => others.some((id) => cluster.node(id).status.serving), 1_500);
@@ -226,7 +226,7 @@ describe('taking over', () => {
     expect(solo.status.role).toBe('candidate');
   });
 
-  it('does not happen while anybody that it hears is happy (P18)', () => {
+  it('does not happen while any reachable peer is happy (P18)', () => {
     const solo = new Solo({ size: 5 });
     for (let round = 0; round < 10; round += 1) {
       solo.tick(200);
@@ -305,7 +305,7 @@ describe('taking over', () => {
 });
 
 describe('health of the host', () => {
-  it('an unwell leader gives way and another takes over (P17)', () => {
+  it('an unhealthy leader steps down and another takes over (P17)', () => {
     const { cluster, leader } = started(3);
     leader.healthy = false;
     cluster.runUntil(() => cluster.findLeader() !== undefined && cluster.leader !== leader, 1_000);
@@ -313,7 +313,7 @@ describe('health of the host', () => {
     expect(leader.status.happy).toBe(false);
   });
 
-  it('an unwell node does not stand where another is well, and stands again when it is itself', () => {
+  it('an unhealthy node is no candidate while a peer is healthy, and is one again once it recovers', () => {
     const cluster = new TestCluster({ priorities: { c1: 9 } });
     cluster.node('c1').healthy = false;
     cluster.start();
@@ -327,7 +327,7 @@ describe('health of the host', () => {
     expect(cluster.leader.nodeId).toBe('c1');
   });
 
-  it('an unwell follower goes on voting', () => {
+  it('an unhealthy follower keeps voting', () => {
     const { cluster, leader, others } = started(3);
     const [first = '', second = ''] = others;
     cluster.node(first).healthy = false;
@@ -337,7 +337,7 @@ describe('health of the host', () => {
     expectServes(cluster, leader.nodeId);
   });
 
-  it('says in poll replies that it is not happy', () => {
+  it('reports in poll replies that it is not happy', () => {
     const solo = new Solo();
     solo.lead();
     solo.receive('c2', { type: 'poll', pollRound: 1 });
@@ -362,7 +362,7 @@ describe('poll replies', () => {
     expect(solo.sent('pollReply')[0]?.body).toMatchObject({ ballot: { round: 1 }, leader: { round: 1 }, happy: true });
   });
 
-  it('carry the wall clock, and status tells how far peers are off', () => {
+  it('carry the wall clock, and status shows the clock offsets of peers', () => {
     const solo = new Solo();
     solo.tick(50);
     solo.receive('c2', { type: 'poll', pollRound: 1 });
@@ -372,7 +372,7 @@ describe('poll replies', () => {
     expect(solo.status.peers[1]).toMatchObject({ nodeId: 'c3', heardAtMs: undefined });
   });
 
-  it('of a higher leader depose a leader that heard of it in no other way', () => {
+  it('of a higher leader depose a leader that learned of it in no other way', () => {
     const solo = new Solo();
     const own = solo.lead();
     const higher = ballot(own.round + 1, 'c2');

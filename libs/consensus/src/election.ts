@@ -21,7 +21,7 @@ export interface Standing {
 }
 
 /** What a finished or interrupted round asks the replica to do. */
-export type Verdict = 'stay' | 'takeOver' | 'giveWay';
+export type Decision = 'stay' | 'takeOver' | 'giveWay';
 
 /**
  * Ballot leader election after OmniPaxos (Ng, Haridi, Carbone, "OmniPaxos", EuroSys 2023, section 5).
@@ -141,20 +141,20 @@ export class Election {
   }
 
   /** Ends the round when its time is over, or starts the first. */
-  onTick(standing: Standing): Verdict {
+  onTick(standing: Standing): Decision {
     if (this.roundStartedMs === undefined) {
       this.startRound(standing);
       return this.judgeEarly(standing);
     }
     if (this.env.nowMs - this.roundStartedMs < this.roundLength.ms) return 'stay';
     if (this.roundLength.ended()) this.env.counters.roundsLengthened += 1;
-    const verdict = this.endRound(standing);
+    const decision = this.endRound(standing);
     this.startRound(standing);
-    return verdict;
+    return decision;
   }
 
   /** A broken connection starts the next round at once: waiting for the old one would only wait for a node known to be gone. */
-  onDisconnected(peer: NodeId, standing: Standing): Verdict {
+  onDisconnected(peer: NodeId, standing: Standing): Decision {
     if (standing.ownBallot === undefined && peer === ballotOwner(this.followedBallot)) this.happyNow = false;
     const fresh = this.roundStartedMs === this.env.nowMs;
     this.disconnected.add(peer);
@@ -169,7 +169,7 @@ export class Election {
   }
 
   /** Counts a voter's reply of the present round. What it tells of leaders is for the replica to act on first. */
-  onPollReply(from: NodeId, reply: PollReplyBody, standing: Standing): Verdict {
+  onPollReply(from: NodeId, reply: PollReplyBody, standing: Standing): Decision {
     this.roundLength.replied(
       from,
       reply.pollRound,
@@ -233,7 +233,7 @@ export class Election {
     return reply !== undefined && compareBallots(reply.leader, ownBallot) <= 0;
   }
 
-  private endRound(standing: Standing): Verdict {
+  private endRound(standing: Standing): Decision {
     const { ownBallot, quorum } = standing;
     if (ownBallot !== undefined) {
       let supporters = 1;
@@ -250,7 +250,7 @@ export class Election {
   }
 
   /** An unhappy node needn't wait for the round's end when everybody but its lost leader has replied. */
-  private judgeEarly(standing: Standing): Verdict {
+  private judgeEarly(standing: Standing): Decision {
     if (standing.ownBallot !== undefined || this.happyNow) return 'stay';
     const lost = ballotOwner(this.followedBallot);
     for (const peer of this.env.membership.peers) {

@@ -30,7 +30,7 @@ describe('clock', () => {
     expect(solo.status.counters.clockUnfit).toBe(reason === '' ? 0 : 1);
   });
 
-  it('is told to peers, and forgotten some rounds after they fell silent', () => {
+  it('is reported to peers, and forgotten some rounds after they fell silent', () => {
     const solo = withOffsets([2_000, 2_000]);
     solo.receive('c2', { type: 'poll', pollRound: 1 });
     expect(solo.sent('pollReply')[0]?.body).toMatchObject({ happy: false, unfitReason: 'clock' });
@@ -76,7 +76,7 @@ describe('clock', () => {
     expect(cluster.start().status.serving).toBe(true);
   });
 
-  it('of a learner is of no account', () => {
+  it('of a learner is ignored', () => {
     const solo = new Solo({ learners: ['l1', 'l2'] });
     solo.tick();
     for (const learner of ['l1', 'l2']) solo.reply(learner, { wallMs: 9_000_000 });
@@ -85,7 +85,7 @@ describe('clock', () => {
   });
 });
 
-describe('a group in which nobody is well', () => {
+describe('a group in which no node is healthy', () => {
   const ill = (cluster: TestCluster, ...ids: readonly string[]): void => {
     for (const { nodeId } of cluster.nodes.values()) cluster.node(nodeId).healthy = !ids.includes(nodeId);
   };
@@ -102,7 +102,7 @@ describe('a group in which nobody is well', () => {
     expect(cluster.count('leaderships')).toBe(1);
   });
 
-  it('is led by the first that gets well, and then by it alone', () => {
+  it('is led by the first node that becomes healthy, and then by it alone', () => {
     const cluster = new TestCluster();
     ill(cluster, 'c1', 'c2', 'c3');
     const before = cluster.start();
@@ -164,7 +164,7 @@ describe('a full disk', () => {
     expect(solo.status).toMatchObject({ chosenThroughSlot: 1, promised: b3 });
   });
 
-  it('makes a leader give way, and nobody stand', () => {
+  it('makes a leader step down, and prevents a candidacy', () => {
     const solo = new Solo();
     solo.lead();
     solo.tick(10, full);
@@ -177,7 +177,7 @@ describe('a full disk', () => {
     expect(solo.take('persist')).toEqual([]);
   });
 
-  it('hears a stranger’s poll, and writes its identity when there is room', () => {
+  it('handles the poll of an unidentified peer, and writes its identity when there is room', () => {
     const solo = new Solo({ strangers: true });
     solo.tick(0, full);
     solo.receive('c2', { type: 'poll', pollRound: 1 });

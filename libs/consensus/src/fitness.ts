@@ -5,7 +5,7 @@ import { CLOCK_SAMPLE_LASTS_ROUNDS, MAX_UNHAPPY_ROUNDS } from './options.js';
 import type { NodeId } from './types.js';
 
 /** What a peer last said of itself. */
-export interface PeerWord {
+export interface PeerReport {
   readonly heardAtMs: number;
   readonly wallOffsetMs: number;
   readonly happy: boolean;
@@ -27,7 +27,7 @@ interface ClockSample {
  */
 export class Fitness {
   private health: HostHealth = { happy: true, reason: '' };
-  private readonly words = new Map<NodeId, PeerWord>();
+  private readonly reports = new Map<NodeId, PeerReport>();
   private readonly samples = new Map<NodeId, ClockSample>();
   private clockIsOff = false;
 
@@ -43,7 +43,7 @@ export class Fitness {
    */
   get fitEnough(): boolean {
     if (this.fit) return true;
-    return this.env.mayWrite && !this.clockIsOff && !this.env.membership.peers.some((peer) => this.isWell(peer));
+    return this.env.mayWrite && !this.clockIsOff && !this.env.membership.peers.some((peer) => this.isHealthy(peer));
   }
 
   /** In one word; empty when fit. */
@@ -53,19 +53,23 @@ export class Fitness {
     return this.clockIsOff ? 'clock' : '';
   }
 
-  wordOf(peer: NodeId): PeerWord | undefined {
-    return this.words.get(peer);
+  reportOf(peer: NodeId): PeerReport | undefined {
+    return this.reports.get(peer);
   }
 
   /** True when `peer` said lately that it is well and follows a leader. */
   isFit(peer: NodeId): boolean {
-    return this.isWell(peer) && this.words.get(peer)?.happy === true;
+    return this.isHealthy(peer) && this.reports.get(peer)?.happy === true;
   }
 
   /** It said so lately. */
-  private isWell(peer: NodeId): boolean {
-    const word = this.words.get(peer);
-    return word !== undefined && word.unfitReason === '' && this.isWithin(MAX_UNHAPPY_ROUNDS, word.heardAtMs);
+  private isHealthy(peer: NodeId): boolean {
+    const peerReport = this.reports.get(peer);
+    return (
+      peerReport !== undefined &&
+      peerReport.unfitReason === '' &&
+      this.isWithin(MAX_UNHAPPY_ROUNDS, peerReport.heardAtMs)
+    );
   }
 
   onTick(health: HostHealth): void {
@@ -77,7 +81,13 @@ export class Fitness {
   onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { nowMs, wallMs, options, membership } = this.env;
     const { happy, unfitReason, featureLevel } = report;
-    this.words.set(from, { heardAtMs: nowMs, wallOffsetMs: report.wallMs - wallMs, happy, unfitReason, featureLevel });
+    this.reports.set(from, {
+      heardAtMs: nowMs,
+      wallOffsetMs: report.wallMs - wallMs,
+      happy,
+      unfitReason,
+      featureLevel,
+    });
     // The offset is wrong by half a round trip at the most. After a pause of this process that may be seconds.
     if (roundTripMs === undefined || roundTripMs > options.maxClockSkewMs || !membership.isVoter(from)) return;
     this.samples.set(from, { offsetMs: report.wallMs + roundTripMs / 2 - wallMs, takenAtMs: nowMs });

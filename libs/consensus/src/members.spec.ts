@@ -129,7 +129,7 @@ describe('members', () => {
     expect([leader.refused, unserved]).toEqual([[], 0]);
   });
 
-  it('of three that were away while all others were replaced, one finds the present members and votes again', () => {
+  it('of three that were offline while all others were replaced, one finds the current members and votes again', () => {
     const cluster = started(3);
     const [away = '', gone = ''] = cluster.ids.filter((id) => id !== cluster.leader.nodeId);
     cluster.crash(away);
@@ -146,7 +146,7 @@ describe('members', () => {
     expectServes(cluster);
   });
 
-  it('one that was removed while it was away is told so when it comes back, and disturbs nobody', () => {
+  it('a member removed while offline finds out when it returns, and disturbs no other member', () => {
     const cluster = started(3);
     const [away = ''] = cluster.ids.filter((id) => id !== cluster.leader.nodeId);
     cluster.crash(away);
@@ -215,7 +215,7 @@ describe('members', () => {
     expectServes(cluster);
   });
 
-  it('what one of those before had accepted above a change is nothing that a new leader goes on with', () => {
+  it('a new leader ignores what a former member accepted above a membership change', () => {
     const cluster = new TestCluster({ options: { maxEntryCommands: 1 } });
     cluster.start();
     const { leader: first } = cluster;
@@ -271,7 +271,7 @@ describe('members', () => {
     return { cluster, leader, former, other, staying, joined, replace };
   }
 
-  it('who leaves while a leader is being confirmed for a read does not count among those after it', () => {
+  it('a member that leaves during a read confirmation does not count towards the new quorum', () => {
     const { cluster, leader, former, joined, replace } = replacing();
     const [first = ''] = joined;
     let confirming = [former];
@@ -292,7 +292,7 @@ describe('members', () => {
     expect(leader.readsReady.map(({ id }) => id)).toContain(read);
   });
 
-  it('who has left without knowing it elects nobody together with one that finds out while it stands', () => {
+  it('a member unaware of its removal cannot elect a candidate that learns of the change during phase 1', () => {
     const { cluster, leader, former, other, staying, joined, replace } = replacing();
     const [late = '', informed = ''] = staying;
     const deaf = [late, former];
@@ -315,7 +315,7 @@ describe('members', () => {
     expectServes(cluster);
   });
 
-  it('under a name that was used before are not taken for the one before by who was away meanwhile', () => {
+  it('under a name that was used before are not mistaken for their predecessor by a member that was offline', () => {
     const cluster = started(5);
     const [away = '', former = ''] = cluster.ids.filter((id) => id !== cluster.leader.nodeId);
     cluster.crash(away);
@@ -426,7 +426,7 @@ describe('members', () => {
     expect(voters(cluster)).not.toContain(first);
   });
 
-  it('are told to whoever asks, and the key of invitations to nobody', () => {
+  it('are sent to any node that asks, but never with the invite key', () => {
     const cluster = started(3);
     const told: Message[] = [];
     cluster.onEffect = (_nodeId, effect) => {

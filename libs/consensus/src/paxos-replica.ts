@@ -2,8 +2,8 @@ import { assert, unreachable } from '@synod/base';
 import type { Acceptor } from './acceptor.js';
 import { ballotOwner, compareBallots, equalBallots, ZERO_BALLOT } from './ballot.js';
 import type { Catchup } from './catchup.js';
-import type { ClientDesk } from './client-desk.js';
-import type { Election, Standing, Verdict } from './election.js';
+import type { ClientRequests } from './client-requests.js';
+import type { Election, Standing, Decision } from './election.js';
 import type { Environment } from './environment.js';
 import type { Effect, HeldPromise, HostHealth, Input, Proposal, Role } from './io.js';
 import { Phase1 } from './leader/phase1.js';
@@ -27,7 +27,7 @@ import type {
 } from './messages.js';
 import { CANDIDACY_STALLS_AFTER_RESENDS, MAX_TICK_INTERVAL_MS, ROUNDS_BEFORE_STANDING_AGAIN } from './options.js';
 import type { Outbox } from './outbox.js';
-import type { Leading, Parts, RoleState } from './parts.js';
+import type { Leading, Components, RoleState } from './components.js';
 import type { Replica, ReplicaConfig } from './replica.js';
 import { mayLead, mayVote, memberReport, unfitReason } from './self-report.js';
 import { replicaStatus } from './status-view.js';
@@ -44,25 +44,25 @@ export class PaxosReplica implements Replica {
   private readonly acceptor: Acceptor;
   private readonly election: Election;
   private readonly catchup: Catchup;
-  private readonly clients: ClientDesk;
+  private readonly clients: ClientRequests;
   private role: RoleState = FOLLOWER;
   /** After a candidacy that lacked a trimmed log: others get the time to stand. */
   private standsNotBeforeMs = 0;
-  private told: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
-  private doom: Effect | undefined;
+  private lastEmittedRole: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
+  private fatalEffect: Effect | undefined;
   private stopped = false;
 
   constructor(
     private readonly config: ReplicaConfig,
-    private readonly parts: Parts,
+    private readonly components: Components,
   ) {
-    this.env = parts.env;
-    this.outbox = parts.env.outbox;
-    this.acceptor = parts.acceptor;
-    this.election = parts.election;
-    this.catchup = parts.catchup;
-    this.clients = parts.clients;
-    this.told = { role: 'follower', ballot: ZERO_BALLOT, leader: undefined, serving: false };
+    this.env = components.env;
+    this.outbox = components.env.outbox;
+    this.acceptor = components.acceptor;
+    this.election = components.election;
+    this.catchup = components.catchup;
+    this.clients = components.clients;
+    this.lastEmittedRole = { role: 'follower', ballot: ZERO_BALLOT, leader: undefined, serving: false };
   }
 
   step(input: Input): readonly Effect[] {
@@ -73,12 +73,12 @@ export class PaxosReplica implements Replica {
     }
     try {
       this.dispatch(input);
-      if (this.doom !== undefined) {
+      if (this.fatalEffect !== undefined) {
         this.stopped = true;
-        return [this.doom];
+        return [this.fatalEffect];
       }
       this.settle();
-      this.tellRole();
+      this.emitRoleChange();
       assert(this.env.mayWrite || !this.outbox.hasWrites, 'nothing is written to a disk without room');
       return this.outbox.finish();
     } catch (error) {
@@ -92,16 +92,16 @@ export class PaxosReplica implements Replica {
   }
 
   get promise(): HeldPromise | undefined {
-    if (!this.parts.disk.isPassed) return undefined;
+    if (!this.components.disk.isPassed) return undefined;
     return { nodeId: this.env.nodeId, storageId: this.config.storageId, ballot: this.acceptor.promised };
   }
 
   status(): ReplicaStatus {
-    return replicaStatus(this.parts, {
+    return replicaStatus(this.components, {
       role: this.role,
       ownBallot: this.ownBallot(),
       serving: this.isServing(),
-      unfitReason: unfitReason(this.parts),
+      unfitReason: unfitReason(this.components),
       stopped: this.stopped,
     });
   }
@@ -109,10 +109,10 @@ export class PaxosReplica implements Replica {
   private dispatch(input: Input): void {
     switch (input.type) {
       case 'timerTick':
-        this.parts.disk.onTick(input.flushes);
+        this.components.disk.onTick(input.flushes);
         return this.onTick(input.nowMs, input.wallMs, input.health);
       case 'message':
-        if (this.parts.admission.admits(input.message)) this.onMessage(input.message);
+        if (this.components.admission.admits(input.message)) this.onMessage(input.message);
         return;
       case 'peerDisconnected':
         return this.onDisconnected(input.peer);
@@ -123,23 +123,23 @@ export class PaxosReplica implements Replica {
       case 'storageDone':
         return this.outbox.persisted(input.token);
       case 'entriesLoaded':
-        return this.parts.fetchServer.onEntriesLoaded(input.token, input.entries, input.damagedSlot);
+        return this.components.fetchServer.onEntriesLoaded(input.token, input.entries, input.damagedSlot);
       case 'imageFlushed':
         return this.acceptor.imageFlushed(input.slot);
       case 'trim':
         return this.acceptor.trim(input.throughSlot);
       case 'snapshotReceived':
-        return this.parts.snapshots.onReceived(input.slot, this.role.kind === 'leader');
+        return this.components.snapshots.onReceived(input.slot, this.role.kind === 'leader');
       case 'snapshotFailed':
-        return this.parts.snapshots.onFailed(input.peer);
+        return this.components.snapshots.onFailed(input.peer);
       case 'snapshotInstalled':
-        this.parts.snapshots.onInstalled(input.slot, this.role.kind === 'leader');
+        this.components.snapshots.onInstalled(input.slot, this.role.kind === 'leader');
         if (input.members !== undefined) this.env.membership.install(input.members);
         return;
       case 'transferLeadership':
-        return this.parts.transfer.begin(input.transferId, input.to, this.leading?.phase2);
+        return this.components.transfer.begin(input.transferId, input.to, this.leading?.phase2);
       case 'changeMembers':
-        return this.parts.desk.change(input.set, this.leading, this.parts.transfer.underWay);
+        return this.components.membershipSync.change(input.set, this.leading, this.components.transfer.underWay);
       default:
         return unreachable(input);
     }
@@ -148,7 +148,7 @@ export class PaxosReplica implements Replica {
   private onMessage(message: Message): void {
     const { from, storageId } = message.header;
     const { body } = message;
-    const missedFlushes = this.parts.disk.onMessage(message);
+    const missedFlushes = this.components.disk.onMessage(message);
     if (missedFlushes !== undefined) return this.onOldCopy(from, missedFlushes);
     switch (body.type) {
       case 'poll':
@@ -170,7 +170,7 @@ export class PaxosReplica implements Replica {
       case 'chosen':
         return this.onChosen(from, body);
       case 'fetch':
-        return this.parts.fetchServer.onFetch(from, body);
+        return this.components.fetchServer.onFetch(from, body);
       case 'fetched':
         return this.onFetched(from, body);
       case 'confirm':
@@ -193,20 +193,20 @@ export class PaxosReplica implements Replica {
     this.env.nowMs = Math.max(this.env.nowMs, nowMs);
     this.env.wallMs = wallMs;
     this.env.mayWrite = health.mayWrite ?? true;
-    this.parts.fitness.onTick(health);
-    if (!this.parts.fitness.fitEnough && this.role.kind !== 'follower') {
+    this.components.fitness.onTick(health);
+    if (!this.components.fitness.fitEnough && this.role.kind !== 'follower') {
       this.env.counters.gaveWayUnhealthy += 1;
       this.stepDown();
     }
     this.act(this.election.onTick(this.standing()));
-    this.parts.transfer.onTick();
+    this.components.transfer.onTick();
     if (this.role.kind === 'candidate') this.tickCandidate(this.role.phase1);
     if (this.role.kind === 'leader') {
       this.role.phase2.onTick();
       this.role.reads.onTick();
       this.role.renewal?.onTick();
     } else this.catchup.onTick();
-    this.parts.repair.onTick();
+    this.components.repair.onTick();
   }
 
   /** A candidate that gets no further, say because who held what it must fetch is gone, asks those that answer now. */
@@ -222,15 +222,16 @@ export class PaxosReplica implements Replica {
     const { membership, nodeId } = this.env;
     if (!membership.knows(peer) || peer === nodeId) return;
     this.catchup.onDisconnected(peer);
-    this.parts.repair.onDisconnected(peer);
-    this.parts.transfer.onDisconnected(peer);
+    this.components.repair.onDisconnected(peer);
+    this.components.transfer.onDisconnected(peer);
     this.leading?.phase2.onDisconnected(peer);
     if (membership.isVoter(peer)) this.act(this.election.onDisconnected(peer, this.standing()));
   }
 
   private onPropose(proposals: readonly Proposal[]): void {
     if (this.role.kind !== 'leader') return this.clients.refuse(idsOf(proposals), 'notLeader', this.leaderHint());
-    if (this.parts.transfer.underWay) return this.clients.refuse(idsOf(proposals), 'transferring', this.leaderHint());
+    if (this.components.transfer.underWay)
+      return this.clients.refuse(idsOf(proposals), 'transferring', this.leaderHint());
     this.clients.refuse(this.clients.proposals.push(proposals), 'overloaded', this.leaderHint());
   }
 
@@ -243,7 +244,7 @@ export class PaxosReplica implements Replica {
   private isQuorumWith({ nodeId, storageId, ballot }: HeldPromise): boolean {
     const { membership } = this.env;
     if (membership.phase2Quorum > 2 || nodeId === this.env.nodeId || !membership.isVoter(nodeId)) return false;
-    if (!this.parts.admission.isIdentified(nodeId, storageId)) return false;
+    if (!this.components.admission.isIdentified(nodeId, storageId)) return false;
     return this.leading !== undefined && compareBallots(ballot, this.leading.phase2.ballot) <= 0;
   }
 
@@ -252,12 +253,12 @@ export class PaxosReplica implements Replica {
       this.onReport(from, report, undefined);
       this.election.onPollReport(from, report, this.standing());
     }
-    const heardFlushes = this.parts.disk.heardOf(storageId);
+    const heardFlushes = this.components.disk.heardOf(storageId);
     this.outbox.send(from, { type: 'pollReply', pollRound, ...this.report, heardFlushes });
   }
 
   private get report(): MemberReport {
-    return memberReport(this.parts, this.ownBallot(), this.config.featureLevel);
+    return memberReport(this.components, this.ownBallot(), this.config.featureLevel);
   }
 
   private onPollReply(from: NodeId, reply: PollReplyBody): void {
@@ -273,22 +274,22 @@ export class PaxosReplica implements Replica {
    */
   private onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { ballot, leader, chosenThroughSlot } = report;
-    this.parts.desk.onVersion(from, report.membersVersion);
-    this.parts.fitness.onReport(from, report, roundTripMs);
+    this.components.membershipSync.onVersion(from, report.membersVersion);
+    this.components.fitness.onReport(from, report, roundTripMs);
     this.election.noteBallot(ballot);
     this.election.noteBallot(leader);
     this.election.noteRumour(leader);
     this.catchup.note(from, chosenThroughSlot);
     if (leader.nodeId === from && compareBallots(leader, this.acceptor.promised) >= 0) {
       this.yieldTo(leader);
-      if (this.parts.admission.isIdentified(from)) this.acceptor.learn(leader, chosenThroughSlot);
+      if (this.components.admission.isIdentified(from)) this.acceptor.learn(leader, chosenThroughSlot);
     }
     this.leading?.phase2.onSignOfLife(from, chosenThroughSlot);
   }
 
   private onPrepare(from: NodeId, body: PrepareBody): void {
     this.election.noteBallot(body.ballot);
-    if (!mayVote(this.parts)) return;
+    if (!mayVote(this.components)) return;
     if (this.lacksRoomFor(body, [])) return;
     if (compareBallots(body.ballot, this.acceptor.promised) >= 0) this.yieldTo(body.ballot);
     this.acceptor.onPrepare(from, body);
@@ -304,10 +305,10 @@ export class PaxosReplica implements Replica {
 
   private onAccept(from: NodeId, body: AcceptBody): void {
     this.election.noteBallot(body.ballot);
-    if (!this.parts.disk.isPassed || this.lacksRoomFor(body, body.entries)) return;
+    if (!this.components.disk.isPassed || this.lacksRoomFor(body, body.entries)) return;
     if (compareBallots(body.ballot, this.acceptor.promised) >= 0) this.yieldTo(body.ballot);
     if (!this.acceptor.onAccept(from, body)) return;
-    this.parts.transfer.onLeader(body.ballot);
+    this.components.transfer.onLeader(body.ballot);
     this.learn(from, body.ballot, body.chosenThroughSlot);
   }
 
@@ -315,7 +316,7 @@ export class PaxosReplica implements Replica {
     this.election.noteBallot(body.ballot);
     if (compareBallots(body.ballot, this.acceptor.promised) < 0) return this.acceptor.refuse(from, body.ballot);
     this.yieldTo(body.ballot);
-    this.parts.transfer.onLeader(body.ballot);
+    this.components.transfer.onLeader(body.ballot);
     this.learn(from, body.ballot, body.chosenThroughSlot);
   }
 
@@ -336,20 +337,20 @@ export class PaxosReplica implements Replica {
     // A leader knows first what is chosen at its ballot; what was on its way to the candidate it was is of no use now. Damaged
     // records it repairs like anybody else, from a peer that promised nothing higher.
     if (this.role.kind === 'leader') {
-      if (!higher) this.parts.repair.onFetched(from, body);
+      if (!higher) this.components.repair.onFetched(from, body);
       return;
     }
     if (body.entries.length > 0 && higher && this.env.mayWrite) {
       if (this.role.kind === 'candidate') this.stepDown();
       this.acceptor.promise(body.ballot);
     }
-    if (!this.parts.repair.onFetched(from, body)) this.catchup.onFetched(from, body);
+    if (!this.components.repair.onFetched(from, body)) this.catchup.onFetched(from, body);
     if (this.role.kind === 'candidate' && body.entries.length > 0) this.role.phase1.noteProgress();
   }
 
   private onConfirm(from: NodeId, { ballot, confirmRound }: ConfirmBody): void {
     this.election.noteBallot(ballot);
-    if (!mayVote(this.parts)) return;
+    if (!mayVote(this.components)) return;
     if (compareBallots(ballot, this.acceptor.promised) < 0) return this.acceptor.refuse(from, ballot);
     this.outbox.send(from, { type: 'confirmed', ballot, confirmRound });
   }
@@ -360,28 +361,28 @@ export class PaxosReplica implements Replica {
    */
   private onRejected(from: NodeId, { storageId }: RejectedBody): void {
     if (storageId !== this.config.storageId) return;
-    if (this.env.membership.names(this.env.nodeId, storageId)) return this.parts.desk.tell(from);
+    if (this.env.membership.names(this.env.nodeId, storageId)) return this.components.membershipSync.sendMembers(from);
     const reason = `${from} knows ${this.env.nodeId} with another storage id`;
-    this.doom = { type: 'fatal', code: 'storageIdRefused', reason };
+    this.fatalEffect = { type: 'fatal', code: 'storageIdRefused', reason };
   }
 
   private onOldCopy(from: NodeId, flushes: number): void {
-    const reason = `${from} knows of ${flushes} flushes, and the log has ${this.parts.disk.toldFlushes}`;
-    this.doom = { type: 'fatal', code: 'oldCopy', reason };
+    const reason = `${from} knows of ${flushes} flushes, and the log has ${this.components.disk.reportedFlushes}`;
+    this.fatalEffect = { type: 'fatal', code: 'oldCopy', reason };
   }
 
   /** The leader that this node follows hands over: no election round is waited for. A repeated or late one changes nothing. */
   private onHandOver({ ballot }: HandOverBody): void {
     const follows = this.role.kind === 'follower' && equalBallots(ballot, this.acceptor.promised);
-    if (!follows || !this.parts.fitness.fit || !this.mayStand()) return;
+    if (!follows || !this.components.fitness.fit || !this.mayStand()) return;
     this.env.counters.handOversTaken += 1;
     this.stand();
   }
 
   private onMembers(from: NodeId, body: MembersBody): void {
-    const outcome = this.parts.desk.onMembers(from, body);
+    const outcome = this.components.membershipSync.onMembers(from, body);
     if (outcome !== 'removed') return;
-    this.doom = { type: 'fatal', code: 'removed', reason: `${this.env.nodeId} is a member no more` };
+    this.fatalEffect = { type: 'fatal', code: 'removed', reason: `${this.env.nodeId} is a member no more` };
   }
 
   private learn(from: NodeId, ballot: Ballot, chosenThroughSlot: Slot): void {
@@ -389,9 +390,9 @@ export class PaxosReplica implements Replica {
     if (!this.acceptor.learn(ballot, chosenThroughSlot)) this.catchup.start(from);
   }
 
-  private act(verdict: Verdict): void {
-    if (verdict === 'takeOver') return this.stand();
-    if (verdict === 'stay') return;
+  private act(decision: Decision): void {
+    if (decision === 'takeOver') return this.stand();
+    if (decision === 'stay') return;
     this.env.counters.gaveWayNoQuorum += 1;
     this.stepDown();
   }
@@ -426,8 +427,8 @@ export class PaxosReplica implements Replica {
       leading.renewal = new Phase1(this.env, this.acceptor, phase2.ballot);
       return leading.renewal.start();
     }
-    const heir = this.parts.transfer.furthest();
-    if (heir !== undefined) this.outbox.send(heir, { type: 'handOver', ballot: phase2.ballot });
+    const successor = this.components.transfer.furthest();
+    if (successor !== undefined) this.outbox.send(successor, { type: 'handOver', ballot: phase2.ballot });
     this.stepDown();
   }
 
@@ -467,8 +468,8 @@ export class PaxosReplica implements Replica {
   private settle(): void {
     this.acceptor.writeTrim();
     this.settleRole();
-    this.parts.desk.settle();
-    this.parts.disk.settle();
+    this.components.membershipSync.settle();
+    this.components.disk.settle();
   }
 
   private settleRole(): void {
@@ -483,7 +484,7 @@ export class PaxosReplica implements Replica {
     if (this.role !== leading) return this.acceptor.applyReady(noProposals);
     phase2.pump(this.clients.proposals);
     phase2.announceChosen();
-    this.parts.transfer.settle(phase2, this.clients.proposals);
+    this.components.transfer.settle(phase2, this.clients.proposals);
     const { acceptor } = this;
     acceptor.applyReady((slot) => phase2.takeApplied(slot));
     const complete = leading.renewal === undefined && acceptor.chosenThroughSlot >= phase2.recoveredThroughSlot;
@@ -511,16 +512,17 @@ export class PaxosReplica implements Replica {
     this.election.startRound(this.standing());
   }
 
-  private tellRole(): void {
-    const { role, told } = this;
+  private emitRoleChange(): void {
+    const { role, lastEmittedRole } = this;
     const ballot = this.ownBallot() ?? this.election.followed;
     const leader = role.kind === 'leader' ? this.env.nodeId : ballotOwner(this.election.followed);
     const serving = this.isServing();
-    const same = told.role === role.kind && told.leader === leader && told.serving === serving;
-    if (same && equalBallots(told.ballot, ballot)) return;
-    this.told = { role: role.kind, ballot, leader, serving };
+    const same =
+      lastEmittedRole.role === role.kind && lastEmittedRole.leader === leader && lastEmittedRole.serving === serving;
+    if (same && equalBallots(lastEmittedRole.ballot, ballot)) return;
+    this.lastEmittedRole = { role: role.kind, ballot, leader, serving };
     this.env.leader = leader;
-    this.outbox.emit({ type: 'roleChanged', ...this.told });
+    this.outbox.emit({ type: 'roleChanged', ...this.lastEmittedRole });
   }
 
   private ownBallot(): Ballot | undefined {
@@ -541,15 +543,15 @@ export class PaxosReplica implements Replica {
   private standing(): Standing {
     const { membership } = this.env;
     const quorum = this.role.kind === 'leader' ? membership.phase2Quorum : membership.phase1Quorum;
-    const asksAll = !this.parts.disk.isPassed;
+    const asksAll = !this.components.disk.isPassed;
     return { ownBallot: this.ownBallot(), quorum, mayStand: this.mayStand(), asksAll, report: this.report };
   }
 
   private mayStand(): boolean {
     const { membership, nowMs } = this.env;
-    if (!mayVote(this.parts) || !mayLead(this.parts) || nowMs < this.standsNotBeforeMs) return false;
+    if (!mayVote(this.components) || !mayLead(this.components) || nowMs < this.standsNotBeforeMs) return false;
     // Where later members serve, this node only has to catch up.
-    return membership.isCurrent || !membership.others.some((peer) => this.parts.fitness.isFit(peer));
+    return membership.isCurrent || !membership.others.some((peer) => this.components.fitness.isFit(peer));
   }
 
   /** On a disk without room this node is as silent as one that crashed, to whatever would have to be written. */

@@ -42,7 +42,7 @@ describe('repair', () => {
     expect(solo.take('apply')).toEqual([]);
   });
 
-  it('raises the promise to that of who served it, first (I2, I3)', () => {
+  it('raises the promise to that of the serving peer, first (I2, I3)', () => {
     const solo = damaged([3]);
     const higher = ballot(9, 'c3');
     solo.receive('c3', { ...fetched(entriesOf(3)), ballot: higher });
@@ -61,7 +61,7 @@ describe('repair', () => {
     expect(solo.sent('fetch').map(({ to }) => to)).toEqual(['c2']);
   });
 
-  it('learns of a damaged record by reading it for a peer, who is told that it is gone', () => {
+  it('learns of a damaged record by reading it for a peer, and reports it to that peer as trimmed', () => {
     const solo = damaged([]);
     solo.receive('c3', { type: 'fetch', fromSlot: 2, throughSlot: 9 });
     const [load] = solo.take('loadEntries');
@@ -134,7 +134,7 @@ describe('repair', () => {
     expect(leader.status).toMatchObject({ role: 'leader', counters: { recordsRepaired: 1, depositions: 0 } });
   });
 
-  it('(N=3) a leader gives up what the others trimmed, and goes on with what they have', () => {
+  it('(N=3) a leader gives up what the others trimmed, and continues with what they have', () => {
     const cluster = new TestCluster({ options: { maxCachedBytes: 0 } });
     const leader = cluster.start();
     const followers = cluster.ids.filter((id) => id !== leader.nodeId);
@@ -158,7 +158,7 @@ describe('repair', () => {
     expect(leader.status.counters).toMatchObject({ recordsGivenUp: 1, recordsRepaired: 1 });
   });
 
-  it('(N=3) who lacks a slot that is trimmed at one and damaged at the other gets a snapshot (P19)', () => {
+  it('(N=3) a node that lacks a slot that is trimmed at one peer and damaged at the other gets a snapshot (P19)', () => {
     const cluster = new TestCluster({ options: { maxCachedBytes: 0 } });
     const leader = cluster.start();
     cluster.run(200);

@@ -61,7 +61,7 @@ export class Repair {
       this.attempts += 1;
     }
     if (!env.mayWrite || this.acceptor.installingSlot !== undefined) return;
-    for (const slot of this.damaged) if (this.attend(slot)) return;
+    for (const slot of this.damaged) if (this.tryRepair(slot)) return;
   }
 
   onDisconnected(peer: NodeId): void {
@@ -88,7 +88,7 @@ export class Repair {
   }
 
   /** Does what can be done now for one slot; false when nothing can. */
-  private attend(slot: Slot): boolean {
+  private tryRepair(slot: Slot): boolean {
     const { env, acceptor, catchup } = this;
     const held = acceptor.log.get(slot);
     if (held !== undefined) {

@@ -1,6 +1,6 @@
 import type { DurableState, Effect, HeldPromise, Input } from './io.js';
 import type { ReplicaOptions } from './options.js';
-import { createParts } from './parts.js';
+import { createComponents } from './components.js';
 import { PaxosReplica } from './paxos-replica.js';
 import type { ReplicaStatus } from './status.js';
 import type { MemberSet, NodeId } from './types.js';
@@ -40,5 +40,5 @@ export interface Replica {
 
 /** A replica that goes on from what its disk holds. */
 export function createReplica(config: ReplicaConfig, durable: DurableState): Replica {
-  return new PaxosReplica(config, createParts(config, durable));
+  return new PaxosReplica(config, createComponents(config, durable));
 }

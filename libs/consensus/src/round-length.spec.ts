@@ -61,7 +61,7 @@ describe('length of election rounds', () => {
     expect(length.ms).toBe(100);
   });
 
-  it('is not stretched by a peer that was away and answers all that it missed, while a quorum replies in time', () => {
+  it('is not stretched by a peer that was paused and answers all that it missed, while a quorum replies in time', () => {
     const length = new RoundLength(100);
     for (let round = 1; round <= 50; round += 1) {
       length.started(round, round * 100);
@@ -100,7 +100,7 @@ describe('length of election rounds', () => {
     expect(length.ended()).toBe(true);
   });
 
-  it('is told nothing by repeated, replayed or very old replies, nor by those of rounds that were cut short', () => {
+  it('ignores repeated, replayed or very old replies, and those of rounds that were cut short', () => {
     const length = new RoundLength(100);
     for (let round = 1; round <= 80; round += 1) length.started(round, round * 100);
     const anyOfTwo: Awaited = { leader: 'c3', peers: 1 };

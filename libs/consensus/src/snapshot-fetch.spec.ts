@@ -43,7 +43,7 @@ describe('asking for a snapshot', () => {
     expect(solo.status.needsSnapshot).toBe(true);
   });
 
-  it('does not happen while anybody who is heard may have the next slot in its log', () => {
+  it('does not happen while any reachable peer may have the next slot in its log', () => {
     const solo = new Solo();
     solo.tick();
     solo.receive('c2', chosen(9));
@@ -67,7 +67,7 @@ describe('asking for a snapshot', () => {
     expect(solo.take('fetchSnapshot')).toEqual([{ type: 'fetchSnapshot', peer: 'c2', aboveSlot: 0 }]);
   });
 
-  it('waits a moment for others when the leader, which it hears first, is the only one known to have it', () => {
+  it('waits a moment for others when the leader, which it sees first, is the only one known to have it', () => {
     const solo = new Solo({ durable: disk({ trimmedThroughSlot: 5 }) });
     solo.tick();
     solo.reply('c2', { chosenThroughSlot: 9 });
@@ -80,7 +80,7 @@ describe('asking for a snapshot', () => {
     expect(solo.take('fetchSnapshot')).toMatchObject([{ peer: 'c3' }]);
   });
 
-  it('does not stand while it needs one: the leader of those that have it goes on', () => {
+  it('is no candidate while it needs one, so the up-to-date leader keeps leading', () => {
     const solo = behind();
     expect(solo.status).toMatchObject({ needsSnapshot: true, unfitReason: 'snapshot' });
     for (let i = 0; i < 10; i += 1) {
@@ -224,7 +224,7 @@ describe('while a snapshot is installed', () => {
     expect(solo.status.chosenThroughSlot).toBe(0);
   });
 
-  it('a trim waits: should the image be lost by a crash, the log is what is left (I7)', () => {
+  it('a trim waits: should the checkpoint be lost by a crash, the log is what is left (I7)', () => {
     const solo = new Solo({ durable: disk({ chosenThroughSlot: 3, imageSlot: 3, logChosenThroughSlot: 3 }) });
     solo.tick();
     solo.reply('c3', { chosenThroughSlot: 9 });
@@ -254,7 +254,7 @@ describe('while a snapshot is installed', () => {
   });
 });
 
-describe('a lost image', () => {
+describe('a lost checkpoint', () => {
   const lost = (): Solo => new Solo({ durable: disk({ trimmedThroughSlot: 5 }) });
 
   it('asks for a snapshot that reaches the log, and for no entries', () => {
@@ -305,7 +305,7 @@ describe('a lost image', () => {
     expect(solo.take('discardSnapshot')).toHaveLength(1);
   });
 
-  it('(N=3) of the only one that knew is made good by recovery from the others', () => {
+  it('(N=3) of the only one that knew is repaired by recovery from the others', () => {
     const cluster = new TestCluster();
     const leader = cluster.start();
     cluster.run(200);
@@ -325,13 +325,13 @@ describe('a lost image', () => {
   });
 });
 
-describe('a start with an image above what the log knows chosen', () => {
+describe('a start with a checkpoint above what the log knows chosen', () => {
   const gap = { chosenThroughSlot: 7, imageSlot: 7, accepted: [{ slot: 8, ballot: b2, entry: commands('h') }] };
 
   it.each([
     ['the log says so', { logChosenThroughSlot: 3 }],
     ['nobody says otherwise', {}],
-  ])('trims through the image before it serves anybody, when %s', (_, known) => {
+  ])('trims through the checkpoint before it serves anybody, when %s', (_, known) => {
     const solo = new Solo({ durable: disk({ ...gap, ...known }) });
     solo.receive('c3', { type: 'fetch', fromSlot: 4, throughSlot: 7 });
     expect(solo.take('loadEntries')).toEqual([]);
@@ -349,7 +349,7 @@ describe('a start with an image above what the log knows chosen', () => {
     expect(solo.status).toMatchObject({ trimmedThroughSlot: 0, counters: { startsWithGap: 0 } });
   });
 
-  it('does not arise from an image alone: the log is told what the image covers', () => {
+  it('does not arise from a checkpoint alone: the log records that the covered slots are chosen', () => {
     const solo = new Solo();
     solo.accept('c2', b2, 1, ['a']);
     solo.flush();

@@ -17,7 +17,7 @@ const MUST_REACH: readonly (keyof ReplicaCounters)[] = [
   'clockUnfit',
 ];
 
-describe('under any schedule of snapshots, trims, full disks and lost images (P10)', () => {
+describe('under any schedule of snapshots, trims, full disks and lost checkpoints (P10)', () => {
   const reached = new Map<keyof ReplicaCounters, number>();
   const note = ({ cluster }: Schedule): void => {
     for (const name of MUST_REACH) reached.set(name, (reached.get(name) ?? 0) + cluster.count(name));

@@ -1,5 +1,5 @@
 import { ballotOwner } from './ballot.js';
-import type { Parts, RoleState } from './parts.js';
+import type { Components, RoleState } from './components.js';
 import type { PeerStatus, ReplicaStatus } from './status.js';
 import type { Ballot, NodeId } from './types.js';
 
@@ -12,8 +12,8 @@ export interface RoleView {
   readonly stopped: boolean;
 }
 
-export function replicaStatus(parts: Parts, view: RoleView): ReplicaStatus {
-  const { env, acceptor, election, fitness, catchup, clients } = parts;
+export function replicaStatus(components: Components, view: RoleView): ReplicaStatus {
+  const { env, acceptor, election, fitness, catchup, clients } = components;
   const { role } = view;
   const leading = role.kind === 'leader' ? role : undefined;
   return {
@@ -32,9 +32,9 @@ export function replicaStatus(parts: Parts, view: RoleView): ReplicaStatus {
     imageSlot: acceptor.imageSlot,
     needsSnapshot: catchup.needsSnapshot,
     installingSnapshot: acceptor.installingSlot !== undefined,
-    damagedSlots: parts.repair.length,
+    damagedSlots: components.repair.length,
     set: env.membership.set,
-    setIsSettled: parts.desk.isSettled,
+    setIsSettled: components.membershipSync.isSettled,
     openSlots: leading?.phase2.openSlots ?? 0,
     openBytes: leading?.phase2.openBytes ?? 0,
     queuedProposals: clients.proposals.length,
@@ -43,25 +43,25 @@ export function replicaStatus(parts: Parts, view: RoleView): ReplicaStatus {
     withheldMessages: env.outbox.withheldCount,
     flushesInFlight: env.outbox.flushesInFlight,
     cachedBytes: acceptor.log.cachedBytes,
-    loadsInFlight: parts.fetchServer.loadsInFlight,
-    peers: env.membership.others.map((peer) => peerStatus(parts, role, peer)),
+    loadsInFlight: components.fetchServer.loadsInFlight,
+    peers: env.membership.others.map((peer) => peerStatus(components, role, peer)),
     counters: { ...env.counters },
     stopped: view.stopped,
   };
 }
 
-function peerStatus({ env, fitness, catchup }: Parts, role: RoleState, nodeId: NodeId): PeerStatus {
-  const word = fitness.wordOf(nodeId);
+function peerStatus({ env, fitness, catchup }: Components, role: RoleState, nodeId: NodeId): PeerStatus {
+  const peerReport = fitness.reportOf(nodeId);
   const phase2 = role.kind === 'leader' ? role.phase2 : undefined;
   const follower = phase2?.followers.find((candidate) => candidate.nodeId === nodeId);
   return {
     nodeId,
-    heardAtMs: word?.heardAtMs,
-    wallOffsetMs: word?.wallOffsetMs,
+    heardAtMs: peerReport?.heardAtMs,
+    wallOffsetMs: peerReport?.wallOffsetMs,
     chosenThroughSlot: catchup.chosenThroughOf(nodeId),
-    happy: word?.happy ?? false,
-    unfitReason: word?.unfitReason ?? '',
-    featureLevel: word?.featureLevel ?? 0,
+    happy: peerReport?.happy ?? false,
+    unfitReason: peerReport?.unfitReason ?? '',
+    featureLevel: peerReport?.featureLevel ?? 0,
     learner: env.membership.isLearner(nodeId),
     inFlightSlots: follower?.inFlightSlots ?? 0,
     stalled: follower?.stalled ?? false,

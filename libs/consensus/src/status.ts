@@ -34,8 +34,8 @@ export function hasCaughtUp(
   }: Pick<ReplicaStatus, 'peers' | 'chosenThroughSlot' | 'trimmedThroughSlot'>,
   maxLagSlots: number,
 ): boolean {
-  const its = peers.find(({ nodeId }) => nodeId === learner)?.chosenThroughSlot ?? 0;
-  return its > 0 && its >= Math.max(trimmedThroughSlot, chosenThroughSlot - maxLagSlots);
+  const learnerSlot = peers.find(({ nodeId }) => nodeId === learner)?.chosenThroughSlot ?? 0;
+  return learnerSlot > 0 && learnerSlot >= Math.max(trimmedThroughSlot, chosenThroughSlot - maxLagSlots);
 }
 
 /** A look into a replica, for metrics, tests and the simulator. */

@@ -9,7 +9,7 @@ function backupAfter(ageMs: number) {
   return { clusterId: 'former', formerClusterIds: [], slot: baseAt(FOUNDED_MS) + ageMs, atMs: FOUNDED_MS + ageMs };
 }
 
-describe('a group that goes on with the state of another', () => {
+describe('a group that continues from the state of another', () => {
   it.each([0, 1, MINUTE_MS, 24 * 60 * MINUTE_MS])(
     'counts from higher each time, and above what the other has used since (%i ms old)',
     (ageMs) => {

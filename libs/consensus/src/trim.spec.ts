@@ -14,7 +14,7 @@ function follower(count: number, options = {}): Solo {
 }
 
 describe('trim', () => {
-  it('goes as far as the image, and no further (I7)', () => {
+  it('goes as far as the checkpoint, and no further (I7)', () => {
     const solo = follower(5);
     solo.input({ type: 'trim', throughSlot: 4 });
     expect(solo.status.trimmedThroughSlot).toBe(0);
@@ -25,7 +25,7 @@ describe('trim', () => {
     expect(solo.status).toMatchObject({ trimmedThroughSlot: 3, counters: { slotsTrimmed: 3, trimsClamped: 2 } });
   });
 
-  it('forgets in memory what it trims, and says so to who asks', () => {
+  it('forgets in memory what it trims, and reports the trim to a peer that fetches', () => {
     const solo = follower(5);
     const before = solo.status.cachedBytes;
     solo.input({ type: 'imageFlushed', slot: 5 });
@@ -74,12 +74,12 @@ describe('trim', () => {
     expect(solo.status.trimmedThroughSlot).toBe(0);
   });
 
-  it('an image above what is applied is a broken host (I7)', () => {
+  it('a checkpoint above what is applied is a broken host (I7)', () => {
     const solo = follower(2);
     expect(() => solo.input({ type: 'imageFlushed', slot: 3 })).toThrow('I7');
   });
 
-  it('an image that is told late does not fall', () => {
+  it('a checkpoint reported late does not lower the checkpoint slot', () => {
     const solo = follower(3);
     solo.input({ type: 'imageFlushed', slot: 3 });
     solo.input({ type: 'imageFlushed', slot: 2 });
@@ -97,7 +97,7 @@ describe('trim', () => {
     expect(again.sent('fetched')[0]?.body).toMatchObject({ entries: [], trimmedThroughSlot: 4 });
   });
 
-  it('(N=3, leader trims everything it applied) goes on choosing, and a candidate fetches or recovers', () => {
+  it('(N=3, leader trims everything it applied) keeps choosing, and a candidate fetches or recovers', () => {
     const cluster = new TestCluster();
     const leader = cluster.start();
     for (let i = 0; i < 10; i += 1) {
@@ -127,7 +127,7 @@ describe('trim', () => {
     expect(cluster.node(first).texts).toContain('x');
   });
 
-  it('starts on a disk that trimmed what its image covers', () => {
+  it('starts on a disk that trimmed what its checkpoint covers', () => {
     const trimmed = { chosenThroughSlot: 9, imageSlot: 7, trimmedThroughSlot: 5 };
     const solo = new Solo({ durable: { ...emptyDisk(), promised: b2, ...trimmed } });
     expect(solo.status).toMatchObject({ appliedSlot: 9, imageSlot: 7, trimmedThroughSlot: 5, needsSnapshot: false });

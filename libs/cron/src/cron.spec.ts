@@ -74,7 +74,7 @@ describe('cron expressions', () => {
     ['0 0 18 ? * 6L', 'friL where'],
     ['0 0 18 * * 6L', 'friL where'],
     ['0 0 18 ? * 6#2', 'fri#2 where'],
-  ])('%s counts its days in nobody knows which way: %s', (expression, allowed) => {
+  ])('%s numbers its weekdays ambiguously: %s', (expression, allowed) => {
     const { facts, message } = failure(cron(expression));
     expect(facts).toMatchObject({ code: 'cronInvalid', field: 'day of week' });
     expect(message).toContain(allowed);
@@ -93,7 +93,7 @@ describe('cron expressions', () => {
     expect(failure(cron('0 0 31 2 *')).code).toBe('cronNeverDue');
   });
 
-  test('a time zone that nobody knows is refused, by its name', () => {
+  test('an unknown time zone is refused, and named in the error', () => {
     expect(failure(cron('@daily', 'Europe/Atlantis')).facts).toEqual({
       code: 'timeZoneUnknown',
       timeZone: 'Europe/Atlantis',
@@ -174,7 +174,7 @@ describe('kept times', () => {
     expect(times.size).toBe(2);
   });
 
-  test('of a text that nobody wrote are refused', () => {
+  test('of a malformed text are refused', () => {
     expect(() => new KeptTimes().of('{"moon":"full"}')).toThrow(CronError);
   });
 });

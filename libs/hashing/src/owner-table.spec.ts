@@ -17,7 +17,7 @@ function ownerOf(entries: Uint32Array, hash: number): number {
 const anyHash = fc.integer({ min: 0, max: 0xffff_ffff });
 
 describe('table of owners', () => {
-  it('names the owner of each hash, also right before, on and behind a point, or does not tell', () => {
+  it('names the owner of each hash, also right before, on and after a point, or has no answer', () => {
     const anyPoints = fc.array(fc.tuple(anyHash, fc.integer({ min: 0, max: 40 })), { minLength: 1, maxLength: 60 });
     fc.assert(
       fc.property(anyPoints, fc.array(anyHash), (points, hashes) => {
@@ -34,13 +34,13 @@ describe('table of owners', () => {
     );
   });
 
-  it('tells of all hashes when no two points are near each other', () => {
+  it('answers for all hashes when no two points are near each other', () => {
     const entries = entriesOf(Array.from({ length: 16 }, (_, at) => [at * 2 ** 28 + 5 * at, at]));
     const table = ownerTable(entries, 16);
     for (let hash = 0; hash < 2 ** 32; hash += 9_999_991) expect(placeIn(table, hash)).toBe(ownerOf(entries, hash));
   });
 
-  it('does not tell where several points share their upper bits, and only there', () => {
+  it('has no answer where several points share their upper bits, and only there', () => {
     const entries = entriesOf([
       [100, 1],
       [200, 2],
@@ -63,7 +63,7 @@ describe('table of owners', () => {
     ]);
   });
 
-  it('that there is none of yet tells nothing', () => {
+  it('that is not built yet has no answers', () => {
     for (const hash of [0, 1, 2 ** 30, 2 ** 31, 0xffff_ffff]) expect(placeIn(NO_TABLE, hash)).toBeLessThan(0);
   });
 });

@@ -94,7 +94,7 @@ describe('ring', () => {
     agrees();
   });
 
-  it('finds its way by the same index whether it was changed or built anew', () => {
+  it('finds its way by the same index whether it was changed or rebuilt', () => {
     const indexOf = (ring: Ring) => {
       const { starts, lowBits } = ring as unknown as { readonly starts: Uint32Array; readonly lowBits: number };
       return { starts, lowBits };

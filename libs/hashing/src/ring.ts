@@ -207,13 +207,13 @@ export class Ring {
   }
 
   private ownerByPoints(hash: number): string | undefined {
-    if (--this.lookupsToTable === 0) this.makeTable();
+    if (--this.lookupsToTable === 0) this.buildTable();
     const { entries } = this;
     return entries.length === 0 ? undefined : this.names[entries[this.successor(hash) + 1] as number];
   }
 
   /** By itself, as V8 inlines `owner` with all that it calls only while that is short. */
-  private makeTable(): void {
+  private buildTable(): void {
     this.table = ownerTable(this.entries, this.names.length);
   }
 

@@ -54,7 +54,7 @@ async function measure(scenario, run) {
   );
 }
 
-const image = await openCheckpointStore({ directory, owner: 'bench' });
+const checkpoint = await openCheckpointStore({ directory, owner: 'bench' });
 let slot = 0;
 
 async function batches(size, keyAt) {
@@ -62,7 +62,7 @@ async function batches(size, keyAt) {
   let records = 0;
   while (performance.now() - started < durationMs) {
     const changes = Array.from({ length: size }, (_, index) => ({ key: keyAt(records + index), bytes }));
-    await image.write({ slot: ++slot, stateHash: 'h', changes });
+    await checkpoint.write({ slot: ++slot, stateHash: 'h', changes });
     records += size;
   }
   return records;
@@ -76,7 +76,7 @@ async function* chunks(count) {
 
 try {
   await measure('batches of 2,000, new keys in order', () => batches(2_000, keyOf));
-  const total = image.state.records;
+  const total = checkpoint.state.records;
   await measure('batches of 2,000, existing keys at random', () =>
     batches(2_000, () => keyOf(Math.floor(Math.random() * total))),
   );
@@ -84,24 +84,24 @@ try {
     batches(100, () => keyOf(Math.floor(Math.random() * total))),
   );
   await measure('replace by 200,000 in order', async () => {
-    await image.replace({ slot: ++slot, stateHash: 'h', records: 200_000 }, chunks(200_000));
+    await checkpoint.replace({ slot: ++slot, stateHash: 'h', records: 200_000 }, chunks(200_000));
     return 200_000;
   });
   await measure('read all', async () => {
     let count = 0;
-    for await (const chunk of image.records()) count += chunk.length;
+    for await (const chunk of checkpoint.records()) count += chunk.length;
     return count;
   });
   const path = join(directory, 'snapshot');
   await measure('snapshot', async () => {
-    await writeSnapshot(image, path, { clusterId: 'c', groupId: 1 });
-    return image.state.records;
+    await writeSnapshot(checkpoint, path, { clusterId: 'c', groupId: 1 });
+    return checkpoint.state.records;
   });
-  const { bytesOnDisk } = image.stats();
+  const { bytesOnDisk } = checkpoint.stats();
   console.log(
     `file ${(bytesOnDisk / 2 ** 20).toFixed(0)} MiB, snapshot ${(statSync(path).size / 2 ** 20).toFixed(0)} MiB`,
   );
-  await image.close();
+  await checkpoint.close();
 } finally {
   rmSync(directory, { recursive: true });
 }

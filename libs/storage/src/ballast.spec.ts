@@ -33,7 +33,7 @@ test('the health of a real disk: its level is that of its free bytes', async () 
   expect(await diskHealth(directory, { lowBytes: 2 ** 60, fullBytes: 2 ** 60 })).toMatchObject({ level: 'full' });
 });
 
-test('the ballast takes real room, is made once, and made again when it is short, sparse or half done', async () => {
+test('the ballast takes real room, is created once, and again when it is short, sparse or half done', async () => {
   const directory = newDirectory();
   const file = join(directory, 'ballast');
   const options = { ballastBytes: 3 * MEBIBYTE + 5 };

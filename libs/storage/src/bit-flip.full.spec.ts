@@ -29,7 +29,7 @@ test(
 );
 
 test(
-  'one flipped bit anywhere in the image: it reads right, is an earlier one, is found damaged, or is none',
+  'one flipped bit anywhere in the checkpoint: it reads right, is an earlier one, is found damaged, or is none',
   async () => {
     const directory = newDirectory();
     const program = buildChild(directory);
@@ -45,7 +45,7 @@ test(
   600_000 + FLIPS * 1_000,
 );
 
-test('an image that crashes who reads it does so once: at the next start it is put aside', async () => {
+test('a checkpoint that crashes its reader does so only once: the next start sets it aside', async () => {
   const directory = newDirectory();
   const program = buildChild(directory);
   const subject = join(directory, 'subject');

@@ -25,7 +25,7 @@ async function killAt(args: readonly string[], line: string): Promise<readonly s
 
 const numberOf = (line: string): number => Number(line.split(' ')[1]);
 
-test('kill -9 amid batches: the image is that of one batch, no earlier than the last acknowledged', async () => {
+test('kill -9 amid batches: the checkpoint is that of one batch, no earlier than the last acknowledged', async () => {
   const run = fc.record({
     seed: fc.integer({ min: 1, max: 1_000_000 }),
     batches: fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 3 }),
@@ -50,7 +50,7 @@ test('kill -9 amid batches: the image is that of one batch, no earlier than the 
   );
 });
 
-test('kill -9 amid a replacement: the whole of one image, the one before at the least', async () => {
+test('kill -9 amid a replacement: the whole of one checkpoint, the one before at the least', async () => {
   for (let run = 0; run < Math.max(4, RUNS); run++) {
     const directory = newDirectory();
     const lines = await killAt(['replaceImage', directory], run % 2 === 0 ? 'amid 2' : 'done 1');

@@ -81,7 +81,7 @@ test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void
 test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void]>([
   ['damaged', ({ trees }, sink) => sink.put(trees.head, CHECKPOINT_MANIFEST_KEY, Buffer.alloc(60))],
   ['gone', ({ trees }, sink) => sink.remove(trees.head, CHECKPOINT_MANIFEST_KEY)],
-])('a manifest that is %s: no image, and the next batch begins a new one', async (_, write) => {
+])('a manifest that is %s: no checkpoint, and the next batch begins a new one', async (_, write) => {
   await tamper(write);
   const image = await open();
   expect([image.state, image.absence]).toEqual([undefined, 'damaged']);
@@ -91,7 +91,7 @@ test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void
   expect([again.state?.records, (await contentOf(again.records())).size]).toEqual([3, 3]);
 });
 
-test('a file that LMDB itself refuses is no image and no refusal: it is put aside, and made anew', async () => {
+test('a file that LMDB itself refuses is no checkpoint and no refusal: it is set aside, and a new one is created', async () => {
   writeFileSync(dataFile(), Buffer.alloc(statSync(dataFile()).size, 7));
   const image = await open();
   expect([image.state, image.absence]).toEqual([undefined, 'damaged']);
@@ -102,7 +102,7 @@ test('a file that LMDB itself refuses is no image and no refusal: it is put asid
   expect((await contentOf(again.records())).size).toBe(300);
 });
 
-test('an image of another owner counts as none, and goes with the first batch', async () => {
+test('a checkpoint of another owner counts as none, and is deleted by the first batch', async () => {
   const image = await openCheckpointStore({ directory, owner: `${OWNER}2`, onFatal: () => undefined });
   expect([image.state, image.absence]).toEqual([undefined, 'foreign']);
   await image.write(batchAt(1, recordsOf(1, 'mine')));
@@ -111,7 +111,7 @@ test('an image of another owner counts as none, and goes with the first batch', 
   expect([again.state, again.absence]).toEqual([undefined, 'foreign']);
 });
 
-test('an older snapshot of LMDB, opened in silence, is the image of an earlier batch as it was', async () => {
+test('an older snapshot of LMDB, opened in silence, is the checkpoint of an earlier batch as it was', async () => {
   const bytes = readFileSync(dataFile());
   const newest = [0, 1].map((page) => bytes.readBigUInt64LE(page * 4096 + 152));
   const page = (newest[0] ?? 0n) > (newest[1] ?? 0n) ? 0 : 1;
@@ -141,7 +141,7 @@ test('a reading that is not finished in time ends by itself, so that LMDB uses i
   reading?.close();
 });
 
-test('a replacement goes in transactions of at most 2,000 records, beside the image, which stays until its end', async () => {
+test('a replacement goes in transactions of at most 2,000 records, beside the checkpoint, which stays until its end', async () => {
   const image = await open();
   await image.write(batchAt(11, recordsOf(10, 'old')));
   const before = image.state;
@@ -156,7 +156,7 @@ test('a replacement goes in transactions of at most 2,000 records, beside the im
 });
 
 test.each([0.1, 0.5, 0.9])(
-  'a file of which only %d is left is found damaged, and does not kill who reads it',
+  'a file of which only %d is left is found damaged, and does not kill its reader',
   async (share) => {
     truncateSync(dataFile(), Math.floor((statSync(dataFile()).size * share) / 4_096) * 4_096);
     const image = await open();

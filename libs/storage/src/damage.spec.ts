@@ -184,7 +184,7 @@ test.each([
   await expect(openLog()).rejects.toMatchObject({ code: 'promiseDamaged' });
 });
 
-test('damage below an image is of no harm, bounds nothing, is told apart from damage above, and is repaired the same way', async () => {
+test('damage below a checkpoint is of no harm, bounds nothing, is distinguished from damage above, and is repaired the same way', async () => {
   await tamper((environment, sink) => {
     for (const slot of [100, 240, 280]) sink.remove(environment.trees.entries, uint64Key(slot));
     keepSequence(environment, sink);

@@ -76,9 +76,9 @@ export class DigestLedger {
     const oldest = firstBlockAbove(before.trimmedThroughSlot);
     if (firstBlock <= oldest) return;
     const newest = lastBlockThrough(before.lastSlot);
-    const goes = this.#sumOf(oldest, Math.min(firstBlock - 1, newest), newest - oldest + 1);
-    if (goes === undefined) this.#sum = this.#sumOf(firstBlock, newest, Infinity) ?? 0;
-    else this.#sum = (this.#sum - goes) >>> 0;
+    const removed = this.#sumOf(oldest, Math.min(firstBlock - 1, newest), newest - oldest + 1);
+    if (removed === undefined) this.#sum = this.#sumOf(firstBlock, newest, Infinity) ?? 0;
+    else this.#sum = (this.#sum - removed) >>> 0;
     for (const block of [...this.#known.keys()]) if (block < firstBlock) this.#known.delete(block);
   }
 

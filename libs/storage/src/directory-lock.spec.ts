@@ -38,7 +38,7 @@ const programs = [NO_SUCH_PROGRAM, ...(hasProgram('flock') ? ['flock', plainFloc
 if (programs.length === 1) process.stderr.write('skipped: no flock program, so the kernel lock is not tried\n');
 
 describe.each(programs)('a directory locked by way of %s', (flockProgram) => {
-  test('is refused to a second process, which is told the pid, and is free after kill -9', async () => {
+  test('is refused to a second process, which gets the pid, and is free after kill -9', async () => {
     const directory = newDirectory();
     const holder = startChild(program, ['hold', directory, flockProgram]);
     await holder.untilLine((line) => line === 'held');
@@ -53,7 +53,7 @@ describe.each(programs)('a directory locked by way of %s', (flockProgram) => {
     lock.release();
   });
 
-  test('is refused to a reader, too, who writes nothing once it is free', async () => {
+  test('is refused to a reader too, which writes nothing once it is free', async () => {
     const directory = newDirectory();
     lockToRead(directory, { flockProgram }).release();
     expect(readdirSync(directory)).toEqual([]);

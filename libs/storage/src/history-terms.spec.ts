@@ -99,7 +99,7 @@ describe('a history that a version without terms has written to', () => {
     expect(found(3)).toBe(0);
   });
 
-  it('goes on after a stop where it was', async () => {
+  it('resumes where it stopped', async () => {
     await writtenWithoutFrom(1);
     store = openHistoryStore(path);
     const indexing = store.index(describeBlock);

@@ -74,10 +74,10 @@ export function jobsOfSpan(
   const common = commonSpan(tree, terms, span);
   if (common === undefined) return undefined;
   let found: ReadonlySet<number> | undefined;
-  for (const words of terms) {
+  for (const alternatives of terms) {
     const places = new Set<number>();
-    for (const word of words) {
-      const range = { start: termKey(word, common, NOTHING), end: termKey(word, common + 1, NOTHING) };
+    for (const term of alternatives) {
+      const range = { start: termKey(term, common, NOTHING), end: termKey(term, common + 1, NOTHING) };
       for (const { value } of tree.getRange(range)) {
         const row = unsealed(value) ?? NOTHING;
         for (let at = 0; at < row.length; at += PLACE_BYTES) {
@@ -101,8 +101,8 @@ function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefin
   let span = from;
   for (let agreed = 0; agreed < terms.length;) {
     agreed = 0;
-    for (const words of terms) {
-      const highest = Math.max(...words.map((word) => highestSpan(tree, word, span)));
+    for (const alternatives of terms) {
+      const highest = Math.max(...alternatives.map((term) => highestSpan(tree, term, span)));
       if (highest < 0) return undefined;
       if (highest === span) agreed += 1;
       span = highest;

@@ -99,7 +99,7 @@ export class IncomingSnapshot {
     try {
       const { digest, records, bytes } = await this.#readBack();
       if (digest !== digestOf(this.offer) || records !== this.offer.records) {
-        throw snapshotDamaged(this.partPath, 'what came is not what was offered');
+        throw snapshotDamaged(this.partPath, 'the received data does not match the offer');
       }
       await writeAll(this.file, encodeTrailer({ chunks: this.offer.chunks, bytes, digest }), this.#position);
       await this.file.sync();
@@ -170,6 +170,6 @@ export class IncomingSnapshot {
 function chunkRefused(index: number, reason: 'checksum' | 'order' | 'content'): StorageError {
   return new StorageError(
     { code: 'chunkRefused', index, reason },
-    `Chunk ${String(index)} of a snapshot was not taken (${reason}). It is asked for again; if that goes on, look at the network.`,
+    `Chunk ${String(index)} of a snapshot was refused (${reason}). It is requested again; if this keeps happening, check the network.`,
   );
 }

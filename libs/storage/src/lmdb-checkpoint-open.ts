@@ -42,7 +42,7 @@ export async function openCheckpointEnvironment(
   if (!existsSync(file) || (options.mayRead && hasMetaPages(file))) {
     try {
       environment = open();
-      return { environment, ...look(environment, options.owner) };
+      return { environment, ...readManifest(environment, options.owner) };
     } catch (error) {
       await environment?.close();
       if (!isDamage(error)) throw error;
@@ -53,7 +53,7 @@ export async function openCheckpointEnvironment(
   return { environment: open(), manifest: undefined, absence: 'damaged' };
 }
 
-function look(environment: CheckpointEnvironment, owner: string): Omit<OpenedCheckpoint, 'environment'> {
+function readManifest(environment: CheckpointEnvironment, owner: string): Omit<OpenedCheckpoint, 'environment'> {
   const { head, records0 } = environment.trees;
   const bytes = getBytes(head, CHECKPOINT_MANIFEST_KEY);
   const manifest = decodeCheckpointManifest(bytes);

@@ -73,7 +73,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
       const detail = `${String(count)} records instead of ${String(this.manifest.records)}`;
       throw imageDamaged(this.path, detail);
     }
-    if (sum !== this.manifest.recordSum) throw imageDamaged(this.path, 'a record is of an older commit');
+    if (sum !== this.manifest.recordSum) throw imageDamaged(this.path, 'a record is from an older commit');
   }
 
   close(): void {

@@ -207,9 +207,9 @@ class LmdbCheckpointStore implements CheckpointStore {
       const step = { side, clear: false, changes: [], outcome: undefined } as const;
       await this.#commits.submit({ ...step, clear: true });
       for await (const changes of inSteps(records)) await this.#commits.submit({ ...step, changes });
-      const came = this.#totals[side].records;
-      if (came !== state.records) {
-        throw imageDamaged(this.#path, `${String(came)} records came for ${String(state.records)}`);
+      const received = this.#totals[side].records;
+      if (received !== state.records) {
+        throw imageDamaged(this.#path, `${String(received)} records received instead of ${String(state.records)}`);
       }
       await this.#commits.submit({ ...step, outcome: { phase: 'whole', slot, stateHash } });
       this.#lastSlot = slot;

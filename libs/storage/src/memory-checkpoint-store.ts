@@ -119,18 +119,19 @@ export class MemoryCheckpointStore implements CheckpointStore {
     assert(!this.#isReplacing && this.#queued === 0, 'no image is written while another takes its place');
     this.#isReplacing = true;
     try {
-      const made = new Map<string, Uint8Array>();
+      const replacement = new Map<string, Uint8Array>();
       await this.#step(() => undefined);
       for await (const chunk of records) {
         const copies = chunk.map(({ key, bytes }) => [key, bytes.slice()] as const);
         await this.#step(() => {
-          for (const [key, bytes] of copies) made.set(key, bytes);
+          for (const [key, bytes] of copies) replacement.set(key, bytes);
         });
       }
-      if (made.size !== state.records) throw imageDamaged('memory', `${String(made.size)} records came`);
+      if (replacement.size !== state.records)
+        throw imageDamaged('memory', `${String(replacement.size)} records received`);
       await this.#step(() => {
         this.#clear();
-        for (const [key, bytes] of made) this.#disk.records.set(key, bytes);
+        for (const [key, bytes] of replacement) this.#disk.records.set(key, bytes);
         this.#set({ ...state }, undefined);
       });
       this.#lastSlot = state.slot;

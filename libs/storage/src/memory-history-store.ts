@@ -51,7 +51,7 @@ export class MemoryHistoryStore implements HistoryStore {
   jobsWith(terms: JobTerms, below: JobPlace | undefined): FoundJobs {
     const places = this.blocks().flatMap((block) => {
       const hasAll = (number: number): boolean =>
-        terms.every((words) => words.some((word) => block.terms.get(word)?.includes(number) === true));
+        terms.every((alternatives) => alternatives.some((term) => block.terms.get(term)?.includes(number) === true));
       return placesOf(block.jobs).filter((job, number) => hasAll(number) && (!below || compareJobs(job, below) < 0));
     });
     const jobs = new Map(places.map((job) => [textOfJob(job), job]));

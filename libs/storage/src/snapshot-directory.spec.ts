@@ -59,7 +59,7 @@ async function send(from: SnapshotReader, to: IncomingSnapshot, chunks: number):
 
 const filesOf = (node: Node): string[] => readdirSync(join(node.directory, 'snapshots')).sort();
 
-test('a snapshot is handed out again while it is young or as new as the image, and made anew after that', async () => {
+test('a snapshot is served again while it is recent or as new as the checkpoint, and recreated after that', async () => {
   const node = await nodeAt(10);
   const first = await latest(node);
   expect(first.info.slot).toBe(10);
@@ -87,14 +87,14 @@ test('a receiver that has some chunks gets the rest of the same snapshot, howeve
   expect((await latest(node, 0, first.info.snapshotId)).info.slot).toBe(20);
 });
 
-test('nothing is handed out where there is no image above the slot that is asked for', async () => {
+test('nothing is served when there is no checkpoint above the slot that is asked for', async () => {
   const node = await nodeAt(10);
   expect(await node.snapshots.latest({ aboveSlot: 10 })).toBeUndefined();
   expect(await (await nodeAt(0)).snapshots.latest({ aboveSlot: 0 })).toBeUndefined();
   expect(filesOf(node)).toEqual([]);
 });
 
-test('several that ask at once share one that is made', async () => {
+test('concurrent callers share one new snapshot', async () => {
   const node = await nodeAt(10);
   const opening = jest.spyOn(node.image, 'openReading');
   const readers = await Promise.all([1, 2, 3].map(() => latest(node)));
@@ -123,7 +123,7 @@ test('the snapshot to hand out survives a restart; leftovers and damaged files d
   await made?.close();
 });
 
-test('one that turns out damaged is forgotten and made anew', async () => {
+test('a snapshot that turns out damaged is deleted and recreated', async () => {
   const node = await nodeAt(10);
   const { info } = await latest(node);
   const path = join(node.directory, 'snapshots', 'outgoing.snapshot');
@@ -141,7 +141,7 @@ test('one that turns out damaged is forgotten and made anew', async () => {
   await anew.verify();
 });
 
-test('a transfer goes on after a restart of either side, and is installed as it was', async () => {
+test('a transfer resumes after a restart of either side, and is installed as it was', async () => {
   const sender = await nodeAt(10);
   const receiver = await nodeAt(0);
   const from = await latest(sender);
@@ -166,7 +166,7 @@ test('a transfer goes on after a restart of either side, and is installed as it 
   expect(filesOf(receiver)).toEqual(['received.snapshot']);
 });
 
-test('chunks that were half written or damaged while nobody looked are wanted again', async () => {
+test('chunks that were half written or damaged on disk are requested again', async () => {
   const from = await latest(await nodeAt(10));
   const receiver = await nodeAt(0);
   const part = join(receiver.directory, 'snapshots', `${from.info.snapshotId}.part`);
@@ -208,7 +208,7 @@ test('a chunk that is damaged, out of order or no chunk is refused, and wanted s
   await expect(beyond).rejects.toMatchObject(refused('order'));
 });
 
-test('what is whole but not what was offered is never complete, and goes', async () => {
+test('a download that does not match the offer never completes, and is deleted', async () => {
   const from = await latest(await nodeAt(10));
   const receiver = await nodeAt(0);
   const claims: Partial<SnapshotOffer>[] = [
@@ -243,7 +243,7 @@ test('offers that make no sense are refused before anything is written: names ar
   expect(readdirSync(join(directory, 'snapshots'))).toEqual([]);
 });
 
-test('one snapshot at a time is received; what was received can be taken again, until the image is above it', async () => {
+test('one snapshot at a time is received; what was received can be taken again, until the checkpoint is above it', async () => {
   const sender = await nodeAt(10);
   const receiver = await nodeAt(0);
   const ten = await latest(sender);

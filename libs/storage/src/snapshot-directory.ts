@@ -42,8 +42,8 @@ const RECEIVED = 'received.snapshot';
  * good when its file goes; but one thing at a time is made.
  */
 export class SnapshotDirectory {
-  #outgoing: { readonly info: SnapshotInfo; readonly madeMs: number } | undefined;
-  #making: Promise<void> | undefined;
+  #outgoing: { readonly info: SnapshotInfo; readonly createdMs: number } | undefined;
+  #creating: Promise<void> | undefined;
   #incoming: IncomingSnapshot | undefined;
   #isClosed = false;
 
@@ -59,7 +59,7 @@ export class SnapshotDirectory {
     try {
       await mkdir(path, { recursive: true });
       for (const name of await readdir(path)) {
-        if (name !== OUTGOING && name !== RECEIVED && !isPart(name)) await directory.#remove(name);
+        if (name !== OUTGOING && name !== RECEIVED && !isPartialDownload(name)) await directory.#remove(name);
       }
       await directory.#adoptOutgoing();
       const received = await directory.#tryOpen(RECEIVED);
@@ -81,10 +81,10 @@ export class SnapshotDirectory {
     // A caller that waited for another's may find that it won't do; the second time it's as new as the image can be.
     for (let attempt = 0; attempt < 2; attempt++) {
       if (this.#isClosed) throw storeClosed();
-      const found = this.#willDo(aboveSlot, resumeId) ? await this.#openOutgoing() : undefined;
+      const found = this.#isReusable(aboveSlot, resumeId) ? await this.#openOutgoing() : undefined;
       if (found !== undefined) return found;
       if ((this.options.image.state?.slot ?? 0) <= aboveSlot) return undefined;
-      await (this.#making ??= this.#make().finally(() => (this.#making = undefined)));
+      await (this.#creating ??= this.#create().finally(() => (this.#creating = undefined)));
     }
     return (this.#outgoing?.info.slot ?? 0) > aboveSlot ? this.#openOutgoing() : undefined;
   }
@@ -105,11 +105,11 @@ export class SnapshotDirectory {
     if (this.#isClosed) throw storeClosed();
     const { clusterId, groupId } = this.options;
     if (!isSoundOffer(offer) || offer.clusterId !== clusterId || offer.groupId !== groupId) {
-      throw snapshotDamaged(this.path, 'what is offered makes no sense here');
+      throw snapshotDamaged(this.path, 'the offer is invalid or from another cluster or group');
     }
     await this.#incoming?.close();
     const part = `${offer.snapshotId}.part`;
-    for (const name of await readdir(this.path)) if (isPart(name) && name !== part) await this.#remove(name);
+    for (const name of await readdir(this.path)) if (isPartialDownload(name) && name !== part) await this.#remove(name);
     await this.#reuseReceived(offer.snapshotId, part);
     this.#incoming = await IncomingSnapshot.open(join(this.path, part), join(this.path, RECEIVED), offer);
     return this.#incoming;
@@ -125,29 +125,29 @@ export class SnapshotDirectory {
     await this.#incoming?.close();
     this.#incoming = undefined;
     for (const name of await readdir(this.path)) {
-      if (isPart(name) || name === RECEIVED) await this.#remove(name);
+      if (isPartialDownload(name) || name === RECEIVED) await this.#remove(name);
     }
   }
 
   /** Waits for what is being made. What is on its way in stays for the next time. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#making?.catch(() => undefined);
+    await this.#creating?.catch(() => undefined);
     await this.#incoming?.close();
   }
 
-  #willDo(aboveSlot: Slot, resumeId: string | undefined): boolean {
+  #isReusable(aboveSlot: Slot, resumeId: string | undefined): boolean {
     if (this.#outgoing === undefined || this.#outgoing.info.slot <= aboveSlot) return false;
-    const { info, madeMs } = this.#outgoing;
+    const { info, createdMs } = this.#outgoing;
     // A file from the future is no younger than one from as long ago: the clock was set.
-    const ageMs = Math.abs(this.#wallMs() - madeMs);
+    const ageMs = Math.abs(this.#wallMs() - createdMs);
     const isYoung = ageMs <= (this.options.reuseForMs ?? 300_000);
     return isYoung || info.snapshotId === resumeId || info.slot >= (this.options.image.state?.slot ?? 0);
   }
 
-  async #make(): Promise<void> {
+  async #create(): Promise<void> {
     const info = await writeSnapshot(this.options.image, join(this.path, OUTGOING), this.options);
-    if (info !== undefined) this.#outgoing = { info, madeMs: this.#wallMs() };
+    if (info !== undefined) this.#outgoing = { info, createdMs: this.#wallMs() };
   }
 
   async #adoptOutgoing(): Promise<void> {
@@ -156,7 +156,7 @@ export class SnapshotDirectory {
     await reader.close();
     const { clusterId, groupId } = this.options;
     if (reader.info.clusterId !== clusterId || reader.info.groupId !== groupId) return this.#remove(OUTGOING);
-    this.#outgoing = { info: reader.info, madeMs: (await stat(reader.path)).mtimeMs };
+    this.#outgoing = { info: reader.info, createdMs: (await stat(reader.path)).mtimeMs };
   }
 
   async #openOutgoing(): Promise<SnapshotReader | undefined> {
@@ -197,6 +197,6 @@ export class SnapshotDirectory {
 }
 
 /** Of a snapshot on its way in; its name is its id. */
-function isPart(name: string): boolean {
+function isPartialDownload(name: string): boolean {
   return /^[0-9]+-[0-9a-f]{64}\.part$/.test(name);
 }

@@ -40,12 +40,12 @@ const LONGEST_TURN_MS = 5;
  * Undefined when there is no image. Rejects with `imageDamaged`, `readingTooLong` or `snapshotFailed`; then `path` is as before.
  */
 export async function writeSnapshot(
-  image: CheckpointStore,
+  checkpoint: CheckpointStore,
   path: string,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo | undefined> {
   const { maxDurationMs } = options;
-  const reading = image.openReading(maxDurationMs === undefined ? {} : { maxDurationMs });
+  const reading = checkpoint.openReading(maxDurationMs === undefined ? {} : { maxDurationMs });
   if (reading === undefined) return undefined;
   const part = `${path}.part`;
   let file: FileHandle | undefined;

@@ -35,7 +35,7 @@ async function read(from = path): Promise<SnapshotReader> {
   return reader;
 }
 
-test('a snapshot holds what the image held, in chunks of about the size asked for', async () => {
+test('a snapshot holds what the checkpoint held, in chunks of about the size asked for', async () => {
   const info = await writeSnapshot(await checkpointOf(1_000), path, OPTIONS);
   const reader = await read();
   expect(reader.info).toEqual(info);
@@ -54,7 +54,7 @@ test('a snapshot holds what the image held, in chunks of about the size asked fo
   ]);
 });
 
-test('two images of one state make the same bytes, whatever their adapter; another hash or chunk size makes others', async () => {
+test('two checkpoints of one state make the same bytes, whatever their adapter; another hash or chunk size makes others', async () => {
   const first = await writeSnapshot(await checkpointOf(300), path, OPTIONS);
   const memory = openMemoryCheckpointStore({ disk: newMemoryCheckpointDisk() });
   await memory.write(batchAt(10, recordsOf(300, 'ten').reverse()));
@@ -68,7 +68,7 @@ test('two images of one state make the same bytes, whatever their adapter; anoth
   expect(later?.snapshotId).not.toBe(first?.snapshotId);
 });
 
-test('an image without records has a snapshot without chunks; no image has none', async () => {
+test('a checkpoint without records has a snapshot without chunks; no checkpoint has none', async () => {
   const image = await openCheckpoint(directory);
   opened.push(image);
   expect(await writeSnapshot(image, path, OPTIONS)).toBeUndefined();
@@ -111,7 +111,7 @@ test('one that takes too long is given up, leaves nothing, and does not touch th
   }
 });
 
-test('a damaged image makes no snapshot', async () => {
+test('a damaged checkpoint makes no snapshot', async () => {
   const disk = newMemoryCheckpointDisk();
   const image = openMemoryCheckpointStore({ disk });
   await image.write(batchAt(1, recordsOf(10, 'x')));
@@ -120,7 +120,7 @@ test('a damaged image makes no snapshot', async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test('where the file system refuses, its code is told', async () => {
+test('a file system error is reported with its code', async () => {
   const image = await checkpointOf(10);
   const there = join(directory, 'nowhere', 'snapshot');
   const refused = { facts: { code: 'snapshotFailed', path: there, reason: 'ENOENT' } };

@@ -73,21 +73,21 @@ export function slotUnknown(slot: number): StorageError {
 export function imageDamaged(directory: string, detail: string): StorageError {
   return new StorageError(
     { code: 'imageDamaged', directory, detail },
-    `The image of applied state in ${directory} is damaged (${detail}). It is made anew from the log, or from a snapshot of a peer.`,
+    `The checkpoint in ${directory} is damaged (${detail}). It is rebuilt from the log, or from a snapshot of a peer.`,
   );
 }
 
 export function readingTooLong(limitMs: number): StorageError {
   return new StorageError(
     { code: 'readingTooLong', limitMs },
-    `Reading the image took longer than ${String(limitMs)} ms and was given up, or its file would grow without bound. Try again when the disk is less busy.`,
+    `Reading the checkpoint took longer than ${String(limitMs)} ms and was aborted to keep its file from growing without bound. Try again when the disk is less busy.`,
   );
 }
 
 export function snapshotDamaged(path: string, detail: string): StorageError {
   return new StorageError(
     { code: 'snapshotDamaged', path, detail },
-    `The snapshot ${path} is damaged (${detail}). It is of no use and can be deleted; another is made or fetched when it is needed.`,
+    `The snapshot ${path} is damaged (${detail}). It can be deleted; a new one is created or fetched when needed.`,
   );
 }
 
@@ -95,7 +95,7 @@ export function snapshotDamaged(path: string, detail: string): StorageError {
 export function snapshotFailed(path: string, cause: unknown): StorageError {
   if (cause instanceof StorageError) return cause;
   const reason = (cause as NodeJS.ErrnoException | undefined)?.code ?? String(cause);
-  const text = `The snapshot ${path} can't be read or written (${reason}). See that its disk has room and works.`;
+  const text = `The snapshot ${path} can't be read or written (${reason}). Check that its disk works and has free space.`;
   return new StorageError({ code: 'snapshotFailed', path, reason }, text, { cause });
 }
 

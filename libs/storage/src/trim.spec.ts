@@ -63,7 +63,7 @@ test('a commit deletes at most 2,000 entries; the rest of a large trim follows i
   expect(log.recover(8_800)).toMatchObject({ unknownSlots: [], damagedSlots: [], lastSlot: 9_001 });
 });
 
-test('a trim goes on after kill -9, and what is left to delete does not come back', async () => {
+test('a trim resumes after kill -9, and what is left to delete does not come back', async () => {
   await log.close();
   const child = startChild(buildChild(newDirectory()), ['trimForever', directory]);
   child.process.stderr.pipe(process.stderr);

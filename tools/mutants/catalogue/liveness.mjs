@@ -9,8 +9,8 @@ export const LIVENESS_MUTANTS = [
     edits: [
       edit(
         consensus('paxos-replica.ts'),
-        "if (!this.parts.fitness.fitEnough && this.role.kind !== 'follower') {",
-        "if (!this.parts.fitness.fitEnough && this.role.kind === 'candidate') {",
+        "if (!this.components.fitness.fitEnough && this.role.kind !== 'follower') {",
+        "if (!this.components.fitness.fitEnough && this.role.kind === 'candidate') {",
       ),
     ],
     dies: CORE_TESTS_FIRST,

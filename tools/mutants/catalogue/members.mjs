@@ -10,7 +10,7 @@ const MEMBERS = {
 };
 /** What takes several coincidences, which a test arranges. */
 const COINCIDENCES = { ...MEMBERS, dies: [TESTS, SIMULATOR] };
-const DESK = consensus('members-desk.ts');
+const MEMBERSHIP_SYNC = consensus('membership-sync.ts');
 const MEMBERSHIP = consensus('membership.ts');
 const PHASE1 = consensus('leader/phase1.ts');
 const PHASE2 = consensus('leader/phase2.ts');
@@ -39,7 +39,7 @@ export const MEMBER_MUTANTS = [
     ...MEMBERS,
     edits: [
       edit(
-        DESK,
+        MEMBERSHIP_SYNC,
         'return members.filter((member) => versionOf(member) >= version).length >= phase1Quorum;',
         'return members.filter((member) => versionOf(member) >= version).length >= 0;',
       ),
@@ -103,7 +103,7 @@ export const MEMBER_MUTANTS = [
     ...MEMBERS,
     edits: [
       edit(
-        DESK,
+        MEMBERSHIP_SYNC,
         'if (this.writing !== undefined && this.writing.token <= this.env.outbox.durableToken) {',
         'if (this.writing !== undefined) {',
       ),
@@ -158,7 +158,7 @@ export const MEMBER_MUTANTS = [
     edits: [
       edit(
         REPLICA,
-        'if (this.env.membership.names(this.env.nodeId, storageId)) return this.parts.desk.tell(from);',
+        'if (this.env.membership.names(this.env.nodeId, storageId)) return this.components.membershipSync.sendMembers(from);',
         '',
       ),
     ],

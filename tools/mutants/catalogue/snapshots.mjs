@@ -12,7 +12,7 @@ export const SNAPSHOT_MUTANTS = [
     edits: [
       edit(
         ACCEPTOR,
-        'const through = Math.min(throughSlot, this.image);',
+        'const through = Math.min(throughSlot, this.checkpoint);',
         'const through = Math.min(throughSlot, this.applied);',
       ),
       edit(ACCEPTOR, ORDER_OF_TRIM, "assert(ordered || slot <= this.applied, 'I7 trim <= flushed image <= applied',"),
@@ -161,8 +161,8 @@ export const SNAPSHOT_MUTANTS = [
     edits: [
       edit(
         ACCEPTOR,
-        'if ((durable.logChosenThroughSlot ?? unknown) >= this.image || this.trimmed === this.image) return;',
-        'if (this.image >= 0 || (durable.logChosenThroughSlot ?? unknown) >= this.image) return;',
+        'if ((durable.logChosenThroughSlot ?? unknown) >= this.checkpoint || this.trimmed === this.checkpoint) return;',
+        'if (this.checkpoint >= 0 || (durable.logChosenThroughSlot ?? unknown) >= this.checkpoint) return;',
       ),
     ],
     dies: CORE_TESTS_FIRST,
@@ -187,7 +187,7 @@ export const SNAPSHOT_MUTANTS = [
     edits: [
       edit(
         consensus('paxos-replica.ts'),
-        'if (this.parts.admission.isIdentified(from)) this.acceptor.learn(leader, chosenThroughSlot);',
+        'if (this.components.admission.isIdentified(from)) this.acceptor.learn(leader, chosenThroughSlot);',
         'this.acceptor.learn(leader, chosenThroughSlot);',
       ),
     ],

@@ -11,7 +11,7 @@ export class FollowerProgress {
   /** Next slot to send. */
   nextSlot: Slot;
   /** The highest `chosenThroughSlot` that this follower was told. */
-  toldChosenThroughSlot: Slot = 0;
+  sentChosenThroughSlot: Slot = 0;
   /** Stalled: it acknowledged nothing for a while, so nothing is streamed to it until it gives a sign of life. */
   stalled = false;
   resentAtMs: number;

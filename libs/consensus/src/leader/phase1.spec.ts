@@ -45,7 +45,7 @@ describe('candidate', () => {
     expect(solo.sent('prepare')[0]?.body.fromSlot).toBe(8);
   });
 
-  it('takes a round above every round on its disk and every round heard (P2)', () => {
+  it('takes a round above every round on its disk and every round seen (P2)', () => {
     const solo = new Solo({ durable: disk({ promised: ballot(6, 'c1') }) });
     solo.tick();
     solo.reply('c2', { ballot: b(40) });

@@ -161,7 +161,7 @@ describe('leader, group commit and windows', () => {
     expect(solo.take('persist')).toHaveLength(1);
   });
 
-  it('keeps open slots inside the window, and goes on as slots are chosen (I9)', () => {
+  it('keeps open slots inside the window, and proposes more as slots are chosen (I9)', () => {
     const solo = new Solo({ options: { maxOpenSlots: 2, maxFlushesInFlight: 64 } });
     const own = solo.lead();
     for (const value of ['a', 'b', 'c', 'd']) solo.propose(value);
@@ -233,7 +233,7 @@ describe('leader, streams to followers', () => {
     expect(solo.sent('accept')[0]?.body.chosenThroughSlot).toBe(2);
   });
 
-  it('stops streaming to a follower whose window is full, and goes on with others', () => {
+  it('stops streaming to a follower whose window is full, and continues with the others', () => {
     const solo = new Solo({ options: { maxOpenSlots: 2, maxFlushesInFlight: 64 } });
     const own = solo.lead();
     for (let slot = 2; slot <= 6; slot += 1) {
@@ -264,7 +264,7 @@ describe('leader, streams to followers', () => {
     expect(told).toEqual(['2:v2', '3:v3', '4:v4', '5:v5', '6:v6']);
   });
 
-  it('never tells a follower chosen what is still on its way to it', () => {
+  it('never reports a slot as chosen to a follower before streaming it', () => {
     const solo = new Solo({ options: { maxOpenSlots: 2, maxFlushesInFlight: 64 } });
     const own = solo.lead();
     for (let slot = 2; slot <= 9; slot += 1) {

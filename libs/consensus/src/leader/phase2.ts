@@ -151,20 +151,20 @@ export class Phase2 {
    * Any reply of a stalled follower starts its stream anew; what it already voted for isn't sent again. One that is so far
    * behind that it would drop what comes (P19: it fetches first) gets nothing until it is nearer.
    */
-  onSignOfLife(from: NodeId, itsChosenThroughSlot: Slot): void {
+  onSignOfLife(from: NodeId, followerChosenThroughSlot: Slot): void {
     const follower = this.followerOf(from);
     const firstSlot = this.acceptor.chosenThroughSlot + 1;
-    const horizon = itsChosenThroughSlot + ACCEPT_HORIZON_WINDOWS * this.env.options.maxOpenSlots;
+    const horizon = followerChosenThroughSlot + ACCEPT_HORIZON_WINDOWS * this.env.options.maxOpenSlots;
     if (follower?.stalled === true && firstSlot <= horizon) follower.resume(firstSlot);
   }
 
   /** Everything proposed is chosen, and this follower has flushed it and was told so. `itsChosenThroughSlot` is its own word. */
-  hasEverything(nodeId: NodeId, itsChosenThroughSlot: Slot): boolean {
+  hasEverything(nodeId: NodeId, followerChosenThroughSlot: Slot): boolean {
     const follower = this.followerOf(nodeId);
     const lastSlot = this.nextSlot - 1;
     if (follower === undefined || this.openSlots > 0 || this.recoveredIndex < this.recovered.length) return false;
-    if (itsChosenThroughSlot >= lastSlot) return true;
-    return !follower.stalled && follower.answeredThroughSlot >= lastSlot && follower.toldChosenThroughSlot >= lastSlot;
+    if (followerChosenThroughSlot >= lastSlot) return true;
+    return !follower.stalled && follower.answeredThroughSlot >= lastSlot && follower.sentChosenThroughSlot >= lastSlot;
   }
 
   onDisconnected(peer: NodeId): void {
@@ -187,8 +187,8 @@ export class Phase2 {
     const chosenThroughSlot = this.acceptor.chosenThroughSlot;
     for (const follower of this.followers) {
       if (follower.stalled || follower.nextSlot <= chosenThroughSlot) continue;
-      if (follower.toldChosenThroughSlot >= chosenThroughSlot) continue;
-      follower.toldChosenThroughSlot = chosenThroughSlot;
+      if (follower.sentChosenThroughSlot >= chosenThroughSlot) continue;
+      follower.sentChosenThroughSlot = chosenThroughSlot;
       this.env.outbox.send(follower.nodeId, { type: 'chosen', ballot: this.ballot, chosenThroughSlot });
     }
   }
@@ -306,7 +306,7 @@ export class Phase2 {
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);
-    follower.toldChosenThroughSlot = Math.max(follower.toldChosenThroughSlot, chosenThroughSlot);
+    follower.sentChosenThroughSlot = Math.max(follower.sentChosenThroughSlot, chosenThroughSlot);
     this.env.outbox.send(follower.nodeId, { type: 'accept', ballot: this.ballot, entries, chosenThroughSlot });
   }
 

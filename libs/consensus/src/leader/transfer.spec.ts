@@ -84,7 +84,7 @@ describe('transfer, the leader', () => {
     expect(solo.status.counters.transfersTimedOut).toBe(1);
   });
 
-  it('gives up at once on one that turns out unwell, or whose connection breaks, before it has everything', () => {
+  it('gives up at once on a target that turns out unhealthy, or whose connection breaks, before it has everything', () => {
     for (const spoil of [
       (solo: Solo): unknown => solo.reply('c3', { happy: false, unfitReason: 'disk' }),
       (solo: Solo): unknown => solo.input({ type: 'peerDisconnected', peer: 'c3' }),
@@ -99,7 +99,7 @@ describe('transfer, the leader', () => {
     }
   });
 
-  it('chooses the voter that is well and furthest when nobody is named', () => {
+  it('chooses the most up-to-date healthy voter when no target is named', () => {
     const solo = leading({ size: 5, learners: ['l1'] });
     const own = solo.status.ballot;
     const word = { leader: own, ballot: own, happy: true };
@@ -121,14 +121,14 @@ describe('transfer, the leader', () => {
     expect(outcomes(solo)).toEqual([outcome]);
   });
 
-  it('does not hand over to who was not heard lately', () => {
+  it('does not hand over to a peer that has not reported recently', () => {
     const solo = leading();
     solo.tick(510);
     solo.input(transfer('c3'));
     expect(outcomes(solo)).toEqual(['unfitTarget']);
   });
 
-  it('does one at a time; who does not lead has nothing to hand over', () => {
+  it('runs one transfer at a time, and only on a leader', () => {
     const solo = leading();
     solo.input(transfer('c3'));
     solo.input(transfer('c2', 2));

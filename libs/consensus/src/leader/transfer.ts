@@ -38,10 +38,10 @@ export class LeadershipTransfer {
   }
 
   begin(transferId: number, to: NodeId | undefined, phase2: Phase2 | undefined): void {
-    if (phase2 === undefined) return this.tell(transferId, 'notLeader');
-    if (this.current !== undefined) return this.tell(transferId, 'busy');
+    if (phase2 === undefined) return this.emitOutcome(transferId, 'notLeader');
+    if (this.current !== undefined) return this.emitOutcome(transferId, 'busy');
     const target = to ?? this.furthest();
-    if (target === undefined || !this.mayLead(target)) return this.tell(transferId, 'unfitTarget');
+    if (target === undefined || !this.mayLead(target)) return this.emitOutcome(transferId, 'unfitTarget');
     const { nowMs } = this.env;
     this.current = { transferId, to: target, ballot: phase2.ballot, startedMs: nowMs, handedOverAtMs: undefined };
   }
@@ -101,10 +101,10 @@ export class LeadershipTransfer {
     if (this.current === undefined) return;
     const { transferId } = this.current;
     this.current = undefined;
-    this.tell(transferId, outcome);
+    this.emitOutcome(transferId, outcome);
   }
 
-  private tell(transferId: number, outcome: TransferOutcome): void {
+  private emitOutcome(transferId: number, outcome: TransferOutcome): void {
     this.env.outbox.emit({ type: 'transferEnded', transferId, outcome });
   }
 }

@@ -51,7 +51,7 @@ export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: Rec
   const forget = (records: readonly { readonly jobId: string }[]): void => {
     const keys = new Map<MemcachedConnection, string[]>(connections.map((connection) => [connection, []]));
     for (const { jobId } of records) keys.get(serverOf(keyOf(jobId)))?.push(keyOf(jobId));
-    for (const [connection, its] of keys) connection.delete(its);
+    for (const [connection, serverKeys] of keys) connection.delete(serverKeys);
   };
   return {
     place: `memcached at ${servers.map(formatAddress).join(',')}`,

@@ -7,7 +7,7 @@ type Waiter = (value: Buffer | undefined) => void;
 /** Whoever waits for longer is better served by the store behind the cache. */
 const PATIENCE_MS = 100;
 /** A server that failed is left alone this long, then asked whether it is back. */
-const REST_MS = 1_000;
+const RETRY_PAUSE_MS = 1_000;
 /** What a slow server may leave in memory. */
 const MAX_UNSENT_BYTES = 16 * 2 ** 20;
 const LINE_END = '\r\n';
@@ -19,7 +19,7 @@ const LINE_END = '\r\n';
 export class MemcachedConnection {
   private socket: Socket | undefined;
   /** Set while the server is left alone, and after `close`. */
-  private rest: NodeJS.Timeout | undefined;
+  private retryTimer: NodeJS.Timeout | undefined;
   private received: Buffer = Buffer.alloc(0);
   /** In the order of their questions, which is that of the answers. */
   private waiters: Waiter[] = [];
@@ -53,12 +53,12 @@ export class MemcachedConnection {
 
   close(): void {
     this.drop('closed');
-    clearTimeout(this.rest);
+    clearTimeout(this.retryTimer);
   }
 
   /** False when nobody would answer. */
   private write(data: string | Buffer): boolean {
-    if (this.rest !== undefined) return false;
+    if (this.retryTimer !== undefined) return false;
     this.socket ??= this.open();
     if (this.socket.writableLength > MAX_UNSENT_BYTES) return false;
     this.socket.write(data);
@@ -103,12 +103,12 @@ export class MemcachedConnection {
     this.socket?.destroy();
     this.socket = undefined;
     this.problem = problem;
-    clearTimeout(this.rest);
+    clearTimeout(this.retryTimer);
     // Without a question of its own, a coordinator that has no use for the cache would call it away for ever.
-    this.rest = setTimeout(() => {
-      this.rest = undefined;
+    this.retryTimer = setTimeout(() => {
+      this.retryTimer = undefined;
       void this.get('synod:probe');
-    }, REST_MS).unref();
+    }, RETRY_PAUSE_MS).unref();
     for (const answer of this.waiters.splice(0)) answer(undefined);
   }
 }

@@ -20,7 +20,7 @@ export class RedisConnection {
   private client: Promise<Redis | Cluster> | undefined;
   private isClosed = false;
   /** Why the connection broke last, or can't be made. */
-  private trouble: Error | undefined;
+  private lastError: Error | undefined;
 
   constructor(private readonly address: RedisAddress) {}
 
@@ -34,7 +34,7 @@ export class RedisConnection {
     } catch (error) {
       // The library says only that it has tried.
       const hasGivenUp = (error as Error).name === 'MaxRetriesPerRequestError';
-      const reason = reasonOf(hasGivenUp ? (this.trouble ?? error) : error);
+      const reason = reasonOf(hasGivenUp ? (this.lastError ?? error) : error);
       throw new TaskStoreError({ code: 'unavailable', reason }, `${describeRedis(this.address)}: ${reason}`, {
         cause: error,
       });
@@ -48,7 +48,7 @@ export class RedisConnection {
 
   /** A file that is missing may be there at the next call. */
   private connect(): Promise<Redis | Cluster> {
-    const onError = (error: Error): void => void (this.trouble = error);
+    const onError = (error: Error): void => void (this.lastError = error);
     return connect(this.address, onError).catch((error: unknown) => {
       this.client = undefined;
       throw error;
@@ -111,12 +111,12 @@ function readFiles(files: Readonly<Record<string, string>>): Record<string, Buff
 /** What a person can do something about. */
 function reasonOf(error: unknown): string {
   const { message, cause } = error as Error;
-  const said = message.replace(/^ERR /, '');
-  if (said.includes('OOM ')) {
+  const text = message.replace(/^ERR /, '');
+  if (text.includes('OOM ')) {
     return 'it is full (maxmemory): give it more memory, or keep finished jobs for a shorter time (--history-for)';
   }
-  if (said === 'Command timed out') return NO_ANSWER;
-  if (/^(NOAUTH|WRONGPASS|NOPERM)/.test(said)) return `it refuses the user of --task-store: ${said}`;
-  if (said.startsWith('MOVED')) return 'it belongs to a Redis Cluster: add ?cluster=yes to --task-store';
-  return cause instanceof Error ? `${said} (${cause.message})` : said;
+  if (text === 'Command timed out') return NO_ANSWER;
+  if (/^(NOAUTH|WRONGPASS|NOPERM)/.test(text)) return `it refuses the user of --task-store: ${text}`;
+  if (text.startsWith('MOVED')) return 'it belongs to a Redis Cluster: add ?cluster=yes to --task-store';
+  return cause instanceof Error ? `${text} (${cause.message})` : text;
 }

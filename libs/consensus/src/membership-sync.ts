@@ -2,7 +2,7 @@ import type { Acceptor } from './acceptor.js';
 import type { Environment } from './environment.js';
 import type { MembersBody } from './messages.js';
 import type { MembersRefusal } from './io.js';
-import type { Leading } from './parts.js';
+import type { Leading } from './components.js';
 import type { MemberSet, NodeId } from './types.js';
 
 /**
@@ -11,7 +11,7 @@ import type { MemberSet, NodeId } from './types.js';
  * A node that forgot in a crash that a set was chosen would need the members before it to find out. So it writes that down, and who has left is
  * needed until a quorum of the new members has done so.
  */
-export class MembersDesk {
+export class MembershipSync {
   /** What this node and its peers have on their disks: the version of the set that is in force there. */
   private readonly versions = new Map<NodeId, number>();
   private writing: { readonly version: number; readonly token: number } | undefined;
@@ -61,7 +61,7 @@ export class MembersDesk {
   }
 
   /** Without the key of invitations: whoever asks may be no member. */
-  tell(to: NodeId): void {
+  sendMembers(to: NodeId): void {
     const { version, members } = this.env.membership.set;
     this.env.outbox.send(to, { type: 'members', set: { version, members }, isSettled: this.isSettled });
   }
@@ -69,13 +69,13 @@ export class MembersDesk {
   /** A peer says which set it has. */
   onVersion(from: NodeId, version: number): void {
     this.versions.set(from, version);
-    if (version < this.env.membership.set.version) this.tell(from);
+    if (version < this.env.membership.set.version) this.sendMembers(from);
   }
 
   /** Gives 'removed' when this node is none of the members, and not needed by them. */
   onMembers(from: NodeId, { set, isSettled }: MembersBody): 'removed' | undefined {
     const { membership, outbox } = this.env;
-    if (set.version < membership.set.version) this.tell(from);
+    if (set.version < membership.set.version) this.sendMembers(from);
     else if (membership.hear(set)) outbox.emit({ type: 'membersHeard', set });
     return isSettled && set.version === membership.set.version && membership.selfIsGone ? 'removed' : undefined;
   }

@@ -2,7 +2,7 @@ import { assert } from '@synod/base';
 import { Acceptor } from './acceptor.js';
 import { Admission } from './admission.js';
 import { Catchup } from './catchup.js';
-import { ClientDesk } from './client-desk.js';
+import { ClientRequests } from './client-requests.js';
 import { newCounters } from './counters.js';
 import { DiskCheck } from './disk-check.js';
 import { Election } from './election.js';
@@ -14,7 +14,7 @@ import type { Phase1 } from './leader/phase1.js';
 import type { Phase2 } from './leader/phase2.js';
 import type { Reads } from './leader/reads.js';
 import { LeadershipTransfer } from './leader/transfer.js';
-import { MembersDesk } from './members-desk.js';
+import { MembershipSync } from './membership-sync.js';
 import { Membership } from './membership.js';
 import { assertReplicaOptions, MESSAGE_FORMAT_VERSION } from './options.js';
 import { Outbox } from './outbox.js';
@@ -39,11 +39,11 @@ export interface Leading {
 }
 
 /** What a replica consists of beside its role. The parts hold the state; only the replica directs them. */
-export interface Parts {
+export interface Components {
   readonly env: Environment;
   readonly admission: Admission;
   readonly disk: DiskCheck;
-  readonly desk: MembersDesk;
+  readonly membershipSync: MembershipSync;
   readonly acceptor: Acceptor;
   readonly election: Election;
   readonly fitness: Fitness;
@@ -51,11 +51,11 @@ export interface Parts {
   readonly catchup: Catchup;
   readonly repair: Repair;
   readonly fetchServer: FetchServer;
-  readonly clients: ClientDesk;
+  readonly clients: ClientRequests;
   readonly transfer: LeadershipTransfer;
 }
 
-export function createParts(config: ReplicaConfig, durable: DurableState): Parts {
+export function createComponents(config: ReplicaConfig, durable: DurableState): Components {
   const { clusterId, groupId, nodeId, storageId, options, priority } = config;
   assertReplicaOptions(options);
   assert(Number.isSafeInteger(priority) && priority >= 0, 'priority is a safe integer from 0');
@@ -69,11 +69,11 @@ export function createParts(config: ReplicaConfig, durable: DurableState): Parts
   const snapshots = new SnapshotFetch(env, acceptor);
   const catchup = new Catchup(env, acceptor, snapshots);
   const repair = new Repair(env, acceptor, catchup, durable.damagedSlots ?? []);
-  const desk = new MembersDesk(env, acceptor);
+  const membershipSync = new MembershipSync(env, acceptor);
   return {
     env,
-    desk,
-    admission: new Admission(env, sender, (from) => void desk.tell(from), durable.peers),
+    membershipSync,
+    admission: new Admission(env, sender, (from) => void membershipSync.sendMembers(from), durable.peers),
     disk: new DiskCheck(env, durable.flushes, durable.heardFlushes),
     acceptor,
     election: new Election(env, durable.promised),
@@ -82,7 +82,7 @@ export function createParts(config: ReplicaConfig, durable: DurableState): Parts
     catchup,
     repair,
     fetchServer: new FetchServer(env, acceptor, repair),
-    clients: new ClientDesk(env),
+    clients: new ClientRequests(env),
     transfer: new LeadershipTransfer(env, fitness, catchup),
   };
 }

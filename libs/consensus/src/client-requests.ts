@@ -4,7 +4,7 @@ import { ProposalQueue } from './leader/proposal-queue.js';
 import type { NodeId } from './types.js';
 
 /** What clients of this replica wait with, and what they are refused. */
-export class ClientDesk {
+export class ClientRequests {
   readonly proposals: ProposalQueue;
 
   constructor(private readonly env: Environment) {

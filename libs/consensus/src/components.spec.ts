@@ -202,7 +202,7 @@ describe('queue of proposals', () => {
     expect(queue.sizeBytes).toBe(0);
   });
 
-  it('says the size of a batch as entries count it', () => {
+  it('reports a batch size that equals the size of its entry', () => {
     const queue = queueOf({});
     queue.push([proposal(1, 5), proposal(2, 6)]);
     const announced = queue.nextBatchSizeBytes();
@@ -246,7 +246,7 @@ describe("a follower's window", () => {
     expect(follower.isOverdue(1_200, 200)).toBe(false);
   });
 
-  it('is empty and closed while stalled, and goes on where it is told', () => {
+  it('is empty and closed while stalled, and resumes at the given slot', () => {
     const follower = new FollowerProgress('b', 1, 2, 1, 0);
     follower.noteSent(1, 10, 0);
     follower.stall();
