@@ -10,8 +10,8 @@ import { ACCEPT_HORIZON_WINDOWS } from './options.js';
 import type { AcceptedEntry, Ballot, Entry, NodeId, Slot, SlotEntry } from './types.js';
 
 /**
- * The acceptor of "Paxos Made Simple", section 2.2, over all slots at once, and the learner beside it. Every node has one, the
- * leader too. Its handlers assume that whoever dispatches has already given way to a higher ballot.
+ * The acceptor and learner of "Paxos Made Simple", section 2.2, for all slots at once. Every node has one, including
+ * the leader. The handlers assume that the caller has already stepped down for a higher ballot.
  */
 export class Acceptor {
   readonly log: EntryLog;
@@ -46,12 +46,12 @@ export class Acceptor {
     for (const { slot, ballot, entry } of durable.accepted) this.load(slot, ballot, entry);
   }
 
-  /** The highest ballot promised, flushed or not: what the acceptor acts on. */
+  /** The highest ballot promised, flushed or not. The acceptor checks incoming ballots against this value. */
   get promised(): Ballot {
     return this.promisedBallot;
   }
 
-  /** The highest ballot promised for sure: what the acceptor may tell. */
+  /** The highest promised ballot known to be flushed. Only this value may be revealed to peers without waiting. */
   get durablePromised(): Ballot {
     if (this.promiseIsDurable) this.durableBallot = this.promisedBallot;
     return this.durableBallot;
@@ -61,7 +61,7 @@ export class Acceptor {
     return this.promisedToken <= this.env.outbox.durableToken;
   }
 
-  /** Every slot up to here is known chosen, and its value held or applied. */
+  /** Every slot up to this one is known to be chosen, and its value is either in memory or already applied. */
   get chosenThroughSlot(): Slot {
     return this.chosenThrough;
   }
@@ -70,35 +70,38 @@ export class Acceptor {
     return this.applied;
   }
 
-  /** The slot of the durable image. */
+  /** The slot of the durable checkpoint. */
   get imageSlot(): Slot {
     return this.checkpoint;
   }
 
-  /** Slots up to here are no longer in the log. */
+  /** Slots up to this one are no longer in the log. */
   get trimmedThroughSlot(): Slot {
     return this.trimmed;
   }
 
   /**
-   * Every slot up to here is known chosen, though the values of those trimmed may be gone with a lost image. It is what phase 1
-   * is told: no hole below it may ever be filled (P4).
+   * Every slot up to this one is known to be chosen, although the values of trimmed slots are gone if the checkpoint
+   * was lost. Promises report this slot, so that no candidate fills a slot up to it with a no-op (P4).
    */
   get knownChosenSlot(): Slot {
     return Math.max(this.chosenThrough, this.trimmed);
   }
 
-  /** The log was trimmed above the state that is here: only a snapshot at or above the trim brings this replica back. */
+  /**
+   * True if the log is trimmed beyond the local state. Only a snapshot at or above the trim point can recover the
+   * replica.
+   */
   get checkpointLost(): boolean {
     return this.chosenThrough < this.trimmed;
   }
 
-  /** The snapshot that takes the place of state machine and image just now. */
+  /** The slot of the snapshot that is currently replacing the state machine and the checkpoint, if any. */
   get installingSlot(): Slot | undefined {
     return this.installing;
   }
 
-  /** Raises the promise; it may be told once its flush is done. */
+  /** Raises the promise. The new ballot may be revealed to peers only after it is flushed. */
   promise(ballot: Ballot): void {
     const rises = compareBallots(ballot, this.promisedBallot) > 0;
     assert(rises, 'I1 promised never falls', () => `${formatBallot(this.promisedBallot)} to ${formatBallot(ballot)}`);
@@ -107,7 +110,10 @@ export class Acceptor {
     this.promisedToken = this.env.outbox.write({ kind: 'promised', ballot });
   }
 
-  /** Phase 1b. The reply shows what this acceptor holds above what it knows chosen, in chunks, once all of it is flushed. */
+  /**
+   * Phase 1b. Replies, in chunks, with the entries accepted above the last slot known to be chosen. The reply waits
+   * until the promise and the entries are flushed.
+   */
   onPrepare(from: NodeId, { ballot }: PrepareBody): void {
     const order = compareBallots(ballot, this.promisedBallot);
     if (order < 0) {
@@ -135,7 +141,7 @@ export class Acceptor {
     });
   }
 
-  /** Phase 2b, and what the leader says is chosen. Gives false when the message was refused. */
+  /** Phase 2b. Returns false if the message was refused because its ballot is below the promise. */
   onAccept(from: NodeId, { ballot, entries }: AcceptBody): boolean {
     const order = compareBallots(ballot, this.promisedBallot);
     if (order < 0) {
@@ -156,7 +162,7 @@ export class Acceptor {
     return true;
   }
 
-  /** True when an answer to this prepare or accept would have to be written first. */
+  /** True if answering this prepare or accept requires a disk write. */
   hasToWrite({ ballot }: PrepareBody | AcceptBody, entries: readonly SlotEntry[]): boolean {
     const order = compareBallots(ballot, this.promisedBallot);
     if (order !== 0) return order > 0;
@@ -168,9 +174,9 @@ export class Acceptor {
   }
 
   /**
-   * Accepts one entry at the promised ballot. What is already held at this ballot isn't written twice, and a slot that was
-   * trimmed isn't written at all: it is chosen, so the value is that one (I4), and nobody recovers it from here any more. A
-   * leader that doesn't know it chosen may still need the vote.
+   * Accepts one entry at the promised ballot. An entry already held at this ballot isn't written again. A trimmed slot
+   * isn't written at all: it is chosen, so the offered value must be the chosen one (I4), and no candidate will recover
+   * it from this node. A leader that doesn't know that the slot is chosen may still need the vote.
    */
   accept(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes = entrySizeBytes(entry)): void {
     assert(equalBallots(ballot, this.promisedBallot), 'I2 accepted ballot <= promised', () => {
@@ -187,8 +193,8 @@ export class Acceptor {
   }
 
   /**
-   * Takes an entry that a peer knows chosen; only the next slot is taken. It is held at the promised ballot, which is at or
-   * above the ballot at which it was chosen (see `FetchedBody.ballot`), so I2 and I3 hold for it too.
+   * Stores an entry that a peer knows to be chosen, which must be for the next slot. The entry is written at the
+   * promised ballot, which is at or above the ballot that chose it (see `FetchedBody.ballot`), so I2 and I3 still hold.
    */
   takeChosen(slot: Slot, entry: Entry): void {
     assert(slot === this.chosenThrough + 1, 'chosen slots are taken in order', () => String(slot));
@@ -201,7 +207,7 @@ export class Acceptor {
     this.markChosen(slot);
   }
 
-  /** Writes a chosen entry again whose record is damaged, as fetched from a peer: at the promised ballot, like `takeChosen`. */
+  /** Overwrites the damaged record of a chosen entry. Like `takeChosen`, it writes at the promised ballot. */
   rewriteChosen(slot: Slot, entry: Entry): void {
     assert(slot > this.trimmed && slot <= this.chosenThrough, 'only what is chosen is repaired', () => String(slot));
     const held = this.log.get(slot);
@@ -210,9 +216,9 @@ export class Acceptor {
   }
 
   /**
-   * The leader of `ballot` says that slots are chosen through `throughSlot`. A slot is taken for chosen only when what is held
-   * there was accepted at that very ballot (P6): a value held from an older ballot may not be the chosen one. Gives false when
-   * a slot is left that has to be fetched.
+   * Handles the report of the leader of `ballot` that slots are chosen through `throughSlot`. A slot is marked chosen
+   * only if the local entry was accepted at exactly that ballot (P6), because a value from an older ballot may not be
+   * the chosen one. Returns false if a slot remains that must be fetched.
    */
   learn(ballot: Ballot, throughSlot: Slot): boolean {
     while (this.chosenThrough < throughSlot) {
@@ -223,7 +229,7 @@ export class Acceptor {
     return true;
   }
 
-  /** The next slot is chosen, and what is held there is its value. */
+  /** Marks the next slot as chosen. The caller guarantees that the local entry is the chosen value. */
   markChosen(slot: Slot): void {
     const held = this.log.get(slot);
     assert(slot === this.chosenThrough + 1 && held !== undefined, 'I5 chosen in order, value at hand');
@@ -232,7 +238,7 @@ export class Acceptor {
     this.env.outbox.hintChosenThrough(slot);
   }
 
-  /** Applies what is chosen and flushed here, in order. */
+  /** Applies, in slot order, the entries that are both chosen and flushed locally. */
   applyReady(proposalIdsOf: (slot: Slot) => readonly number[] | undefined): void {
     const { outbox, counters, options } = this.env;
     if (this.installing !== undefined) return;
@@ -249,7 +255,10 @@ export class Acceptor {
     this.log.evict(options.maxCachedBytes, outbox.durableToken);
   }
 
-  /** The image is durable through `slot`. Has the log say that it knows that much chosen, or its own start couldn't tell. */
+  /**
+   * Records that the checkpoint is durable through `slot`. Also persists the chosen-through hint if it is behind,
+   * because a restart would otherwise distrust the log below the checkpoint (see `closeGap`).
+   */
   imageFlushed(slot: Slot): void {
     assert(
       slot <= this.applied,
@@ -261,8 +270,8 @@ export class Acceptor {
   }
 
   /**
-   * Trims the log as far as the image allows (I7). Not while a snapshot is installed: until that is done there is no image, and
-   * should it be lost by a crash, the log is what is left.
+   * Trims the log, but never beyond the checkpoint (I7). Does nothing during a snapshot install: the checkpoint is
+   * being replaced, and if a crash loses it, the log is all that remains.
    */
   trim(throughSlot: Slot): void {
     const { counters, mayWrite } = this.env;
@@ -273,7 +282,7 @@ export class Acceptor {
     this.log.trimThrough(through);
   }
 
-  /** Nothing is applied until `finishInstall`; promises and accepts go on. */
+  /** Pauses applying entries until `finishInstall`. Promises and accepts continue. */
   beginInstall(slot: Slot): void {
     const fits = slot > this.chosenThrough && slot >= this.trimmed && this.installing === undefined;
     assert(fits, 'P10 a snapshot closes the gap that it was fetched for', () => `${slot} at ${this.chosenThrough}`);
@@ -281,9 +290,9 @@ export class Acceptor {
   }
 
   /**
-   * State machine and image are those of the snapshot. If the log didn't close the gap meanwhile, it is trimmed through the
-   * snapshot: entries held below were accepted here, and may not be what was chosen (P6, P10). What is above stays, and so does
-   * the promise.
+   * Called once the snapshot has replaced the state machine and the checkpoint. Unless the log caught up in the
+   * meantime, it is trimmed through the snapshot's slot, because the entries there were accepted but may not be the
+   * chosen ones (P6, P10). Entries above the snapshot and the promise are kept.
    */
   finishInstall(slot: Slot): void {
     assert(slot === this.installing, 'snapshotInstalled answers installSnapshot', () => String(slot));
@@ -296,31 +305,34 @@ export class Acceptor {
       this.log.restartAbove(slot);
       for (const unknown of [...this.unknownSlots]) if (unknown <= slot) this.unknownSlots.delete(unknown);
       this.env.outbox.hintChosenThrough(slot);
-      // After a lost image a snapshot right at the trim closes the gap as it is.
+      // After a lost checkpoint, the snapshot may be exactly at the trim point, and then no new trim is needed.
       if (slot > this.trimmed) this.markTrimmed(slot);
       return;
     }
     for (; this.applied < slot; this.applied += 1) this.log.noteApplied(this.applied + 1);
   }
 
-  /** Writes a trim that is due: after a start with a gap or on a full disk it comes later than its decision. */
+  /** Persists a pending trim. The write can lag the decision: after a start with a gap, or while the disk is full. */
   writeTrim(): void {
     if (this.trimIsWritten || !this.env.mayWrite) return;
     this.trimIsWritten = true;
     this.env.outbox.write({ kind: 'trimmed', throughSlot: this.trimmed });
   }
 
-  /** Tells the sender of an old ballot which ballot is promised here, once that promise is flushed. */
+  /** Sends the current promise, once it is flushed, to a node that used an older ballot. */
   refuse(to: NodeId, ballot: Ballot): void {
     this.env.outbox.sendAfterFlush(to, { type: 'nacked', ballot, promised: this.promisedBallot });
   }
 
-  /** Far ahead of what is known chosen, in slots or bytes: to be fetched later. The very next slot is never too far. */
+  /**
+   * True if `slot` is too far ahead of the chosen slots, by count or by buffered bytes, and must be fetched later
+   * instead. The next unchosen slot is always allowed, except during a snapshot install.
+   */
   private isBeyondHorizon(slot: Slot): boolean {
     const { maxOpenSlots, maxOpenBytes } = this.env.options;
     if (slot > this.knownChosenSlot + ACCEPT_HORIZON_WINDOWS * maxOpenSlots) return true;
     if (this.log.unappliedBytes < ACCEPT_HORIZON_WINDOWS * maxOpenBytes) return false;
-    // While a snapshot is installed nothing leaves memory, so that even the next slot has to wait.
+    // During a snapshot install no entry is applied and freed, so even the next slot has to wait.
     return this.installing !== undefined || slot > this.chosenThrough + 1;
   }
 
@@ -328,7 +340,10 @@ export class Acceptor {
     return [...this.unknownSlots].filter((slot) => slot > this.knownChosenSlot).sort((left, right) => left - right);
   }
 
-  /** See `DurableState.logChosenThroughSlot`: what lies between the log's own knowledge and the image can't be trusted. */
+  /**
+   * Trims through the checkpoint at start if the log doesn't record that it is chosen that far, because the entries in
+   * between can't be trusted. See `DurableState.logChosenThroughSlot`.
+   */
   private closeGap(durable: DurableState): void {
     const unknown = this.chosenThrough > this.checkpoint ? this.chosenThrough : this.trimmed;
     if ((durable.logChosenThroughSlot ?? unknown) >= this.checkpoint || this.trimmed === this.checkpoint) return;
@@ -367,7 +382,7 @@ export class Acceptor {
   }
 }
 
-/** Cuts entries into messages of bounded size; at least one chunk, and at least one entry in each but a lone empty one. */
+/** Splits entries into chunks of bounded size. Every chunk has at least one entry; no entries give one empty chunk. */
 function chunksOf(entries: readonly HeldEntry[], maxBytes: number): AcceptedEntry[][] {
   const chunks: AcceptedEntry[][] = [[]];
   let bytes = 0;

@@ -6,20 +6,20 @@ import type { NodeId } from './types.js';
 
 interface Introduction {
   readonly storageId: string;
-  /** The persist that makes it durable. */
+  /** The token of the write that makes the storage id durable. */
   readonly token: number;
 }
 
 type Identity = 'known' | 'introduced' | 'conflict';
 
 /**
- * Decides which messages are for this replica at all; what isn't is dropped and counted, as a lost message is.
+ * Decides which messages this replica processes. All others are dropped and counted; to the protocol they are lost.
  *
- * One storage id per node id, ever (I10). A node that lost its disk has forgotten what it promised and accepted; if it were
- * heard again under its old id, a quorum could meet another one in nothing but a blank. So the storage id under which a node is
- * first heard is written down, and until that is flushed nothing is taken from it that counts: were it taken before, a crash
- * here would forget whom it was taken from, and a blank twin could be counted as the same node afterwards. Only polls and their
- * replies pass meanwhile, as elections are no part of safety (see `onReport`), and first starts need them at once.
+ * A node id has only ever one storage id (I10). A node that lost its disk has forgotten its promises and accepts. If it
+ * came back under its old id, two quorums could overlap only in that blank node. So the first storage id seen for each
+ * node is persisted, and the node's votes are ignored until that write is flushed. Otherwise a crash could make this
+ * replica forget which disk had voted, and later count a blank disk as the same node. Only polls and poll replies pass
+ * in the meantime: elections don't affect safety (see `onReport`), and a first start needs them at once.
  */
 export class Admission {
   private readonly known: Map<NodeId, string>;
@@ -28,7 +28,7 @@ export class Admission {
   constructor(
     private readonly env: Environment,
     private readonly sender: Sender,
-    /** Told of a node that asks, and is no member. */
+    /** Called when a node that is not a member sends a poll. */
     private readonly onNonMemberPoll: (from: NodeId) => void,
     durablePeers: ReadonlyMap<NodeId, string> = new Map(),
   ) {
@@ -53,7 +53,10 @@ export class Admission {
     return false;
   }
 
-  /** True when the storage id of this node is on the disk, and is this one if one is given: only then does anything of it count. */
+  /**
+   * True if the node's storage id is durably known and, when `storageId` is given, equal to it. Only then do the node's
+   * votes count.
+   */
   isIdentified(nodeId: NodeId, storageId?: string): boolean {
     const joinedWith = this.env.membership.storageIdOf(nodeId);
     if (joinedWith !== undefined) return storageId === undefined || storageId === joinedWith;
@@ -82,9 +85,9 @@ export class Admission {
 
   private identify(from: NodeId, storageId: string, body: MessageBody): Identity {
     const { membership } = this.env;
-    // It joined under a name that another one has in the set in force: it may tell what it knows, and has no vote there.
+    // A new member may reuse a node id that the set in force gives to a removed member. It may send anything but votes.
     if (!VOTES.has(body.type) && membership.names(from, storageId)) return 'known';
-    // That of a member that joined stands in the log.
+    // The storage id of a member that joined later is recorded in the log.
     const joinedWith = membership.storageIdOf(from);
     if (joinedWith !== undefined) return joinedWith === storageId ? 'known' : 'conflict';
     if (this.isIdentified(from)) return this.known.get(from) === storageId ? 'known' : 'conflict';
@@ -97,7 +100,10 @@ export class Admission {
     return 'introduced';
   }
 
-  /** Tells a stranger under a known node id, once it is for sure that the other one was first. */
+  /**
+   * Rejects a node that uses a known node id with a different storage id. The reply waits until the first storage id is
+   * flushed.
+   */
   private reject(from: NodeId, storageId: string, body: MessageBody): void {
     if (body.type === 'rejected') return;
     this.env.counters.rejectedStrangers += 1;
@@ -105,13 +111,13 @@ export class Admission {
   }
 }
 
-/** What counts though its sender may be no member, or none any more: who is one, and the last word of a leader that leaves. */
+/** Messages admitted even from non-members: the member list, and the hand-over from a leader that was just removed. */
 const ALLOWED_FROM_ANYONE: ReadonlySet<MessageBody['type']> = new Set(['members', 'handOver']);
 
-/** What counts in a quorum. */
+/** Messages that count towards a quorum. */
 const VOTES: ReadonlySet<MessageBody['type']> = new Set(['promised', 'accepted', 'confirmed']);
 
-/** Only the owner of a ballot speaks with it as a leader or candidate. */
+/** Leader and candidate messages must come from the node that owns their ballot. */
 function ownsItsBallot(from: NodeId, body: MessageBody): boolean {
   switch (body.type) {
     case 'prepare':
@@ -125,7 +131,7 @@ function ownsItsBallot(from: NodeId, body: MessageBody): boolean {
   }
 }
 
-/** Messages whose answer would join the withheld ones behind a disk that doesn't keep up. */
+/** True for requests whose reply is withheld until a flush, and would therefore pile up behind a slow disk. */
 function asksForFlush(body: MessageBody): boolean {
   return body.type === 'prepare' || body.type === 'accept' || body.type === 'fetch';
 }

@@ -1,6 +1,6 @@
 import type { Ballot, NodeId } from './types.js';
 
-/** Below every ballot that a node can hold: "none yet". */
+/** Stands for "no ballot yet". It is lower than every real ballot. */
 export const ZERO_BALLOT: Ballot = Object.freeze({ round: 0, priority: 0, nodeId: '' });
 
 /** Total order of ballots: round, then priority, then nodeId by UTF-16 code units. Negative, zero or positive, as for `sort`. */

@@ -20,7 +20,7 @@ function applied(solo: Solo): string[] {
   return solo.take('apply').map(({ slot, entry }) => `${slot}:${text(entry)}`);
 }
 
-/** A follower that applied `count` entries of c2. */
+/** Creates a follower that has applied `count` entries from leader c2. */
 function follower(count: number, options = {}): Solo {
   const solo = new Solo({ options });
   const values = Array.from({ length: count }, (_, index) => `v${index + 1}`);

@@ -12,28 +12,30 @@ interface Fetch {
 }
 
 /**
- * The asking half of catch-up: pulls chosen entries that this replica lacks, one bounded chunk at a time, from one peer at a
- * time; the next peer is asked when one doesn't answer or has less than it said.
+ * The requesting side of catch-up. Fetches the chosen entries that this replica lacks, one bounded chunk and one peer
+ * at a time. Moves on to the next peer when a peer doesn't answer or has less than it reported.
  *
- * A gap that the leader's own word shows is fetched at once, for the missing accept isn't coming. One that only a peer's poll
- * reply shows is fetched when it lasts: usually the leader's word is on its way already.
+ * A gap revealed by the leader's `accept` or `chosen` message is fetched at once, because the missing accept won't
+ * arrive. A gap revealed only by a poll is fetched if it persists, because the leader's message is usually in flight.
  */
 export class Catchup {
-  /** How far each peer said that it knows slots chosen. */
+  /** The `chosenThroughSlot` that each peer last reported. */
   private readonly chosenAt = new Map<NodeId, Slot>();
-  /** Peers that trimmed what this replica needs next, through the slot they named. */
+  /** The highest `trimmedThroughSlot` that each peer has reported. */
   private readonly trimmedAt = new Map<NodeId, Slot>();
   /**
-   * Peers that left a fetch unanswered and weren't heard since. They are asked on, and are no reason to wait: one that is gone
-   * for good may be the only one that never said that it trimmed what is needed, and then only a snapshot helps (P19).
+   * Peers that didn't answer a fetch and have sent nothing since. They are still asked, but don't delay a snapshot: a
+   * dead peer may be the only one that never reported trimming the needed slot, and then only a snapshot helps (P19).
    */
   private readonly silent = new Set<NodeId>();
   private readonly heardAtMs = new Map<NodeId, number>();
-  /** Peers whose connection broke, until they are heard again: asking them would only cost time. */
+  /** Peers whose connection broke. They aren't asked until they send a message again. */
   private readonly gone = new Set<NodeId>();
   private fetch: Fetch | undefined;
   private nextPeer = 0;
-  /** After a peer had less than it said: no other is asked before, unless it shows that it has more. */
+  /**
+   * The earliest time for the next fetch after a reply that made no progress. A fetch from a preferred peer ignores it.
+   */
   private notBeforeMs = 0;
   private laggingSinceMs: number | undefined;
   private lastChosenThroughSlot: Slot = 0;
@@ -47,7 +49,7 @@ export class Catchup {
     private readonly snapshots: SnapshotFetch,
   ) {}
 
-  /** True while no peer has what this replica needs next other than in a snapshot. */
+  /** True while this replica can only catch up through a snapshot. */
   get needsSnapshot(): boolean {
     return (
       this.acceptor.checkpointLost ||
@@ -55,7 +57,7 @@ export class Catchup {
     );
   }
 
-  /** The highest slot that any peer said is chosen. */
+  /** The highest slot that any peer reports as chosen. */
   get highestKnownChosen(): Slot {
     let highest = 0;
     for (const slot of this.chosenAt.values()) highest = Math.max(highest, slot);
@@ -70,7 +72,7 @@ export class Catchup {
     return this.trimmedAt.get(peer) ?? 0;
   }
 
-  /** True while an answer of `peer` is awaited. */
+  /** True while a fetch from `peer` is outstanding. */
   asks(peer: NodeId): boolean {
     return this.fetch?.peer === peer;
   }
@@ -86,7 +88,7 @@ export class Catchup {
     this.heardAtMs.set(peer, this.env.nowMs);
   }
 
-  /** Fetches now, unless a fetch is under way; prefers the peer that showed the gap. */
+  /** Starts a fetch unless one is outstanding. `preferred` is the peer that revealed the gap. */
   start(preferred?: NodeId): void {
     if (this.fetch !== undefined || this.acceptor.installingSlot !== undefined || !this.env.mayWrite) return;
     if (preferred === undefined && this.env.nowMs < this.notBeforeMs) return;
@@ -98,7 +100,7 @@ export class Catchup {
     this.env.outbox.send(peer, { type: 'fetch', fromSlot, throughSlot: this.chosenThroughOf(peer) });
   }
 
-  /** Takes a chunk; asks for the next one while this peer has more. */
+  /** Stores a fetched chunk. If that made progress, requests the next chunk, preferably from the same peer. */
   onFetched(from: NodeId, body: FetchedBody): void {
     this.note(from, body.chosenThroughSlot);
     if (this.fetch?.peer === from) this.fetch = undefined;
@@ -146,7 +148,10 @@ export class Catchup {
     return this.highestKnownChosen > this.acceptor.chosenThroughSlot;
   }
 
-  /** A newcomer would repeat all that ever happened, though a state is there. One snapshot is enough: what came since is there sooner by the log. */
+  /**
+   * True for a non-voter so far behind that a snapshot is faster than replaying the log. This applies only until its
+   * first snapshot is installed: the log is faster for the rest.
+   */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
     const slots = this.highestKnownChosen - this.acceptor.chosenThroughSlot;
@@ -155,16 +160,17 @@ export class Catchup {
   }
 
   /**
-   * Chunks that come while a snapshot is installed are left out: nothing is applied, so memory would grow. After a lost image no
-   * entry is of use before the snapshot: the log holds nothing below its trim.
+   * Whether fetched entries may be stored. During a snapshot install nothing is applied, so they would pile up in
+   * memory. After a lost checkpoint they are useless until a snapshot arrives, because the log is empty below its trim
+   * point.
    */
   private get mayTake(): boolean {
     return this.env.mayWrite && this.acceptor.installingSlot === undefined && !this.acceptor.checkpointLost;
   }
 
   /**
-   * Who can be asked for `fromSlot`. When all that are ahead trimmed it, a snapshot is asked for instead; and beside it, when those
-   * that didn't are silent.
+   * Picks the peer to ask for `fromSlot`. Requests a snapshot instead if every peer that is ahead has trimmed the slot,
+   * and in addition to the fetch if the peers that still have the slot are silent.
    */
   private choosePeer(fromSlot: Slot, preferred: NodeId | undefined): NodeId | undefined {
     const { env } = this;
@@ -180,7 +186,10 @@ export class Catchup {
     return able[this.nextPeer % Math.max(1, able.length)];
   }
 
-  /** Who has `fromSlot` in its log, and who has it in a snapshot at least; silent peers count as the latter only when all others are. */
+  /**
+   * Finds the peers that have `fromSlot` in their log (`able`) and the peers to ask for a snapshot (`holders`). A
+   * silent peer is a holder only if its log can't be used.
+   */
   private sourcesOf(fromSlot: Slot): {
     readonly able: NodeId[];
     readonly holders: NodeId[];

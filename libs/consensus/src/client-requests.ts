@@ -3,7 +3,7 @@ import type { RefusalReason } from './io.js';
 import { ProposalQueue } from './leader/proposal-queue.js';
 import type { NodeId } from './types.js';
 
-/** What clients of this replica wait with, and what they are refused. */
+/** Holds the queue of client proposals, and emits refusals of proposals and reads. */
 export class ClientRequests {
   readonly proposals: ProposalQueue;
 
@@ -11,7 +11,7 @@ export class ClientRequests {
     this.proposals = new ProposalQueue(env.options);
   }
 
-  /** `leader`: where to go instead, as far as this replica knows. */
+  /** Refuses proposals. `leader` is the node that the client should try instead, if this replica knows one. */
   refuse(proposalIds: readonly number[], reason: RefusalReason, leader: NodeId | undefined): void {
     if (proposalIds.length === 0) return;
     this.env.counters.proposalsRefused += proposalIds.length;

@@ -18,7 +18,7 @@ import type { AcceptedEntry, Ballot, Entry, MemberSet, NodeId, Slot } from './ty
 export const CLUSTER_ID = 'test';
 export const HEALTHY = { happy: true, reason: '' };
 
-/** Text of a command, or of an entry: `noop`, `x`, `x+y`. */
+/** Renders an entry as text: `noop`, `x`, or `x+y` for two commands. */
 export function text(entry: Entry): string {
   if (entry.kind === 'noop') return 'noop';
   if (entry.kind === 'members')
@@ -45,7 +45,7 @@ export function emptyDisk(): DurableState {
 export class TestNode {
   replica: Replica;
   readonly disk: TestDisk;
-  /** What this node's state machine has seen, by slot - 1. */
+  /** The entries that this node has applied, indexed by slot - 1. */
   applied: Entry[] = [];
   readonly effects: Effect[] = [];
   readonly answered: number[] = [];
@@ -55,22 +55,22 @@ export class TestNode {
   readonly membersRefused: string[] = [];
   readonly transfers: { readonly id: number; readonly outcome: string }[] = [];
   alive = true;
-  /** Flushes are done by hand while this is set. */
+  /** While true, flushes finish only when the test says so. */
   holdFlushes = false;
-  /** While false the node's host reports that it is not well. */
+  /** While false, the node's host reports that it is unhealthy. */
   healthy = true;
   /** While false the node's disk has no room. */
   mayWrite = true;
-  /** What its wall clock is off by. */
+  /** The offset of the node's wall clock from the cluster's time. */
   wallOffsetMs = 0;
-  /** The snapshot that it asked for, which is on its way. */
+  /** The node's pending request for a snapshot. */
   fetching: Extract<Effect, { type: 'fetchSnapshot' }> | undefined;
   /** A snapshot that has arrived. */
   received: TestCheckpoint | undefined;
-  /** Asked to install `received`. */
+  /** True while the replica waits for `received` to be installed. */
   installing = false;
   fatal: string | undefined;
-  /** What earlier incarnations counted. */
+  /** Counter totals from before the node's last restart. */
   private readonly counted = new Map<keyof ReplicaCounters, number>();
 
   constructor(
@@ -93,7 +93,7 @@ export class TestNode {
     return this.applied.map(text);
   }
 
-  /** What this node has counted in all its incarnations. */
+  /** Returns a counter's total across all restarts of this node. */
   count(name: keyof ReplicaCounters): number {
     return (this.counted.get(name) ?? 0) + (this.alive ? this.status.counters[name] : 0);
   }
@@ -111,7 +111,7 @@ export class TestNode {
     this.alive = true;
   }
 
-  /** Loses what is only in memory. An image that is being replaced is gone, as an interrupted replacement leaves none. */
+  /** Drops all in-memory state. A stop during a snapshot install also loses the checkpoint. */
   stop(): void {
     if (this.alive) {
       for (const [name, count] of Object.entries(this.status.counters) as [keyof ReplicaCounters, number][])
@@ -126,7 +126,7 @@ export class TestNode {
   }
 }
 
-/** The set of members that is in force behind these entries; undefined: that of the first start. */
+/** Returns the member set in force after these entries, or undefined if it is still the initial set. */
 export function membersAfter(entries: readonly Entry[]): MemberSet | undefined {
   let found: MemberSet | undefined;
   for (const entry of entries) {
@@ -142,15 +142,15 @@ export interface ClusterOptions {
   readonly wrap?: (replica: Replica, nodeId: NodeId) => Replica;
   /** Learners beside the voters, named l1, l2, ... */
   readonly learners?: number;
-  /** True: no node has heard of another's storage id yet. Else they met long ago. */
+  /** If true, the nodes start without knowing each other's storage ids. */
   readonly strangers?: boolean;
-  /** False: replicas vote at once after a start. Else they first ask whether their disk is an older copy. */
+  /** If false, replicas vote right after a start. Otherwise they first check that their disk is not an older copy. */
   readonly countsFlushes?: boolean;
 }
 
 /**
- * Replicas joined by queues in memory: every message and flush waits until the test lets it go, and nothing depends on the
- * machine's time. Checks agreement, and one value per (slot, ballot), at every effect.
+ * Replicas connected by in-memory queues. Every message and flush waits until the test releases it, and nothing depends
+ * on real time. Every effect is checked for agreement, and for one value per (slot, ballot).
  */
 export class TestCluster {
   readonly nodes = new Map<NodeId, TestNode>();
@@ -160,12 +160,12 @@ export class TestCluster {
   readonly chosen = new Map<Slot, Entry>();
   nowMs = 0;
   messages: Message[] = [];
-  /** Sees every effect before it is carried out. */
+  /** Called for every effect before it is carried out. */
   onEffect: (nodeId: NodeId, effect: Effect) => void = () => undefined;
   /** Messages that match are lost. */
   drop: (message: Message) => boolean = () => false;
   delivered = 0;
-  /** Snapshots are carried and installed by hand while this is set. */
+  /** While true, snapshots are transferred and installed only when the test says so. */
   holdSnapshots = false;
   private readonly cut = new Set<string>();
   private readonly written = new Map<string, Entry>();
@@ -183,7 +183,7 @@ export class TestCluster {
     }
   }
 
-  /** A blank node that was told who the members are. */
+  /** Adds a node with an empty disk that knows the members only as `contacts`. */
   join(nodeId: NodeId, contacts: MemberSet): TestNode {
     if (!this.ids.includes(nodeId)) this.ids.push(nodeId);
     return this.add(nodeId, memberSet([], [], -1), new Map(), contacts);
@@ -231,7 +231,7 @@ export class TestCluster {
     return [...this.nodes.values()].filter(({ alive }) => alive);
   }
 
-  /** The serving leader of the highest ballot. */
+  /** The serving leader with the highest ballot. */
   get leader(): TestNode {
     const leader = this.findLeader();
     if (leader === undefined) throw new Error('no leader serves');
@@ -250,7 +250,7 @@ export class TestCluster {
     for (const effect of node.replica.step(input)) this.carryOut(node, effect);
   }
 
-  /** Proposes commands at a node; gives the id of the first. */
+  /** Proposes commands at a node, and returns the proposal id of the first. */
   propose(nodeId: NodeId, ...values: string[]): number {
     const firstId = this.nextId + 1;
     const proposals = values.map((value) => {
@@ -274,7 +274,7 @@ export class TestCluster {
     this.input(nodeId, { type: 'timerTick', nowMs: this.nowMs, wallMs: this.nowMs + wallOffsetMs, health, flushes });
   }
 
-  /** Lets time pass in ticks of 10 ms, and everything on its way arrive after each. */
+  /** Advances time in ticks of 10 ms, and delivers everything in flight after each tick. */
   run(durationMs: number): void {
     for (const endMs = this.nowMs + durationMs; this.nowMs < endMs;) {
       this.nowMs += 10;
@@ -296,7 +296,7 @@ export class TestCluster {
     return this.leader;
   }
 
-  /** Delivers messages and finishes flushes until nothing is on its way. */
+  /** Delivers messages and finishes flushes until nothing is in flight. */
   settle(): void {
     for (let work = true; work;) {
       work = false;
@@ -311,7 +311,7 @@ export class TestCluster {
     }
   }
 
-  /** Finishes all flushes of a node unless they are held; true when there was one. */
+  /** Finishes a node's pending flushes unless they are held. Returns true if there were any. */
   flush(nodeId: NodeId, evenIfHeld = false): boolean {
     const node = this.node(nodeId);
     if (!node.alive || (node.holdFlushes && !evenIfHeld)) return false;
@@ -324,7 +324,7 @@ export class TestCluster {
     return pending.length > 0;
   }
 
-  /** The host makes an image of the state as it is now, or at a slot below. */
+  /** Checkpoints a node's state at `slot`, by default its applied slot. */
   flushImage(nodeId: NodeId, slot = this.node(nodeId).applied.length): void {
     const node = this.node(nodeId);
     if (!node.alive || node.installing || slot <= node.disk.image.slot || slot > node.applied.length) return;
@@ -336,7 +336,7 @@ export class TestCluster {
     this.input(nodeId, { type: 'trim', throughSlot });
   }
 
-  /** Image and trim through what is applied, at each of these nodes. */
+  /** Checkpoints each of these nodes, and trims its log through the applied slot. */
   trimAll(...nodeIds: NodeId[]): void {
     for (const nodeId of nodeIds) {
       this.flushImage(nodeId);
@@ -345,7 +345,10 @@ export class TestCluster {
     }
   }
 
-  /** The next step of a node's snapshot: it arrives or fails, or is installed. True when there was one. */
+  /**
+   * Advances a node's snapshot by one step: it arrives, fails, or is installed. Returns true if there was a step to
+   * take.
+   */
   moveSnapshot(nodeId: NodeId): boolean {
     const node = this.node(nodeId);
     if (!node.alive) return false;
@@ -368,7 +371,10 @@ export class TestCluster {
     return true;
   }
 
-  /** State machine and image become those of the snapshot; `tell`: the process lives long enough to say so. */
+  /**
+   * Replaces the node's state and checkpoint with the snapshot. With `tell` false, the replica isn't notified, as after
+   * a crash.
+   */
   install(node: TestNode, tell = true): void {
     if (!node.installing || node.received === undefined) throw new Error(`${node.nodeId} installs nothing`);
     const image = node.received;
@@ -382,7 +388,7 @@ export class TestCluster {
 
   deliver(message: Message): void {
     const { from, to } = message.header;
-    // A member that is to join may not be there yet.
+    // A joining member may not exist yet.
     if (this.cut.has(`${from}>${to}`) || this.drop(message) || !this.nodes.has(to)) return;
     this.delivered += 1;
     this.input(to, { type: 'message', message });
@@ -419,12 +425,12 @@ export class TestCluster {
     this.cut.clear();
   }
 
-  /** Unflushed writes are lost; messages already sent stay on their way. */
+  /** Crashes a node. Its unflushed writes are lost, but messages that it already sent stay in flight. */
   crash(nodeId: NodeId): void {
     this.node(nodeId).stop();
   }
 
-  /** A crash that peers notice at once, as TCP resets tell. */
+  /** Crashes a node so that its peers notice at once, as with a TCP reset. */
   kill(nodeId: NodeId): void {
     this.crash(nodeId);
     for (const peer of this.ids) if (peer !== nodeId) this.input(peer, { type: 'peerDisconnected', peer: nodeId });
@@ -434,7 +440,7 @@ export class TestCluster {
     this.node(nodeId).restart();
   }
 
-  /** A node and its disk are gone for good. */
+  /** Removes a node and its disk permanently. */
   wipe(nodeId: NodeId): void {
     if (!this.nodes.has(nodeId)) return;
     this.crash(nodeId);
@@ -442,7 +448,7 @@ export class TestCluster {
     this.ids.splice(this.ids.indexOf(nodeId), 1);
   }
 
-  /** Slots, from 1, with what each holds; for comparing nodes. */
+  /** Returns the applied entries of each live node as text, for comparing nodes. */
   logs(): string[] {
     return this.alive.map(({ texts }) => texts.join(' '));
   }
@@ -515,7 +521,7 @@ export class TestCluster {
     node.answered.push(...(proposalIds ?? []));
   }
 
-  /** Nobody serves, or recovers from, anything but what was chosen. */
+  /** Checks that a `fetched` message contains only chosen values. */
   private checkServed({ header, body }: Message): void {
     if (body.type !== 'fetched') return;
     for (const { slot, entry } of body.entries) {

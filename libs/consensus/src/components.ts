@@ -32,13 +32,13 @@ export interface Leading {
   readonly kind: 'leader';
   readonly phase2: Phase2;
   readonly reads: Reads;
-  /** Other members are chosen: their promises are awaited before anything is proposed to them. */
+  /** The repeated phase 1 after a new member set is chosen. Nothing is proposed until the new members have promised. */
   renewal: Phase1 | undefined;
-  /** It has applied all that was acknowledged before it led. */
+  /** True once this leader has applied every write that earlier leaders acknowledged. */
   serves: boolean;
 }
 
-/** What a replica consists of beside its role. The parts hold the state; only the replica directs them. */
+/** The components of a replica. They hold all its state except the role, and `PaxosReplica` drives them. */
 export interface Components {
   readonly env: Environment;
   readonly admission: Admission;

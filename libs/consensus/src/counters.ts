@@ -1,45 +1,45 @@
-/** What a replica has seen since it started; only ever rises. For metrics, and for the simulator's must-reach events. */
+/** Events counted since the replica started. Used for metrics and for the simulator's must-reach events. */
 export interface ReplicaCounters {
   droppedWrongVersion: number;
   droppedWrongCluster: number;
   droppedWrongGroup: number;
   droppedWrongAddressee: number;
   droppedNotMember: number;
-  /** A second storage id under a known node id (I10). */
+  /** Messages that used a known node id with a different storage id (I10). */
   droppedStorageIdConflict: number;
-  /** Answers to a second storage id under a known node id. */
+  /** `rejected` replies sent to nodes that used a known node id with a different storage id. */
   rejectedStrangers: number;
-  /** Messages of a peer whose storage id isn't on the disk yet. */
+  /** Messages from a peer whose storage id isn't flushed yet. */
   droppedUnidentified: number;
-  /** A leader's message under a ballot that its sender doesn't own. */
+  /** Leader or candidate messages whose sender doesn't own the ballot. */
   droppedForeignBallot: number;
-  /** Accepts too far above what this replica knows chosen; it catches up by fetch first. */
+  /** Accepts too far above this replica's chosen slots. The replica has to catch up by fetching first. */
   droppedBeyondHorizon: number;
   droppedOverloaded: number;
-  /** Rounds that were made longer because replies came later than one round. */
+  /** Election rounds that were lengthened because replies took longer than a round. */
   roundsLengthened: number;
   elections: number;
   leaderships: number;
-  /** Times that this replica led and lost it. */
+  /** Times that this replica lost leadership. */
   depositions: number;
-  /** Times that this replica, leading, was refused because its ballot is old. */
+  /** Times that a peer refused this replica, as leader, because its ballot was outdated. */
   deposedRefusals: number;
   gaveWayUnhealthy: number;
-  /** Times that the own clock was found to be off. */
+  /** Times that this node's wall clock was found to be skewed. */
   clockUnfit: number;
-  /** Prepares and accepts left unanswered for want of room on the disk. */
+  /** Prepares and accepts left unanswered because the disk was full. */
   diskFullRefusals: number;
   gaveWayNoQuorum: number;
   candidaciesStalled: number;
-  /** Candidates that gave up because everybody trimmed what they lack. */
+  /** Candidacies abandoned because all peers had trimmed the entries that this replica lacked. */
   candidaciesWithoutLog: number;
   holesFilled: number;
   valuesRecovered: number;
   /** Recovered values that fewer acceptors reported than a phase-2 quorum has. */
   minorityValuesRecovered: number;
-  /** Phase 1 waited because too few acceptors knew what they hold in some slot. */
+  /** Times that phase 1 had to wait because too many acceptors had a damaged record for the same slot. */
   phase1BlockedByUnknown: number;
-  /** Candidates that had to get what an acceptor of their quorum had trimmed, and then led. */
+  /** Candidacies that succeeded although an acceptor had trimmed entries that the candidate lacked. */
   recoveredWithTrimmedAcceptor: number;
   promisesSent: number;
   promisesChunked: number;
@@ -57,26 +57,26 @@ export interface ReplicaCounters {
   fetchesServedFromCache: number;
   fetchesServedFromLog: number;
   entriesFetched: number;
-  /** A peer no longer has what this replica needs: only a snapshot helps. */
+  /** Times that peers no longer had the entries that this replica needed, so that it needed a snapshot. */
   snapshotsNeeded: number;
   snapshotsFetched: number;
   snapshotsFailed: number;
   snapshotsInstalled: number;
   snapshotsDiscarded: number;
   slotsTrimmed: number;
-  /** Trims that asked for more than the image covers (I7). */
+  /** Trim requests that went beyond the checkpoint and were clamped to it (I7). */
   trimsClamped: number;
-  /** Loads from the log that a trim or an installed snapshot passed. */
+  /** Log reads whose first slot was trimmed, or replaced by a snapshot, before the read finished. */
   loadsPassedByTrim: number;
   recordsRepaired: number;
-  /** Damaged records that no peer holds any more. */
+  /** Damaged records that can't be repaired because all peers have trimmed them. */
   recordsGivenUp: number;
   startsWithLostImage: number;
   startsWithGap: number;
   leadershipTransfers: number;
   transfersTimedOut: number;
   handOversSent: number;
-  /** Candidacies on the word of a leader that hands over. */
+  /** Candidacies started because the leader handed over to this replica. */
   handOversTaken: number;
   readsConfirmed: number;
   readsRefused: number;

@@ -2,7 +2,7 @@ import { TestCluster } from './cluster.spec-support.js';
 import type { TestNode } from './cluster.spec-support.js';
 import type { NodeId } from './types.js';
 
-/** As a snapshot of a virtual machine keeps it. */
+/** Copies a node's disk like a virtual machine snapshot. Returns a function that restores the copy. */
 function copyOf({ disk }: TestNode): () => void {
   const { promised, chosenThroughSlot, trimmedThroughSlot, image, flushes, heardFlushes } = disk;
   const accepted = [...disk.accepted];
@@ -23,7 +23,7 @@ function started(size = 3): TestCluster {
   return cluster;
 }
 
-/** Commands, until their flushes have been heard of by all, and written down. */
+/** Proposes commands, and runs until all peers have received and persisted the new flush counts. */
 function write(cluster: TestCluster, ...values: string[]): void {
   for (const value of values) {
     cluster.propose(cluster.leader.nodeId, value);
@@ -60,7 +60,7 @@ describe('an older copy of a disk', () => {
     write(cluster, 'b');
     for (const id of [follower, third]) cluster.crash(id);
     putBack();
-    // What it is asked arrives, and what it asks doesn't.
+    // The follower receives messages, but its own messages are lost.
     for (const id of cluster.ids) if (id !== follower) cluster.cutOneWay(follower, id);
     cluster.restart(follower);
     const before = cluster.node(follower).effects.length;

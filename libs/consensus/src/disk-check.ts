@@ -2,18 +2,22 @@ import type { Environment } from './environment.js';
 import type { MemberReport, Message } from './messages.js';
 import type { NodeId } from './types.js';
 
-/** How often it is written down what peers said. After a stop of all members a copy that is older than that is found out. */
+/**
+ * Minimum time between writes of the peers' flush counts. After all members restart, only a disk copy older than the
+ * last such write is detected.
+ */
 const WRITE_INTERVAL_MS = 10_000;
-/** Of so many disks it is kept; those that were heard last. */
+/** The most disks whose flush counts are kept. The least recently updated count is dropped first. */
 const MAX_DISKS = 64;
 
 /**
- * Finds out whether the disk of this node is as it left it. An older copy, say of a virtual machine that was set back, has forgotten promises that
- * counted. So nodes tell each other how often they have flushed their logs. After a start a node neither promises nor accepts until a quorum,
- * itself included, knows of no later flush of its log than it finds on its disk.
+ * Detects that this node's disk was replaced by an older copy, for example by a virtual machine rollback. Such a copy
+ * has forgotten promises that others relied on. Nodes therefore report to each other how many times they have flushed
+ * their logs. After a start, a node neither promises nor accepts until a quorum, including itself, knows of no higher
+ * flush count than the one on its disk.
  */
 export class DiskCheck {
-  /** By storage id. */
+  /** The highest flush count reported by each peer, by storage id. */
   private readonly heard: Map<string, number>;
   private readonly confirmedBy = new Set<NodeId>();
   private hasPassed: boolean;
@@ -21,7 +25,7 @@ export class DiskCheck {
   private hasNews = false;
   private writtenMs = 0;
 
-  /** `foundFlushes`: those of the log as it was opened; undefined when the host doesn't count them, and then nothing is checked. */
+  /** `foundFlushes` is the log's flush count when it was opened. Undefined disables the check. */
   constructor(
     private readonly env: Environment,
     private readonly foundFlushes: number | undefined,
@@ -32,7 +36,7 @@ export class DiskCheck {
     this.flushes = foundFlushes ?? 0;
   }
 
-  /** This node may vote. */
+  /** True once the check has passed, which allows this node to vote. */
   get isPassed(): boolean {
     if (this.hasPassed) return true;
     const { membership, nodeId } = this.env;
@@ -42,22 +46,28 @@ export class DiskCheck {
     return this.hasPassed;
   }
 
-  /** What peers are told. Until it has passed, a node speaks of what it found: what it wrote since could hide what is missing. */
+  /**
+   * The flush count to report to peers. Until the check passes, this is the count found at start, because newer flushes
+   * could hide the missing ones.
+   */
   get reportedFlushes(): number {
     return this.isPassed ? this.flushes : (this.foundFlushes ?? 0);
   }
 
-  /** The host says how often the log was flushed by now. */
+  /** Takes the log's current flush count from the host. */
   onTick(flushes: number | undefined): void {
     this.flushes = Math.max(this.flushes, flushes ?? 0);
   }
 
-  /** The most flushes of this disk that anybody told. */
+  /** The highest flush count received for the disk with this storage id. */
   heardOf(storageId: string): number {
     return this.heard.get(storageId) ?? 0;
   }
 
-  /** Gives the number of flushes that a peer knows of when it is more than there are: this disk is an older copy. */
+  /**
+   * Records a peer's flush count. If the peer knows a higher count for this node than the disk had at start, the disk
+   * is an older copy, and that count is returned.
+   */
   onMessage({ header, body }: Message): number | undefined {
     if (body.type === 'poll' && body.report !== undefined) this.note(header.storageId, body.report);
     if (body.type !== 'pollReply') return undefined;
@@ -69,7 +79,7 @@ export class DiskCheck {
     return undefined;
   }
 
-  /** Writes down what was heard, together with something else: it is worth no flush of its own. */
+  /** Persists the peers' flush counts, but only along with another write: they aren't worth a flush of their own. */
   settle(): void {
     const { outbox, nowMs } = this.env;
     if (!this.hasNews || !outbox.hasWrites || nowMs - this.writtenMs < WRITE_INTERVAL_MS) return;

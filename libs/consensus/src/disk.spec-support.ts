@@ -8,7 +8,7 @@ interface PendingPersist {
   readonly writes: readonly LogWrite[];
 }
 
-/** Applied state through a slot: the entries themselves, as the test's state machine keeps them all. */
+/** The applied state through a slot. The test state machine simply keeps all entries. */
 export interface TestCheckpoint {
   readonly slot: Slot;
   readonly entries: readonly Entry[];
@@ -16,7 +16,7 @@ export interface TestCheckpoint {
 
 export const NO_CHECKPOINT: TestCheckpoint = { slot: 0, entries: [] };
 
-/** A node's disk: what was flushed, and what is under way. Log and image are two environments, flushed each for itself. */
+/** A node's disk, with flushed and pending writes. The log and the checkpoint are flushed independently. */
 export class TestDisk {
   promised: Ballot = ZERO_BALLOT;
   chosenThroughSlot: Slot = 0;
@@ -26,7 +26,7 @@ export class TestDisk {
   trimmedThroughSlot: Slot = 0;
   image: TestCheckpoint = NO_CHECKPOINT;
   readonly peers = new Map<NodeId, string>();
-  /** Undefined: they aren't counted, and a replica needs nobody's word that its disk is whole. */
+  /** The flush count. Undefined disables the check for an older copy of the disk. */
   flushes: number | undefined;
   heardFlushes: ReadonlyMap<string, number> = new Map();
   pending: PendingPersist[] = [];
@@ -43,7 +43,9 @@ export class TestDisk {
     }
   }
 
-  /** How far a host can bring its state machine at start: the image, and the log above it as far as it is chosen and readable. */
+  /**
+   * The last slot that a host can restore at start: the checkpoint, plus the chosen and readable log entries above it.
+   */
   get replayableThrough(): Slot {
     if (this.image.slot < this.trimmedThroughSlot) return this.image.slot;
     let slot = this.image.slot;
@@ -73,7 +75,7 @@ export class TestDisk {
     };
   }
 
-  /** What a host reads for `loadEntries`: nothing past a damaged or missing record. */
+  /** Answers `loadEntries` as a host would, stopping at a damaged or missing record. */
   entries(
     fromSlot: Slot,
     throughSlot: Slot,

@@ -4,7 +4,7 @@ import { Solo } from './solo.spec-support.js';
 import type { Message } from './messages.js';
 import type { NodeId } from './types.js';
 
-/** A started cluster whose leader has let everybody settle. */
+/** Starts a cluster, and runs it until it has a stable leader. */
 function started(size: number): { cluster: TestCluster; leader: TestNode; others: NodeId[] } {
   const cluster = new TestCluster({ size });
   cluster.start();
@@ -151,7 +151,7 @@ describe('election, stability', () => {
     cluster.run(10_000);
     expect(elections(cluster)).toBe(before);
     const perSecond = (cluster.delivered - delivered) / 10;
-    // In four of five rounds each follower asks its leader alone.
+    // In four out of five rounds, each follower polls only its leader.
     expect(perSecond).toBeLessThanOrEqual(10 * (0.8 * 2 * (size - 1) + 0.2 * 2 * size * (size - 1)));
   });
 
@@ -389,7 +389,7 @@ describe('poll replies', () => {
   });
 });
 
-/** Time passes and every message takes `delayMs`, as on hosts that hardly get to run. */
+/** Runs the cluster with every message delayed by `delayMs`, as on overloaded hosts. */
 function runSlowly(cluster: TestCluster, durationMs: number, delayMs: number, underWay: [number, Message][]): void {
   for (const endMs = cluster.nowMs + durationMs; cluster.nowMs < endMs;) {
     cluster.nowMs += 10;

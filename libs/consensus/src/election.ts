@@ -6,17 +6,17 @@ import { RoundLength } from './round-length.js';
 import type { Awaited } from './round-length.js';
 import type { Ballot, NodeId } from './types.js';
 
-/** How this node stands in the election, as far as the role decides it. */
+/** The inputs to the election that depend on this node's current role. */
 export interface Standing {
   /** The ballot this node holds as leader or candidate, undefined for a follower. */
   readonly ownBallot: Ballot | undefined;
-  /** Supporters that it needs, itself included: a phase-2 quorum once it leads, a phase-1 quorum before. */
+  /** Supporters needed, including this node: a phase-2 quorum for a leader, otherwise a phase-1 quorum. */
   readonly quorum: number;
-  /** The host is healthy and nothing forbids to stand. */
+  /** Whether this node may become a candidate now. */
   readonly mayStand: boolean;
-  /** Everybody's answer is needed for something else. */
+  /** Poll every peer even while happy. The disk check after a start needs their replies. */
   readonly asksAll: boolean;
-  /** What it tells those that it asks. */
+  /** The status that this node sends with its polls. */
   readonly report: MemberReport;
 }
 
@@ -26,16 +26,18 @@ export type Decision = 'stay' | 'takeOver' | 'giveWay';
 /**
  * Ballot leader election after OmniPaxos (Ng, Haridi, Carbone, "OmniPaxos", EuroSys 2023, section 5).
  *
- * A time-out on the leader alone livelocks under partial partitions: whoever can't hear the leader deposes it, though it serves
- * a quorum. So a node asks its peers once a round, and takes over only when three things hold: it is unhappy itself, none of
- * those that it can hear is happy, and they form a phase-1 quorum with it. A leader is happy while enough repliers support it;
- * any other node is happy when its leader itself says so. A hub that alone is connected to a quorum is thereby found
- * (quorum-loss), and a chain in which the middle hears both ends keeps its leader (chained).
+ * A plain leader timeout livelocks under partial partitions: a node that can't reach the leader deposes it, even though
+ * the leader still serves a quorum. So a node polls its peers once per round, and takes over only if it is unhappy, no
+ * peer that replied is happy, and those peers form a phase-1 quorum with it. A leader is "happy" while a quorum
+ * supports it. A follower is happy while its leader reports being happy. This elects a hub that is the only node
+ * connected to a quorum (the quorum-loss scenario), and keeps the leader of a chain whose middle node reaches both ends
+ * (the chained scenario).
  *
- * While all is well, most of these questions would be idle. A happy follower asks its leader alone. A happy leader takes that for
- * support, and asks only whom it didn't hear in the round before. Once unhappy, a node asks everybody before it judges.
+ * A healthy cluster needs few polls. A happy follower polls only its leader. A happy leader counts that poll as
+ * support, and polls only the peers that didn't support it in the previous round. An unhappy node polls all peers
+ * before it decides.
  *
- * Ballots only. Nothing here is needed for safety: a wrong verdict costs time, never agreement.
+ * The election only decides who starts a ballot. Safety doesn't depend on it: a wrong decision only costs time.
  */
 export class Election {
   /** Ballot of the leader, or candidate, that this node follows; zero when none. */
@@ -45,10 +47,10 @@ export class Election {
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
   private readonly replies = new Map<NodeId, PollReplyBody>();
-  /** The last round in which a peer said by a poll of its own that it follows this leader. */
+  /** For each peer, the last round in which its poll reported that it happily follows this node. */
   private readonly supportedInRound = new Map<NodeId, number>();
   private askedAll = true;
-  /** Peers whose connection broke in this round: their reply isn't waited for. */
+  /** Peers whose connection broke in this round. The round doesn't wait for their replies. */
   private readonly disconnected = new Set<NodeId>();
   private unhappyRounds = 0;
   private followedSinceRound = 0;
@@ -59,7 +61,7 @@ export class Election {
     private readonly env: Environment,
     promised: Ballot,
   ) {
-    // After a restart a node doesn't know whether it was followed; it never resumes a ballot of its own.
+    // A restarted node never resumes its own ballot, because it doesn't know whether peers still follow it.
     this.followedBallot = promised.nodeId === env.nodeId ? ZERO_BALLOT : promised;
     this.highestRound = promised.round;
     const { electionRoundMs } = env.options;
@@ -78,22 +80,22 @@ export class Election {
     return this.pollRound;
   }
 
-  /** How long a round takes at present. */
+  /** The current length of a round. */
   get roundLengthMs(): number {
     return this.roundLength.ms;
   }
 
-  /** When the present round is over, if it isn't cut short. */
+  /** When the current round ends, unless it is cut short. */
   get roundEndsMs(): number {
     return (this.roundStartedMs ?? this.env.nowMs) + this.roundLength.ms;
   }
 
-  /** How long ago the polls of the present round left: what a reply to them took at the most. */
+  /** Time since the current round's polls were sent: an upper bound on the round trip of a reply. */
   get roundAgeMs(): number {
     return this.env.nowMs - (this.roundStartedMs ?? this.env.nowMs);
   }
 
-  /** Best guess at who leads, for clients: the followed leader, or a higher one that a peer follows. */
+  /** The likely leader, for redirecting clients: the followed leader, or the owner of a higher ballot seen at a peer. */
   get leaderHint(): NodeId | undefined {
     const higher =
       compareBallots(this.highestRumour, this.followedBallot) > 0 ? this.highestRumour : this.followedBallot;
@@ -101,7 +103,7 @@ export class Election {
     return owner === this.env.nodeId ? ballotOwner(this.followedBallot) : owner;
   }
 
-  /** A round above every round persisted or seen: no ballot is ever used twice (P2). */
+  /** Returns a ballot round above every round persisted or seen, so that no ballot is used twice (P2). */
   nextRound(): number {
     return this.highestRound + 1;
   }
@@ -110,12 +112,15 @@ export class Election {
     if (ballot.round > this.highestRound) this.highestRound = ballot.round;
   }
 
-  /** Somebody else follows, or promised, this ballot: its owner may lead. */
+  /** Records a ballot that a peer follows or has promised. Its owner may be the leader, which `leaderHint` uses. */
   noteRumour(ballot: Ballot): void {
     if (compareBallots(ballot, this.highestRumour) > 0) this.highestRumour = ballot;
   }
 
-  /** This node promised `ballot` to its owner, or heard the owner lead with it; it gets until the end of the next round. */
+  /**
+   * Follows the owner of `ballot`, after promising the ballot or seeing the owner lead with it. This node then stays
+   * happy until the end of the next round.
+   */
   follow(ballot: Ballot): void {
     const order = compareBallots(ballot, this.followedBallot);
     if (order === 0 || (order < 0 && this.happyNow)) return;
@@ -125,14 +130,14 @@ export class Election {
     this.unhappyRounds = 0;
   }
 
-  /** This node gave up standing or leading, or lost whom it followed. */
+  /** Called when this node stops being a candidate or leader. */
   followNobody(): void {
     this.followedBallot = ZERO_BALLOT;
     this.happyNow = false;
     this.unhappyRounds = 0;
   }
 
-  /** This node stands or leads itself. */
+  /** Called when this node becomes a candidate. */
   followSelf(): void {
     this.followedBallot = ZERO_BALLOT;
     this.happyNow = true;
@@ -140,7 +145,7 @@ export class Election {
     this.supportedInRound.clear();
   }
 
-  /** Ends the round when its time is over, or starts the first. */
+  /** Starts the first round, or ends the current round and starts the next one when its time is up. */
   onTick(standing: Standing): Decision {
     if (this.roundStartedMs === undefined) {
       this.startRound(standing);
@@ -153,7 +158,7 @@ export class Election {
     return decision;
   }
 
-  /** A broken connection starts the next round at once: waiting for the old one would only wait for a node known to be gone. */
+  /** Starts the next round at once when a connection breaks, instead of waiting for a reply that won't come. */
   onDisconnected(peer: NodeId, standing: Standing): Decision {
     if (standing.ownBallot === undefined && peer === ballotOwner(this.followedBallot)) this.happyNow = false;
     const fresh = this.roundStartedMs === this.env.nowMs;
@@ -168,7 +173,7 @@ export class Election {
     return this.judgeEarly(standing);
   }
 
-  /** Counts a voter's reply of the present round. What it tells of leaders is for the replica to act on first. */
+  /** Counts a voter's reply to the current round. The replica must first act on the leader that the reply names. */
   onPollReply(from: NodeId, reply: PollReplyBody, standing: Standing): Decision {
     this.roundLength.replied(
       from,
@@ -183,7 +188,7 @@ export class Election {
     return this.judgeEarly(standing);
   }
 
-  /** A peer asked, and said how it stands. */
+  /** Handles the status that a peer sent with its own poll. */
   onPollReport(from: NodeId, report: MemberReport, standing: Standing): void {
     if (standing.ownBallot !== undefined) {
       if (report.happy && equalBallots(report.leader, standing.ownBallot))
@@ -194,7 +199,7 @@ export class Election {
       equalBallots(report.leader, this.followedBallot) &&
       this.follows(from)
     ) {
-      // Its leader lacks a quorum: others may have one.
+      // The followed leader has lost its quorum. Poll all peers, because another node may have one.
       this.happyNow = false;
       this.startRound(standing);
     }
@@ -205,7 +210,7 @@ export class Election {
     return { leader, peers: leader !== undefined && this.happyNow ? undefined : quorum - 1 };
   }
 
-  /** Starts a round now; the replica does so when it lost its leader otherwise than by silence. */
+  /** Starts a round now. The replica also calls this after it steps down, to find a leader quickly. */
   startRound(standing: Standing): void {
     this.pollRound += 1;
     this.roundStartedMs = this.env.nowMs;
@@ -213,7 +218,7 @@ export class Election {
     this.replies.clear();
     this.disconnected.clear();
     this.askedAll = !this.happyNow || standing.asksAll || this.pollRound % ROUNDS_BETWEEN_FULL_ONES === 0;
-    // Whether this node is happy may have changed since it was asked how it stands.
+    // This node may have become unhappy since `standing` was computed.
     const report = { ...standing.report, happy: standing.report.happy && this.happyNow };
     for (const peer of this.env.membership.others) {
       if (!this.askedAll && !this.needsToHear(peer, standing)) continue;
@@ -226,7 +231,10 @@ export class Election {
     return this.supportedInRound.get(peer) !== this.pollRound - 1;
   }
 
-  /** As it said when it asked, in this round or the one before, or when it answered in this one. */
+  /**
+   * True if `peer` reported support in a poll in this round or the previous one, or replied in this round that it
+   * follows no higher ballot.
+   */
   private isSupportedBy(peer: NodeId, ownBallot: Ballot): boolean {
     if ((this.supportedInRound.get(peer) ?? -1) >= this.pollRound - 1) return true;
     const reply = this.replies.get(peer);
@@ -249,7 +257,10 @@ export class Election {
     return this.askedAll && this.mayTakeOver(standing) ? 'takeOver' : 'stay';
   }
 
-  /** An unhappy node needn't wait for the round's end when everybody but its lost leader has replied. */
+  /**
+   * Lets an unhappy follower decide before the round ends, once all connected peers except its lost leader have
+   * replied.
+   */
   private judgeEarly(standing: Standing): Decision {
     if (standing.ownBallot !== undefined || this.happyNow) return 'stay';
     const lost = ballotOwner(this.followedBallot);
@@ -274,7 +285,10 @@ export class Election {
   }
 }
 
-/** Up to a quarter of a round, from the name alone (FNV-1a): members that start together don't stand together for ever. */
+/**
+ * Returns up to a quarter of a round, derived from the node id (FNV-1a), so that members that start together don't keep
+ * becoming candidates at the same moment.
+ */
 function jitterMs(nodeId: NodeId, roundMs: number): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < nodeId.length; index += 1) {

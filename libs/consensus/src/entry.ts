@@ -1,7 +1,7 @@
 import { equalMembers } from './membership.js';
 import type { Entry } from './types.js';
 
-/** What fills a true hole, and what a new leader proposes to have a slot of its own ballot. */
+/** The entry that fills a hole in the log. A new leader also proposes it to get a slot chosen at its own ballot. */
 export const NOOP: Entry = Object.freeze({ kind: 'noop' });
 
 /** Bytes that one entry or command costs beyond its payload: an estimate for windows, not the encoded size. */
@@ -11,7 +11,7 @@ const MEMBER_BYTES = 128;
 
 const NO_COMMANDS: readonly Uint8Array[] = Object.freeze([]);
 
-/** The commands of an entry; none of one that holds something else. */
+/** Returns the entry's commands, or an empty list for other kinds of entry. */
 export function commandsOf(entry: Entry): readonly Uint8Array[] {
   return entry.kind === 'commands' ? entry.commands : NO_COMMANDS;
 }

@@ -4,7 +4,7 @@ import type { ReplicaOptions } from './options.js';
 import type { Outbox } from './outbox.js';
 import type { NodeId } from './types.js';
 
-/** What all parts of one replica share. Time moves by `timerTick` only. */
+/** State shared by all components of one replica. Time advances only with `timerTick`. */
 export interface Environment {
   readonly nodeId: NodeId;
   readonly options: ReplicaOptions;
@@ -13,8 +13,8 @@ export interface Environment {
   readonly counters: ReplicaCounters;
   nowMs: number;
   wallMs: number;
-  /** False on a disk without room: then no part writes anything, nor starts what would have to. */
+  /** False while the disk is full. No component may then write, or start work that needs a write. */
   mayWrite: boolean;
-  /** Whom this node follows, itself when it leads; as of the last step. */
+  /** The leader as of the last step: the node that this node follows, or this node if it leads. */
   leader: NodeId | undefined;
 }

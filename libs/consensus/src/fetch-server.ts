@@ -12,7 +12,7 @@ interface Load {
   readonly throughSlot: Slot;
 }
 
-/** The answering half of catch-up: serves chosen entries from memory, or through the host from its log. */
+/** The serving side of catch-up. Sends chosen entries from memory, or asks the host to load them from the log. */
 export class FetchServer {
   private readonly loads = new Map<number, Load>();
   private lastToken = 0;
@@ -55,8 +55,9 @@ export class FetchServer {
   }
 
   /**
-   * Entries in order from the slot that was asked for; fewer than asked for are fine, none if they can't be read or were trimmed
-   * meanwhile. What was read before is what was chosen, and still served.
+   * Sends the entries that the host loaded. They are consecutive from the requested slot, and may be fewer than
+   * requested, or none if they are unreadable or trimmed. Entries read before a concurrent trim are still the chosen
+   * values, so they are sent.
    */
   onEntriesLoaded(token: number, entries: readonly SlotEntry[], damagedSlot: Slot | undefined): void {
     const load = this.loads.get(token);
@@ -91,7 +92,10 @@ export class FetchServer {
     return entries;
   }
 
-  /** Withheld like every message that shows a promise. `goneThroughSlot`: the record of this slot is damaged. */
+  /**
+   * Replies after the next flush, because the reply reveals the promise. `goneThroughSlot` is a slot with a damaged
+   * record, which is reported as trimmed.
+   */
   private reply(to: NodeId, entries: readonly SlotEntry[], goneThroughSlot: Slot = 0): void {
     this.env.outbox.sendAfterFlush(to, {
       type: 'fetched',

@@ -1,7 +1,7 @@
 import { ballot, HEALTHY, TestCluster } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 
-/** A node of `size` whose peers' clocks are off by so much, in this round. */
+/** Creates a node in a group of `size` whose peers report these clock offsets in the current round. */
 function withOffsets(offsetsMs: readonly number[], size = 3): Solo {
   const solo = new Solo({ size });
   solo.tick();
@@ -51,7 +51,8 @@ describe('clock', () => {
     const solo = new Solo();
     solo.tick();
     solo.tick(90);
-    // Sent at 45 ms by clocks that are 510 ms behind: without the way it would look like 555 ms and be off.
+    // The replies were sent at 45 ms by clocks 490 ms behind. Without the correction for transit, they would look 535
+    // ms behind, over the limit.
     for (const peer of solo.peers) solo.reply(peer, { wallMs: 1_000_045 - 490, happy: true });
     solo.tick(1);
     expect(solo.status.unfitReason).toBe('');

@@ -4,7 +4,7 @@ import type { MemberReport } from './messages.js';
 import { CLOCK_SAMPLE_LASTS_ROUNDS, MAX_UNHAPPY_ROUNDS } from './options.js';
 import type { NodeId } from './types.js';
 
-/** What a peer last said of itself. */
+/** The status that a peer last reported. */
 export interface PeerReport {
   readonly heardAtMs: number;
   readonly wallOffsetMs: number;
@@ -19,11 +19,11 @@ interface ClockSample {
 }
 
 /**
- * Whether this node is fit to lead: its host's word, room on its disk, and its wall clock against those of its peers.
+ * Decides whether this node is fit to lead, from the host's health, free disk space, and clock skew against its peers.
  *
- * A leader stamps log entries with its clock, so one that is off stays behind or runs ahead with all due times. Which clock is
- * right nobody knows; the median of a quorum is what most agree on. Of an even number the two in the middle bound what may be
- * right, and a clock between them is fit: else two survivors whose clocks differ would both refuse to lead, for ever.
+ * The leader stamps log entries with its wall clock, so a skewed clock shifts all due times. No node knows the true
+ * time, so the reference is the median of a quorum. With an even number of clocks, any time between the two middle
+ * clocks is accepted. Otherwise two survivors whose clocks differ would both refuse to lead forever.
  */
 export class Fitness {
   private health: HostHealth = { happy: true, reason: '' };
@@ -38,15 +38,15 @@ export class Fitness {
   }
 
   /**
-   * Fit, or no worse than all others that it hears: on a host that is overloaded, or where all disks run low, somebody has to lead. A full disk and a clock
-   * that is off are no matter of degree.
+   * True if this node is fit, or if no peer is healthy either: when all hosts are overloaded or low on disk space, one
+   * of them still has to lead. A full disk or a skewed clock always disqualifies the node.
    */
   get fitEnough(): boolean {
     if (this.fit) return true;
     return this.env.mayWrite && !this.clockIsOff && !this.env.membership.peers.some((peer) => this.isHealthy(peer));
   }
 
-  /** In one word; empty when fit. */
+  /** Why this node is unfit, as one word. Empty if it is fit. */
   get unfitReason(): string {
     if (!this.health.happy) return this.health.reason;
     if (!this.env.mayWrite) return 'diskFull';
@@ -57,12 +57,12 @@ export class Fitness {
     return this.reports.get(peer);
   }
 
-  /** True when `peer` said lately that it is well and follows a leader. */
+  /** True if `peer` recently reported that it is healthy and happy, meaning that it leads or has a working leader. */
   isFit(peer: NodeId): boolean {
     return this.isHealthy(peer) && this.reports.get(peer)?.happy === true;
   }
 
-  /** It said so lately. */
+  /** True if `peer` recently reported that it is fit to lead. */
   private isHealthy(peer: NodeId): boolean {
     const peerReport = this.reports.get(peer);
     return (
@@ -77,7 +77,10 @@ export class Fitness {
     this.judgeClock();
   }
 
-  /** `roundTripMs` is undefined for all but replies to the present round: how old the clock in it is, isn't known. */
+  /**
+   * Records a peer's status. `roundTripMs` is given only for replies to the current round; in other reports the age of
+   * the clock reading is unknown.
+   */
   onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { nowMs, wallMs, options, membership } = this.env;
     const { happy, unfitReason, featureLevel } = report;
@@ -88,7 +91,7 @@ export class Fitness {
       unfitReason,
       featureLevel,
     });
-    // The offset is wrong by half a round trip at the most. After a pause of this process that may be seconds.
+    // The offset can be wrong by half a round trip, which may be seconds after this process was paused.
     if (roundTripMs === undefined || roundTripMs > options.maxClockSkewMs || !membership.isVoter(from)) return;
     this.samples.set(from, { offsetMs: report.wallMs + roundTripMs / 2 - wallMs, takenAtMs: nowMs });
   }
@@ -110,7 +113,10 @@ export class Fitness {
   }
 }
 
-/** How far 0, the own offset, lies from the middle of all offsets; within the two in the middle of an even number it is none. */
+/**
+ * Returns the distance of this node's offset (0) from the median. With an even number of offsets, the distance is 0
+ * anywhere between the two middle values.
+ */
 function distanceFromMedianMs(offsets: readonly number[]): number {
   const sorted = [...offsets].sort((left, right) => left - right);
   const low = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;

@@ -1,22 +1,23 @@
 import type { AcceptedEntry, Ballot, MemberSet, SlotEntry, Entry, NodeId, Slot } from './types.js';
 import type { Message } from './messages.js';
 
-/** What the acceptor must make durable, in order. One `persist` effect is one atomic write. */
+/** A record that the host must make durable, in order. All writes of one `persist` effect are one atomic write. */
 export type LogWrite =
   | { readonly kind: 'promised'; readonly ballot: Ballot }
   | { readonly kind: 'accepted'; readonly accepted: AcceptedEntry }
   /**
-   * The log holds nothing any more at or below `throughSlot`: its entries may be deleted now or bit by bit later, and are never
-   * read again. What is held above stays. May lie above every slot held, after a snapshot was installed.
+   * Removes all slots up to `throughSlot` from the log. Their entries are never read again, and may be deleted now or
+   * gradually. Later slots stay. After a snapshot install, `throughSlot` may be above every stored slot.
    */
   | { readonly kind: 'trimmed'; readonly throughSlot: Slot }
-  /** The storage id under which a peer was first heard; never changes for a node id (I10). */
+  /** The first storage id seen for a peer. It never changes for a node id (I10). */
   | { readonly kind: 'peer'; readonly nodeId: NodeId; readonly storageId: string }
-  /** How often the logs of others were flushed, as they said; takes the place of what was written before. */
+  /** The flush counts that peers have reported for their logs. Replaces the previous record. */
   | { readonly kind: 'heardFlushes'; readonly byStorageId: ReadonlyMap<string, number> }
   /**
-   * How far slots are known chosen. Mostly a hint that saves work after a restart: it rides along with the next flush and is never waited
-   * for. With `isAwaited` something depends on it: it has a flush of its own if there is no other.
+   * The slot through which the log is known to be chosen. Usually a hint that saves work after a restart: it is written
+   * with the next flush and nothing waits for it. With `isAwaited`, the core waits for it, so the host must flush it
+   * even if it is the only write.
    */
   | { readonly kind: 'chosenThrough'; readonly slot: Slot; readonly isAwaited?: true | undefined };
 
@@ -24,18 +25,18 @@ export type LogWrite =
 export interface DurableState {
   readonly promised: Ballot;
   /**
-   * Every slot up to here is known chosen, and the host has applied them before the first step: it loaded an image at
-   * `imageSlot` and replayed the log from there. So this is at least `imageSlot`; it is below `trimmedThroughSlot` only when
-   * the image was lost, and then this replica needs a snapshot before anything else.
+   * Every slot up to this one is known to be chosen, and the host has applied it before the first step, by loading the
+   * checkpoint at `imageSlot` and replaying the log. The value is therefore at least `imageSlot`. It is below
+   * `trimmedThroughSlot` only if the checkpoint was lost, and then the replica needs a snapshot first.
    */
   readonly chosenThroughSlot: Slot;
-  /** The slot of the durable image of applied state; 0 when there is none. */
+  /** The slot of the durable checkpoint; 0 if there is none. */
   readonly imageSlot?: Slot | undefined;
   /**
-   * How far the log itself says that its slots are chosen: its last durable `chosenThrough` write. Where it is below `imageSlot`,
-   * the process may have ended between an installed snapshot and the trim that follows it; then what the log holds between the
-   * two was accepted and maybe never chosen, even where no slot is missing, and the replica trims through the image before it
-   * serves anybody. Default: unknown, which is taken for so unless `chosenThroughSlot` is above `imageSlot`.
+   * The log's last durable `chosenThrough` write. If it is below `imageSlot`, the process may have crashed between
+   * installing a snapshot and trimming the log. The entries between the two slots were then accepted but perhaps never
+   * chosen, even if no slot is missing, so the replica trims through the checkpoint before it serves any peer. If
+   * undefined, the replica assumes such a crash unless `chosenThroughSlot` is above `imageSlot`.
    */
   readonly logChosenThroughSlot?: Slot | undefined;
   /** Accepted entries above `chosenThroughSlot`, by slot. */
@@ -43,17 +44,17 @@ export interface DurableState {
   /** Slots above `chosenThroughSlot` whose record is damaged: this acceptor isn't counted for them in phase 1 (P14). */
   readonly unknownSlots?: readonly Slot[] | undefined;
   /**
-   * Slots of (trimmedThroughSlot, chosenThroughSlot] whose record is damaged: applied here and of no harm to this replica, but
-   * no peer can be served from them until they are fetched again.
+   * Slots in (trimmedThroughSlot, chosenThroughSlot] whose record is damaged. This replica has already applied them,
+   * but can't serve them to peers until it has fetched them again.
    */
   readonly damagedSlots?: readonly Slot[] | undefined;
-  /** Slots up to here are no longer in the log, and were chosen; 0 when nothing was trimmed. */
+  /** Slots up to this one were chosen and are no longer in the log; 0 if nothing was trimmed. */
   readonly trimmedThroughSlot?: Slot | undefined;
-  /** Storage ids of peers, as `peer` writes told. */
+  /** The storage ids of peers, from the `peer` writes. */
   readonly peers?: ReadonlyMap<NodeId, string> | undefined;
-  /** How often this log had been flushed, ever, when it was opened. Undefined: an older copy of the disk isn't found out. */
+  /** The log's lifetime flush count when it was opened. Undefined disables the check for an older copy of the disk. */
   readonly flushes?: number | undefined;
-  /** As the last `heardFlushes` write told. */
+  /** The peers' flush counts, from the last `heardFlushes` write. */
   readonly heardFlushes?: ReadonlyMap<string, number> | undefined;
 }
 
@@ -63,19 +64,25 @@ export interface Proposal {
   readonly command: Uint8Array;
 }
 
-/** Health of this process as its host sees it; an unhappy node does not stand and, leading, gives way. */
+/**
+ * The health of this process, as judged by the host. An unhappy node doesn't become a candidate and gives up
+ * leadership, unless no peer is healthy either.
+ */
 export interface HostHealth {
   readonly happy: boolean;
-  /** Why not, in one word: `disk`, `diskFull`, `eventLoop`. Empty when happy. The core adds `clock`, `diskFull` and `snapshot`. */
+  /**
+   * Why the node is unhappy: `disk`, `diskFull` or `eventLoop`; empty if happy. The core adds `clock`, `diskFull` and
+   * `snapshot`.
+   */
   readonly reason: string;
   /**
-   * False when the disk has no room for another write: a commit would fail, which is fatal. Then nothing is promised or accepted
-   * that would have to be written, and this acceptor is as silent as one that crashed. Default true.
+   * False if the disk has no room for another write, since a failed commit is fatal. The acceptor then ignores every
+   * prepare and accept that needs a write, as if it had crashed. Default true.
    */
   readonly mayWrite?: boolean | undefined;
 }
 
-/** What a node has promised at a moment: no leader of a higher ballot has its promise then. */
+/** A node's promise at one moment. It proves that the node had promised no higher ballot at that moment. */
 export interface HeldPromise {
   readonly nodeId: NodeId;
   readonly storageId: string;
@@ -88,7 +95,7 @@ export type Input =
       readonly nowMs: number;
       readonly wallMs: number;
       readonly health: HostHealth;
-      /** How often the log was flushed by now, ever. */
+      /** The log's lifetime flush count. */
       readonly flushes?: number | undefined;
     }
   | { readonly type: 'message'; readonly message: Message }
@@ -96,37 +103,45 @@ export type Input =
   | { readonly type: 'peerDisconnected'; readonly peer: NodeId }
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /**
-   * A linearizable read by read-index; answered by `readReady` or `readsRefused`. `promise` is that of the peer at which the read
-   * arrived, as it was after that: it confirms this leader like an answer to a question.
+   * Requests a linearizable read by read-index; answered by `readReady` or `readsRefused`. For a forwarded read,
+   * `promise` is the forwarding peer's promise, taken after the read arrived there. It counts like a `confirmed` reply.
    */
   | { readonly type: 'read'; readonly readId: number; readonly promise?: HeldPromise | undefined }
   | { readonly type: 'storageDone'; readonly token: number; readonly ok: boolean }
-  /** `damagedSlot`: the first slot that could not be read, because its record is damaged; it is fetched again. */
+  /**
+   * Answers `loadEntries`. `damagedSlot` is the first slot with a damaged record, which the core then fetches again.
+   */
   | {
       readonly type: 'entriesLoaded';
       readonly token: number;
       readonly entries: readonly SlotEntry[];
       readonly damagedSlot?: Slot | undefined;
     }
-  /** The image of applied state is durable through `slot`: at or below the applied slot, and rising. */
+  /** The checkpoint is durable through `slot`, which is at most the applied slot and never decreases. */
   | { readonly type: 'imageFlushed'; readonly slot: Slot }
-  /** Asks to trim the log through `throughSlot`; what the image doesn't cover stays (I7). */
+  /** Asks to trim the log through `throughSlot`. Slots above the checkpoint are kept (I7). */
   | { readonly type: 'trim'; readonly throughSlot: Slot }
-  /** Answers `fetchSnapshot`: a whole snapshot at `slot` is here, checked, and not yet installed. */
+  /** Answers `fetchSnapshot`: the complete snapshot at `slot` is downloaded and verified, but not yet installed. */
   | { readonly type: 'snapshotReceived'; readonly slot: Slot }
-  /** Answers `fetchSnapshot`: `peer` has none, or broke off. What came so far may be kept, to go on from there. */
+  /**
+   * Answers `fetchSnapshot`: `peer` has no snapshot, or the transfer broke. The host may keep the partial download to
+   * resume it.
+   */
   | { readonly type: 'snapshotFailed'; readonly peer: NodeId }
   /**
-   * Answers `installSnapshot`: state machine and durable image are those of the snapshot at `slot`. `members`: the set that was in force
-   * there; undefined when it is that of the first start.
+   * Answers `installSnapshot`: the snapshot at `slot` has replaced the state machine and the durable checkpoint.
+   * `members` is the member set in force at that slot, or undefined if it is still the initial set.
    */
   | { readonly type: 'snapshotInstalled'; readonly slot: Slot; readonly members?: MemberSet | undefined }
   /**
-   * Asks this leader to propose another set of members, with the version after that of the present one. It is done when an entry with this
-   * very set is applied. `membersRefused` says that it isn't proposed; who loses the lead meanwhile says nothing.
+   * Asks the leader to propose a new member set, whose version must follow the current one. The change is done when an
+   * entry with exactly this set is applied. `membersRefused` means that it wasn't proposed. If the node loses
+   * leadership in between, there is no answer.
    */
   | { readonly type: 'changeMembers'; readonly set: MemberSet }
-  /** Asks this leader to hand over to `to`; to the follower that is furthest when undefined. Answered by `transferEnded`. */
+  /**
+   * Asks the leader to hand over to `to`, or by default to the most up-to-date follower. Answered by `transferEnded`.
+   */
   | { readonly type: 'transferLeadership'; readonly transferId: number; readonly to: NodeId | undefined };
 
 export type Role = 'follower' | 'candidate' | 'leader';
@@ -134,39 +149,39 @@ export type Role = 'follower' | 'candidate' | 'leader';
 export type RefusalReason =
   /** This node does not lead; nothing was proposed. Try `leader` when it is given. */
   | 'notLeader'
-  /** This node led and lost it: the outcome is unknown. Retry under the same client session and sequence. */
+  /** This node lost leadership, so the outcome is unknown. Retry with the same client session and sequence. */
   | 'leadershipLost'
   /** The queue of proposals is full; nothing was proposed. Try again after a delay. */
   | 'overloaded'
-  /** This leader hands over to another; nothing was proposed. Try again in a moment. */
+  /** This leader is handing over to another node; nothing was proposed. Try again shortly. */
   | 'transferring';
 
 export type TransferOutcome =
-  /** Another node leads. */
+  /** Another node is now the leader. */
   | 'transferred'
-  /** The other one didn't take over in time; this node goes on leading, if it still does. */
+  /** The target didn't take over in time. If this node is still the leader, it takes proposals again. */
   | 'timedOut'
   | 'notLeader'
-  /** `to` is no voter, is this node, or is unhappy. */
+  /** The target is not a voter, is this node, or is unhappy. */
   | 'unfitTarget'
   /** Another transfer is under way. */
   | 'busy';
 
 export type MembersRefusal =
   | 'notLeader'
-  /** Another change, or a transfer of leadership, isn't over yet. */
+  /** Another membership change or a leadership transfer is in progress. */
   | 'busy'
-  /** The set doesn't follow the present one. */
+  /** The set's version is not the next one after the current version. */
   | 'outdated';
 
 export type Effect =
   | { readonly type: 'persist'; readonly token: number; readonly writes: readonly LogWrite[] }
   | { readonly type: 'send'; readonly message: Message }
   /**
-   * Slots are applied once, in order, without gaps, and not before this replica has flushed the entry: an image of the applied
-   * state is never ahead of the log. `ballot` is the one at which this replica holds the entry; replicas may differ in it, so
-   * the state machine must not use it. `proposalIds` is given, in the order of the commands, where the entry was proposed by
-   * this replica in its present leadership.
+   * Slots are applied once, in order, without gaps, and only after this replica has flushed the entry, so a checkpoint
+   * is never ahead of the log. `ballot` is the ballot at which this replica stores the entry. It can differ between
+   * replicas, so the state machine must not use it. `proposalIds` is set, in command order, if this replica proposed
+   * the entry during its current leadership.
    */
   | {
       readonly type: 'apply';
@@ -189,7 +204,7 @@ export type Effect =
       readonly reason: RefusalReason;
       readonly leader: NodeId | undefined;
     }
-  /** These reads may be answered from the applied state as it is now. */
+  /** These reads may now be answered from the applied state. */
   | { readonly type: 'readReady'; readonly readIds: readonly number[]; readonly appliedSlot: Slot }
   | {
       readonly type: 'readsRefused';
@@ -202,30 +217,37 @@ export type Effect =
       /** The ballot this node holds as leader or candidate, or that of the leader it follows. */
       readonly ballot: Ballot;
       readonly leader: NodeId | undefined;
-      /** True from when a leader has applied every entry recovered in phase 1: from then on it plans and stamps. */
+      /**
+       * True once the leader has applied every entry recovered in phase 1. Only then may it plan and timestamp
+       * commands.
+       */
       readonly serving: boolean;
     }
   /**
-   * No peer has the next slot in its log, or a newcomer lacks much: the host fetches a snapshot of a slot above `aboveSlot` from `peer`, and goes on where
-   * an earlier transfer of the same snapshot ended. One at a time; answered by `snapshotReceived` or `snapshotFailed`.
+   * Asks the host to fetch a snapshot above `aboveSlot` from `peer`, resuming an earlier transfer of the same snapshot.
+   * Emitted when no peer has the next slot in its log, or a new member is far behind. Only one fetch runs at a time;
+   * answered by `snapshotReceived` or `snapshotFailed`.
    */
   | { readonly type: 'fetchSnapshot'; readonly peer: NodeId; readonly aboveSlot: Slot }
   /**
-   * The received snapshot at `slot` takes the place of state machine and image. Nothing is applied until `snapshotInstalled`;
-   * promises and accepts go on. The next `apply` is that of `slot + 1`.
+   * Asks the host to replace the state machine and the checkpoint with the received snapshot at `slot`. Nothing is
+   * applied until `snapshotInstalled`, but promises and accepts continue. The next `apply` is for `slot + 1`.
    */
   | { readonly type: 'installSnapshot'; readonly slot: Slot }
-  /** The received snapshot is of no use any more. */
+  /** The received snapshot is no longer needed. */
   | { readonly type: 'discardSnapshot'; readonly slot: Slot }
   | { readonly type: 'transferEnded'; readonly transferId: number; readonly outcome: TransferOutcome }
   | { readonly type: 'membersRefused'; readonly set: MemberSet; readonly reason: MembersRefusal }
-  /** This node has heard of a later set of members: whom it has to reach. */
+  /** This node has learned of a newer member set. The host must be able to reach these members. */
   | { readonly type: 'membersHeard'; readonly set: MemberSet }
   /**
-   * The replica must stop at once, without another message: kill the process. `persistFailed`: what is on the disk is not
-   * known. `storageIdRefused`: a peer knows this node id with another storage id, so the data of this node was lost or its id is
-   * taken; it must not come back under this id (I10). `removed`: it is no member any
-   * more, and nothing that it has is needed. `oldCopy`: its disk lacks flushes that a peer has heard of.
+   * The replica must stop at once without sending another message: kill the process.
+   *
+   * - `persistFailed`: a write failed, so the contents of the disk are unknown.
+   * - `storageIdRefused`: a peer knows this node id with another storage id, so this node's data was lost or its id is
+   * taken. It must not restart under this id (I10).
+   * - `removed`: this node is no longer a member, and its data isn't needed.
+   * - `oldCopy`: this node's disk lacks flushes that a peer knows of.
    */
   | {
       readonly type: 'fatal';

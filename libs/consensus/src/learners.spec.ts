@@ -150,7 +150,7 @@ describe('learners in a cluster', () => {
     cluster.propose(cluster.leader.nodeId, 'y');
     cluster.run(300);
     cluster.trimAll(...cluster.ids.filter((id) => id !== away));
-    // Only the learner is to be reached.
+    // The returning node can reach only the learner.
     for (const id of cluster.voters) if (id !== away) cluster.cutLink(id, away);
     cluster.restart(away);
     cluster.run(2_000);
@@ -178,7 +178,7 @@ describe('learners in a cluster', () => {
       cluster.holdSnapshots = true;
       cluster.restart('l1');
       cluster.run(300);
-      // As much again is written while the snapshot is on its way: that comes by the log.
+      // Write as much again during the snapshot transfer. These entries must arrive through the log.
       write();
       for (const id of cluster.voters) cluster.flushImage(id);
       cluster.holdSnapshots = false;

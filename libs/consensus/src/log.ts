@@ -3,13 +3,13 @@ import type { AcceptedEntry, Ballot, Entry, Slot } from './types.js';
 
 export interface HeldEntry extends AcceptedEntry {
   readonly sizeBytes: number;
-  /** The persist that makes it durable. */
+  /** The token of the write that makes the entry durable. */
   readonly token: number;
 }
 
 /**
- * The part of an acceptor's log that is in memory: everything above the applied slot, and a cache of applied entries for peers
- * that lag a little. A slot missing below `firstSlot` isn't empty, it is on disk only.
+ * The in-memory part of an acceptor's log: all entries above the applied slot, and a cache of applied entries for peers
+ * that lag slightly. A missing slot below `firstSlot` isn't empty; it just isn't in memory.
  */
 export class EntryLog {
   private readonly held = new SlidingWindow<HeldEntry>();
@@ -19,14 +19,14 @@ export class EntryLog {
   private appliedBytes = 0;
   private pendingBytes = 0;
 
-  /** `knownChosenSlot` is above `appliedSlot` where the image was lost: nothing is held up to there either. */
+  /** `knownChosenSlot` is above `appliedSlot` only if the checkpoint was lost. No entries are held up to that slot. */
   constructor(appliedSlot: Slot, knownChosenSlot: Slot = appliedSlot) {
     this.appliedThrough = appliedSlot;
     this.lowest = knownChosenSlot + 1;
     this.highest = knownChosenSlot;
   }
 
-  /** Lowest slot that memory still holds; what is below was evicted or never loaded. */
+  /** The lowest slot still in memory. Lower slots were evicted or never loaded. */
   get firstSlot(): Slot {
     return this.lowest;
   }
@@ -40,7 +40,7 @@ export class EntryLog {
     return this.appliedBytes;
   }
 
-  /** Bytes of entries above the applied slot: what has to stay in memory. */
+  /** Total size of the entries above the applied slot, which can't be evicted. */
   get unappliedBytes(): number {
     return this.pendingBytes;
   }
@@ -49,7 +49,7 @@ export class EntryLog {
     return this.held.get(slot);
   }
 
-  /** Holds an entry in memory, in place of what the slot held. Slots below the cache stay on disk only. */
+  /** Stores an entry in memory, replacing the slot's previous entry. Slots below the cache are ignored. */
   put(slot: Slot, ballot: Ballot, entry: Entry, sizeBytes: number, token: number): void {
     if (slot < this.lowest) return;
     const addedBytes = sizeBytes - (this.held.get(slot)?.sizeBytes ?? 0);
@@ -59,7 +59,7 @@ export class EntryLog {
     if (slot > this.highest) this.highest = slot;
   }
 
-  /** From now on the slot belongs to the cache, and may be evicted once it is durable. */
+  /** Moves an applied slot into the cache, from which it may be evicted once it is durable. */
   noteApplied(slot: Slot): void {
     this.appliedThrough = slot;
     const sizeBytes = this.held.get(slot)?.sizeBytes ?? 0;
@@ -80,7 +80,7 @@ export class EntryLog {
     }
   }
 
-  /** Forgets what is held through `slot`, all of it applied: the log on disk holds it no more. */
+  /** Drops the entries through `slot` after the log on disk was trimmed. All of them must be applied. */
   trimThrough(slot: Slot): void {
     for (; this.lowest <= slot; this.lowest += 1) {
       this.appliedBytes -= this.held.get(this.lowest)?.sizeBytes ?? 0;
@@ -88,7 +88,10 @@ export class EntryLog {
     }
   }
 
-  /** A snapshot took the place of everything through `slot`: what was accepted below it may not be what was chosen there. */
+  /**
+   * Drops the entries through `slot` after a snapshot replaced them. They were accepted, but may not be the chosen
+   * values.
+   */
   restartAbove(slot: Slot): void {
     for (const { slot: old, sizeBytes } of [...this.held.values()]) {
       if (old > slot) continue;
@@ -101,7 +104,7 @@ export class EntryLog {
     this.highest = Math.max(this.highest, slot);
   }
 
-  /** What is held from `fromSlot` up, in order of slots. */
+  /** Returns the entries in memory from `fromSlot` on, in slot order. */
   entriesFrom(fromSlot: Slot): HeldEntry[] {
     return [...this.held.values()].filter(({ slot }) => slot >= fromSlot);
   }

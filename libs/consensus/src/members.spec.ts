@@ -3,13 +3,13 @@ import type { TestNode } from './cluster.spec-support.js';
 import type { Message } from './messages.js';
 import type { Member, MemberSet, NodeId, SlotEntry } from './types.js';
 
-/** The members of a leader's set, with some changes, as the next set. */
+/** Returns the next version of the leader's member set, with `change` applied. */
 function nextSet(leader: TestNode, change: (members: readonly Member[]) => readonly Member[]): MemberSet {
   const { set } = leader.status;
   return { version: set.version + 1, members: change(set.members) };
 }
 
-/** One that joins under the name of another that is gone. */
+/** A new member that reuses the node id of a removed member. */
 function successor(nodeId: NodeId): Member {
   return { ...member(nodeId, false), storageId: `second-disk-${nodeId}` };
 }
@@ -22,20 +22,20 @@ function member(nodeId: NodeId, votes: boolean): Member {
   return { nodeId, address: '', storageId: `disk-${nodeId}`, votes };
 }
 
-/** Has the leader change the members; gives the set once a leader serves with it. */
+/** Changes the members through the leader. Returns the new set once a leader serves with it. */
 function change(cluster: TestCluster, to: (members: readonly Member[]) => readonly Member[]): MemberSet {
   const set = nextSet(cluster.leader, to);
   cluster.runUntil(() => {
     const leader = cluster.findLeader();
     if (leader?.status.set.version === set.version) return true;
-    // It may still be busy with the change before.
+    // Retry, because the leader may still be busy with the previous change.
     if (leader !== undefined) cluster.input(leader.nodeId, { type: 'changeMembers', set });
     return false;
   }, 2_000);
   return set;
 }
 
-/** A blank node joins as a learner, catches up, and gets its vote, in place of another if one is named. */
+/** Joins an empty node as a learner, lets it catch up, and promotes it, replacing `inPlaceOf` if given. */
 function join(cluster: TestCluster, nodeId: NodeId, inPlaceOf?: NodeId): void {
   const contacts = change(cluster, (members) => [...members, member(nodeId, false)]);
   const node = cluster.join(nodeId, contacts);
@@ -191,7 +191,7 @@ describe('members', () => {
     );
     cluster.runUntil(() => joining.status.chosenThroughSlot >= leader.status.chosenThroughSlot, 5_000);
     cluster.isolate(leaving);
-    // It flushes the new set, and hears no more of this leader.
+    // `next` flushes the new member set, and receives nothing else.
     cluster.drop = ({ header, body }) =>
       header.to === next && !(body.type === 'accept' && body.entries.some(({ entry }) => entry.kind === 'members'));
     change(cluster, (members) => [
@@ -220,7 +220,7 @@ describe('members', () => {
     cluster.start();
     const { leader: first } = cluster;
     const [leaving = '', second = ''] = cluster.ids.filter((id) => id !== first.nodeId);
-    // Three slots that one member alone has.
+    // Three slots that reach only the member that is about to leave.
     first.holdFlushes = true;
     cluster.drop = ({ header }) => header.to !== leaving;
     cluster.propose(first.nodeId, 'a', 'b', 'c');
@@ -233,7 +233,7 @@ describe('members', () => {
     cluster.runUntil(() => cluster.findLeader() !== undefined, 3_000);
     const { leader } = cluster;
     const next = leader === first ? second : first.nodeId;
-    // In the second of them it is replaced. The other one flushes that, and hears no more of this leader.
+    // The second of those slots replaces `leaving`. `next` flushes that entry, and receives nothing else.
     const joining = cluster.join(
       'n4',
       nextSet(leader, (members) => [...members, member('n4', true)]),
@@ -255,7 +255,7 @@ describe('members', () => {
     expectServes(cluster);
   });
 
-  /** Five members, of whom two are about to be replaced by two that have caught up. */
+  /** Sets up five members, two of which are about to be replaced by two caught-up learners. */
   function replacing() {
     const cluster = started(5);
     const { leader } = cluster;
@@ -296,7 +296,7 @@ describe('members', () => {
     const { cluster, leader, former, other, staying, joined, replace } = replacing();
     const [late = '', informed = ''] = staying;
     const deaf = [late, former];
-    // Those two hear nothing of the change, and the third nothing of what comes after it.
+    // `late` and `former` miss the change, and `informed` misses everything after it.
     cluster.drop = ({ header }) => deaf.includes(header.to);
     change(cluster, replace);
     cluster.run(200);
@@ -327,7 +327,7 @@ describe('members', () => {
       change(cluster, (members) => [...members, successor(former)]),
     );
     cluster.run(500);
-    // It is the first that the returning one hears, and what it says of the members gets lost.
+    // The returning member receives messages only from the successor, and the member sets among them are lost.
     cluster.drop = ({ header, body }) => header.to === away && (header.from !== former || body.type === 'members');
     cluster.restart(away);
     cluster.run(1_000);
@@ -348,7 +348,7 @@ describe('members', () => {
     cluster.run(500);
     const sharedSlots = leader.status.chosenThroughSlot;
     cluster.isolate(away);
-    // Chosen by the leader and the one that leaves.
+    // This command is chosen by the leader and by the member that is about to leave.
     const id = cluster.propose(leader.nodeId, 'kept');
     cluster.run(500);
     expect([leader.answered.includes(id), joining.status.chosenThroughSlot > sharedSlots]).toEqual([true, true]);
@@ -359,7 +359,7 @@ describe('members', () => {
     cluster.run(500);
     cluster.wipe(former);
     const contacts = change(cluster, (members) => [...members, successor(former)]);
-    // It has the log so far as the one has that was cut off; then those two are alone.
+    // The successor gets only as much of the log as the isolated member has. Then these two are left alone.
     cluster.drop = ({ header, body }) => {
       const entries = 'entries' in body ? body.entries : [];
       return header.to === former && entries.some(({ slot }) => slot > sharedSlots);
@@ -395,7 +395,7 @@ describe('members', () => {
     ]);
     cluster.wipe(former);
     const contacts = change(cluster, (members) => [...members, successor(former)]);
-    // The one that joins reaches nobody but the leader that doesn't know yet that it isn't one.
+    // The joining node can reach only the old leader, which doesn't know yet that it was deposed.
     cluster.heal();
     for (const id of [next, 'n4']) for (const other of [deposed.nodeId, former]) cluster.cutLink(id, other);
     cluster.join(former, contacts);

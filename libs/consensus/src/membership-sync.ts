@@ -6,13 +6,14 @@ import type { Leading } from './components.js';
 import type { MemberSet, NodeId } from './types.js';
 
 /**
- * Tells and hears who is in the group. Whoever knows the later set tells the other, so that a node that was away finds the present members.
+ * Exchanges member sets with peers. The node with the newer set sends it, so a node that was offline finds the current
+ * members.
  *
- * A node that forgot in a crash that a set was chosen would need the members before it to find out. So it writes that down, and who has left is
- * needed until a quorum of the new members has done so.
+ * A node that forgot in a crash that a set was chosen would need the previous members to find out again. So each node
+ * persists that fact, and removed members are needed until a quorum of the new members has done so.
  */
 export class MembershipSync {
-  /** What this node and its peers have on their disks: the version of the set that is in force there. */
+  /** For this node and each peer, the version of the member set that is in force and durable there. */
   private readonly versions = new Map<NodeId, number>();
   private writing: { readonly version: number; readonly token: number } | undefined;
 
@@ -23,7 +24,7 @@ export class MembershipSync {
     this.versions.set(env.nodeId, env.membership.version);
   }
 
-  /** The set that is in force here, whatever happens to this process. */
+  /** The version of the member set that would still be in force on this node after a crash. */
   get durableVersion(): number {
     if (this.writing !== undefined && this.writing.token <= this.env.outbox.durableToken) {
       this.versions.set(this.env.nodeId, this.writing.version);
@@ -32,7 +33,10 @@ export class MembershipSync {
     return this.versions.get(this.env.nodeId) ?? 0;
   }
 
-  /** A quorum of the present members knows for good that they are it: the disk of who left isn't needed any more. */
+  /**
+   * True once a quorum of the current members has persisted that their set is chosen. Removed members' disks are then
+   * no longer needed.
+   */
   get isSettled(): boolean {
     const { membership, nodeId } = this.env;
     if (!membership.isCurrent) return false;
@@ -42,7 +46,7 @@ export class MembershipSync {
     return members.filter((member) => versionOf(member) >= version).length >= phase1Quorum;
   }
 
-  /** Writes down the set in force, at the end of the step in which it came to be. */
+  /** Persists that the set in force is chosen. Runs at the end of each step, and writes only after a change. */
   settle(): void {
     const { membership, outbox, mayWrite } = this.env;
     const { version } = membership;
@@ -50,7 +54,7 @@ export class MembershipSync {
     this.writing = { version, token: outbox.writeChosenThrough(this.acceptor.chosenThroughSlot) };
   }
 
-  /** Has the leader propose another set of members, or says why not. */
+  /** Proposes a new member set through the leader, or emits the reason for refusing. */
   change(set: MemberSet, leading: Leading | undefined, isTransferring: boolean): void {
     const { outbox, membership } = this.env;
     const refuse = (reason: MembersRefusal): void => outbox.emit({ type: 'membersRefused', set, reason });
@@ -60,19 +64,19 @@ export class MembershipSync {
     if (!mayPropose || !leading.phase2.proposeMembers(set)) refuse('busy');
   }
 
-  /** Without the key of invitations: whoever asks may be no member. */
+  /** Sends the latest member set. The invite key is left out, because the receiver may not be a member. */
   sendMembers(to: NodeId): void {
     const { version, members } = this.env.membership.set;
     this.env.outbox.send(to, { type: 'members', set: { version, members }, isSettled: this.isSettled });
   }
 
-  /** A peer says which set it has. */
+  /** Records a peer's member set version, and sends it the latest set if it is behind. */
   onVersion(from: NodeId, version: number): void {
     this.versions.set(from, version);
     if (version < this.env.membership.set.version) this.sendMembers(from);
   }
 
-  /** Gives 'removed' when this node is none of the members, and not needed by them. */
+  /** Handles a peer's member set. Returns 'removed' if this node is no longer a member and no longer needed. */
   onMembers(from: NodeId, { set, isSettled }: MembersBody): 'removed' | undefined {
     const { membership, outbox } = this.env;
     if (set.version < membership.set.version) this.sendMembers(from);

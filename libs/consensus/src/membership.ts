@@ -5,37 +5,40 @@ import type { MemberSet, NodeId } from './types.js';
 export const MAX_MEMBERS = 30;
 
 /**
- * Who is in the group, as this node knows it, and its quorums.
+ * This node's view of the group's members, and their quorums.
  *
- * Which set governs a slot is decided by the log: an entry with a new set is proposed with nothing above it, and whatever comes above
- * it is chosen by the new set. So a node that knows all slots chosen through some slot knows the set that governs the next one. By that
- * set alone it counts: here it is the set in force.
+ * The log decides which member set governs a slot. An entry with a new set is proposed with nothing above it, and the
+ * new set chooses all later slots. So a node that knows the log through some slot knows the set that governs the next
+ * slot. That set is called "in force", and it alone is used to count votes.
  *
- * A node may hear of a later set than its own log has reached: it was away, or has just joined. Then it talks to all that it ever met: those
- * of the set in force may be gone for good, or be the only ones that know what was chosen since.
+ * A node that was offline or has just joined may learn of a newer set than its log has reached. It then talks to every
+ * node that it has met, because the members in force may be gone, or may be the only nodes that know the later slots.
  */
 export class Membership {
   /** Voters of the set in force, sorted: the index of a voter is the number of its bit. */
   members: readonly NodeId[] = [];
-  /** Voters other than this node, sorted: only their word counts in a quorum or an election. */
+  /** The voters other than this node, sorted. Only their messages count in a quorum or an election. */
   peers: readonly NodeId[] = [];
-  /** Nodes that get and apply the log and have no vote, sorted. */
+  /** Nodes that receive and apply the log but don't vote, sorted. */
   learners: readonly NodeId[] = [];
-  /** Whom a leader sends the log: peers, then learners. */
+  /** The nodes that a leader sends the log to: `peers`, then learners. */
   followers: readonly NodeId[] = [];
-  /** Everybody to talk to: followers first, then whom else a node needs that has to catch up. */
+  /** All nodes to talk to: `followers` first, then the nodes that this node has met while catching up. */
   others: readonly NodeId[] = [];
-  /** False for a learner, and for one that has left: it never votes, stands or counts. */
+  /** False if this node is a learner or was removed. It then never votes or becomes a candidate. */
   selfVotes = false;
   private inForce: MemberSet;
   private latest: MemberSet;
-  /** Whom this node heard of, or heard, while its log was behind. */
+  /** Nodes named in a newer set, or that polled this node, while this node's log was behind. */
   private readonly met = new Set<NodeId>();
   private readonly indexes = new Map<NodeId, number>();
   private readonly bits = new Map<NodeId, number>();
   private readonly storageIds = new Map<NodeId, string>();
 
-  /** `inForce`: after the slots that this node knows chosen. `heard`: a later one, if any. `storageId`: of this node. */
+  /**
+   * `inForce` is the set after the slots that this node knows to be chosen. `heard` is a newer set, if one is known.
+   * `storageId` is this node's own.
+   */
   constructor(
     private readonly self: NodeId,
     inForce: MemberSet,
@@ -48,22 +51,22 @@ export class Membership {
     this.use();
   }
 
-  /** The latest set that this node has heard of. */
+  /** The newest set that this node knows of, which may not be in force here yet. */
   get set(): MemberSet {
     return this.latest;
   }
 
-  /** Of the set in force. */
+  /** The version of the set in force. */
   get version(): number {
     return this.inForce.version;
   }
 
-  /** The log of this node has reached the latest set that it has heard of. */
+  /** True if this node's log has reached the newest set that it knows of. */
   get isCurrent(): boolean {
     return this.inForce.version === this.latest.version;
   }
 
-  /** Majorities for both phases; whoever counts asks here. */
+  /** Both phases use a majority. All vote counting takes its quorum from these two getters. */
   get phase1Quorum(): number {
     return Math.floor(this.members.length / 2) + 1;
   }
@@ -72,7 +75,7 @@ export class Membership {
     return Math.floor(this.members.length / 2) + 1;
   }
 
-  /** The latest set is without this node. */
+  /** True if the newest set doesn't contain this node. */
   get selfIsGone(): boolean {
     return this.latest.members.every(({ nodeId }) => nodeId !== this.self);
   }
@@ -85,24 +88,24 @@ export class Membership {
   }
 
   /**
-   * The entry with this set is chosen, and so is all below it. A set that doesn't follow the one in force changes nothing: two
-   * leaders may have proposed one each, and a third found both.
+   * Puts `set` in force, once its entry and all earlier entries are chosen. A set whose version doesn't follow the
+   * current one is ignored: two leaders may each have proposed one, and a third may have recovered both.
    */
   reach(set: MemberSet): void {
     if (this.inForce.version >= 0 && set.version !== this.inForce.version + 1) return;
     this.install(set);
   }
 
-  /** A snapshot took the place of all entries in between. */
+  /** Puts a newer set in force, even if it skips versions, as the set of a snapshot may. */
   install(set: MemberSet): void {
     if (set.version <= this.inForce.version) return;
     this.inForce = set;
-    // What was heard of it lacks what isn't told.
+    // Replace a copy of the same version too: a set received from a peer lacks the invite key.
     if (set.version >= this.latest.version) this.latest = set;
     this.use();
   }
 
-  /** Takes the word of another; true when it was news. */
+  /** Records a set that a peer sent. Returns true if it is newer than any known set. */
   hear(set: MemberSet): boolean {
     if (set.version <= this.latest.version) return false;
     this.latest = set;
@@ -111,7 +114,10 @@ export class Membership {
     return true;
   }
 
-  /** A node asks that is in no set known here. True when it counts: this node has to catch up, and the other may have what it lacks. */
+  /**
+   * Handles a poll from a node that is in no known set. Returns true, and remembers the node, if this node is behind,
+   * because the sender may have the missing entries.
+   */
   meet(nodeId: NodeId): boolean {
     if (this.isCurrent) return false;
     this.met.add(nodeId);
@@ -119,7 +125,7 @@ export class Membership {
     return true;
   }
 
-  /** Index of a voter, or undefined for a learner or a stranger: what has none is never counted. */
+  /** Returns a voter's index, or undefined for a learner or a non-member, whose votes never count. */
   indexOf(nodeId: NodeId): number | undefined {
     return this.indexes.get(nodeId);
   }
@@ -132,33 +138,33 @@ export class Membership {
     return this.bits.has(nodeId) && !this.indexes.has(nodeId);
   }
 
-  /** One of those to talk to, or this node. */
+  /** True for this node and for the nodes in `others`. */
   knows(nodeId: NodeId): boolean {
     return nodeId === this.self || this.others.includes(nodeId);
   }
 
   /**
-   * The data directory with which a member of the set in force joined, or of the latest where only that has it; undefined for one that was there
-   * from the first start.
+   * Returns the storage id that a member joined with, from the set in force or else from the newest set. Undefined for
+   * a founding member.
    */
   storageIdOf(nodeId: NodeId): string | undefined {
     const storageId = this.storageIds.get(nodeId);
     return storageId === '' ? undefined : storageId;
   }
 
-  /** In the latest set this name is that of the node with this data directory. */
+  /** True if the newest set contains a member with this node id and this storage id. */
   names(nodeId: NodeId, storageId: string | undefined): boolean {
     return this.latest.members.some((member) => member.nodeId === nodeId && member.storageId === storageId);
   }
 
-  /** The bit for what a node acknowledged: that of a voter is also its vote, those of learners lie above them. */
+  /** Returns the node's bit in acknowledgement masks. Voters have the low bits, and learners the bits above them. */
   bitOf(nodeId: NodeId): number {
     const index = this.bits.get(nodeId);
     assert(index !== undefined, 'only members acknowledge', () => nodeId);
     return 1 << index;
   }
 
-  /** The set in force is from before this node joined, and means another one that had its name and is gone. */
+  /** True if the set in force predates this node, and its node id there belongs to a member that was since removed. */
   private get hasPredecessor(): boolean {
     const joinedWith = this.storageIdOf(this.self);
     return joinedWith === undefined ? this.names(this.self, this.storageId) : joinedWith !== this.storageId;
@@ -189,7 +195,7 @@ export class Membership {
   }
 }
 
-/** A set in which all that is said of members is their names. */
+/** Builds a member set from node ids alone, with empty addresses and storage ids. */
 export function memberSet(voters: readonly NodeId[], learners: readonly NodeId[] = [], version = 0): MemberSet {
   const member = (nodeId: NodeId, votes: boolean) => ({ nodeId, address: '', storageId: '', votes });
   return { version, members: [...voters.map((id) => member(id, true)), ...learners.map((id) => member(id, false))] };

@@ -7,41 +7,41 @@ export interface MessageHeader {
   readonly groupId: number;
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Minted when the sender's data directory was formatted: one storage id per node id, ever (I10). */
+  /** Generated when the sender's data directory was formatted. A node id has only ever one storage id (I10). */
   readonly storageId: string;
 }
 
-/** What a member says of itself when it asks and when it answers. */
+/** The status that a member sends with each poll and poll reply. */
 export interface MemberReport {
-  /** Highest ballot that it holds or has promised. */
+  /** The highest ballot that the sender has durably promised, to itself or to another node. */
   readonly ballot: Ballot;
-  /** Ballot of the leader that it follows; the zero ballot when none. */
+  /** The ballot of the leader that the sender follows, or its own as leader or candidate; the zero ballot if none. */
   readonly leader: Ballot;
   readonly happy: boolean;
   readonly wallMs: number;
   readonly chosenThroughSlot: Slot;
-  /** The highest feature level that its program supports. */
+  /** The highest feature level that the sender's software supports. */
   readonly featureLevel: number;
-  /** Why it isn't fit to lead, as its host says; empty when it is. */
+  /** Why the sender isn't fit to lead; empty if it is fit. */
   readonly unfitReason: string;
-  /** The set of members that is in force at it, and written down. */
+  /** The version of the member set that is in force and durable on the sender. */
   readonly membersVersion: number;
-  /** How often it has flushed its log, ever. Undefined from a program that doesn't say it. */
+  /** The lifetime flush count of the sender's log. Undefined if the sender's version doesn't report it. */
   readonly flushes?: number | undefined;
 }
 
-/** Ballot leader election: a question to peers, once a round. */
+/** Ballot leader election: the request that a node sends to its peers once per round. */
 export interface PollBody {
   readonly type: 'poll';
   readonly pollRound: number;
-  /** Undefined from a program that only asks. */
+  /** Undefined if the sender's version doesn't send its status with polls. */
   readonly report?: MemberReport | undefined;
 }
 
 export interface PollReplyBody extends MemberReport {
   readonly type: 'pollReply';
   readonly pollRound: number;
-  /** The most flushes of the asking member's log that the sender has heard of. */
+  /** The highest flush count that the sender has received for the polling member's log. */
   readonly heardFlushes?: number | undefined;
 }
 
@@ -58,9 +58,12 @@ export interface PromisedBody {
   readonly ballot: Ballot;
   readonly chunkIndex: number;
   readonly chunkCount: number;
-  /** Slots up to here are chosen and known to the acceptor; the candidate fetches through the highest before it proposes. */
+  /**
+   * The acceptor knows that slots up to this one are chosen. The candidate fetches through the highest such slot before
+   * it proposes.
+   */
   readonly chosenThroughSlot: Slot;
-  /** Slots up to here are no longer in the acceptor's log. */
+  /** Slots up to this one are no longer in the acceptor's log. */
   readonly trimmedThroughSlot: Slot;
   readonly accepted: readonly AcceptedEntry[];
   /** Slots whose record is damaged: this acceptor isn't counted for them (never taken for empty, P14). */
@@ -89,7 +92,7 @@ export interface AcceptedBody {
   readonly slots: readonly Slot[];
 }
 
-/** Tells followers how far slots are chosen; also the leader's sign of life in an idle pipeline. */
+/** Tells followers how far slots are chosen, when the pipeline is idle and no accept carries that news. */
 export interface ChosenBody {
   readonly type: 'chosen';
   readonly ballot: Ballot;
@@ -115,7 +118,10 @@ export interface FetchedBody {
   readonly trimmedThroughSlot: Slot;
 }
 
-/** Read-index: "am I still followed?", by a positional counter that retries never reuse. */
+/**
+ * Read-index: asks a peer to confirm that it has promised no higher ballot. `confirmRound` is never reused for other
+ * reads.
+ */
 export interface ConfirmBody {
   readonly type: 'confirm';
   readonly ballot: Ballot;
@@ -129,25 +135,31 @@ export interface ConfirmedBody {
 }
 
 /**
- * Tells the sender of a message that its node id is known with another storage id (I10). `storageId` is the refused one, so that a
- * node that was replaced in time doesn't take the refusal of another for its own.
+ * Tells a node that its node id is known with another storage id (I10). `storageId` is the refused id, so that a node
+ * ignores a late rejection that was meant for another disk.
  */
 export interface RejectedBody {
   readonly type: 'rejected';
   readonly storageId: string;
 }
 
-/** Leadership transfer: the leader of `ballot` asks the receiver, who has all that it proposed, to stand at once. */
+/**
+ * Leadership transfer: the leader of `ballot` asks the receiver, which has all its entries, to become a candidate at
+ * once.
+ */
 export interface HandOverBody {
   readonly type: 'handOver';
   readonly ballot: Ballot;
 }
 
-/** Tells who is in the group: to a member that knows an earlier set, and to a node that is none. */
+/** The current member set. Sent to members that have an older set, and to non-members. */
 export interface MembersBody {
   readonly type: 'members';
   readonly set: MemberSet;
-  /** A quorum of these members has all that was chosen before them: who isn't among them is needed no more. */
+  /**
+   * True if a quorum of these members has persisted all slots through this set's entry, so removed members are no
+   * longer needed.
+   */
   readonly isSettled: boolean;
 }
 

@@ -1,38 +1,41 @@
 import { assert } from '@synod/base';
 
 /**
- * Version of the messages, and of the commands in them. Replicas of different versions hear nothing of each other: a change that older ones can read
- * goes without a new version.
+ * The version of the messages and of the commands in them. Replicas with different versions drop each other's messages,
+ * so don't raise it for a change that older replicas can read.
  */
 export const MESSAGE_FORMAT_VERSION = 2;
 
-/** Limits and times of a replica. Inner code takes this resolved type; see `DEFAULT_REPLICA_OPTIONS` for what moves when one moves. */
+/** A replica's limits and timeouts, fully resolved. See `DEFAULT_REPLICA_OPTIONS` for the trade-offs. */
 export interface ReplicaOptions {
-  /** Time between two election rounds, and how long a round waits for replies. Lower finds a dead leader sooner and polls more. */
+  /** The length of an election round. A lower value detects a dead leader sooner, but sends more polls. */
   readonly electionRoundMs: number;
   /** How long a message waits for its answer before it is sent again. */
   readonly resendAfterMs: number;
-  /** Open slots (proposed, not chosen) at the most. */
+  /** The maximum number of open slots (proposed but not yet chosen). */
   readonly maxOpenSlots: number;
-  /** Bytes of open entries at the most. */
+  /** The maximum total size of the entries in open slots. */
   readonly maxOpenBytes: number;
-  /** Own flushes under way before new proposals wait and gather into the next entry (group commit). */
+  /**
+   * How many of the leader's flushes may run before new proposals wait and are batched into the next entry (group
+   * commit).
+   */
   readonly maxFlushesInFlight: number;
-  /** Size of one entry at the most, in bytes of its commands. */
+  /** The maximum total size of the commands in one entry. */
   readonly maxEntryBytes: number;
   readonly maxEntryCommands: number;
-  /** Proposals waiting for an entry at the most; above it they are refused as `overloaded`. */
+  /** The maximum number of queued proposals. Further ones are refused as `overloaded`. */
   readonly maxQueuedProposals: number;
   readonly maxQueuedBytes: number;
-  /** Reads waiting for confirmation at the most; above it they are refused. */
+  /** The maximum number of waiting reads. Further ones are refused. */
   readonly maxQueuedReads: number;
   /** Bytes of chosen entries kept in memory for peers that lag a little; older ones are loaded from the log. */
   readonly maxCachedBytes: number;
-  /** Bytes of one `fetched` or `promised` message at the most. */
+  /** The maximum size of the entries in one `accept`, `fetched` or `promised` message. */
   readonly maxTransferBytes: number;
-  /** A node whose wall clock is farther than this from the median of a quorum isn't fit to lead. */
+  /** A node isn't fit to lead if its wall clock differs from the median of a quorum by more than this. */
   readonly maxClockSkewMs: number;
-  /** How long a leader that hands over takes no proposals before it goes on itself. */
+  /** How long a leader refuses proposals during a transfer before it gives up and resumes. */
   readonly transferTimeoutMs: number;
 }
 
@@ -40,30 +43,32 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 
 /**
- * Defaults, with what each one trades. Ranges are those that `assertReplicaOptions` holds.
+ * The defaults and their trade-offs. `assertReplicaOptions` enforces the ranges in parentheses.
  *
- * - `electionRoundMs` 200 (10 to 10,000): should exceed the usual round trip between members; where replies come later, rounds become
- *   longer by themselves, to 16 times this (`RoundLength`). A leader whose connections break is replaced after about one round
- *   trip, whatever this is; one that hangs without a sound after two to three rounds. While all is well each follower asks its
- *   leader once a round, and every fifth round all ask all: at 200 ms and N = 3 the idle cluster exchanges 28 small messages a second. A
- *   pause of a leader's process longer than a round may cost it the lead: with 100, three members that share two busy processors changed their leader every few seconds.
- * - `resendAfterMs` 200 (10 to 60,000): at least one flush and one round trip; lower repeats work while a disk is only slow.
- *   It is also how long a follower may acknowledge nothing before the leader stops streaming to it.
- * - `maxOpenSlots` 256 (1 to 65,536): slots between chosen and proposed. With one entry a flush a follower must be 256 flushes
- *   behind to fill it. It bounds what phase 1 has to recover, and memory together with `maxOpenBytes`.
- * - `maxOpenBytes` 32 MiB (from `maxEntryBytes`): bandwidth times delay; above it proposals gather in the queue.
- * - `maxFlushesInFlight` 2 (1 to 64): one on the disk and one behind it, so that the disk doesn't idle for a turn of the event
- *   loop. 1 gives the largest entries and the fewest flushes; more gives lower latency on disks that flush in parallel.
- * - `maxEntryBytes` 4 MiB, `maxEntryCommands` 2,000: how long applying one entry may hold the event loop. The largest command
- *   must fit: a larger one still makes an entry of its own, which the host should have refused before.
- * - `maxQueuedProposals` 50,000, `maxQueuedBytes` 64 MiB: how much a pause of a second may gather before `overloaded`.
- * - `maxQueuedReads` 50,000: reads that wait for one confirmation; a read costs a few bytes.
- * - `maxCachedBytes` 64 KiB: how far a peer may lag before it is served from the log on disk, which the page cache holds. What
- *   stays for longer than a tenth of a second is left to the next full collection of garbage.
- * - `maxTransferBytes` 4 MiB: at least one entry of the largest size, and under the transport's limit for a message (8 MiB).
- * - `maxClockSkewMs` 500 (from 1): stamps of log entries are the leader's clock, so its error is that of all due times. Must
- *   exceed a round trip, which the offset of a peer's clock includes.
- * - `transferTimeoutMs` 1,000 (10 to 60,000): a catch-up of one window and an election; callers wait for so long at the most.
+ * - `electionRoundMs` 200 (10 to 10,000): should exceed the usual round trip between members. If replies are slower,
+ *   rounds grow automatically, up to 16 times this value (`RoundLength`). A leader whose connections break is replaced
+ *   after about one round trip regardless; a leader that hangs is replaced after two to three rounds. In a healthy
+ *   cluster each follower polls its leader once per round, and all nodes poll each other every fifth round: 28 small
+ *   messages per second at 200 ms and N = 3. A process pause longer than a round may depose the leader: at 100 ms,
+ *   three members that share two busy cores change leader every few seconds.
+ * - `resendAfterMs` 200 (10 to 60,000): at least one flush plus one round trip, or a slow disk causes needless resends.
+ *   The leader also stops streaming to a follower that acknowledges nothing for this long.
+ * - `maxOpenSlots` 256 (1 to 65,536): with one entry per flush, a follower must be 256 flushes behind to fill the
+ *   window. It bounds the work of phase 1 and, together with `maxOpenBytes`, memory.
+ * - `maxOpenBytes` 32 MiB (at least `maxEntryBytes`): the bandwidth-delay product. Above it, proposals queue up.
+ * - `maxFlushesInFlight` 2 (1 to 64): one flush running and one waiting, so that the disk doesn't idle for a turn of
+ *  the event loop. 1 gives the largest entries and fewest flushes; more lowers latency on disks that flush in parallel.
+ * - `maxEntryBytes` 4 MiB, `maxEntryCommands` 2,000: bound how long applying one entry blocks the event loop. The
+ *   largest command must fit. A larger one still gets an entry of its own, but the host should have refused it.
+ * - `maxQueuedProposals` 50,000, `maxQueuedBytes` 64 MiB: room for a pause of a second before `overloaded`.
+ * - `maxQueuedReads` 50,000: a waiting read costs only a few bytes.
+ * - `maxCachedBytes` 64 KiB: a peer that lags by more is served from the log on disk, which is in the page cache. The
+ *   cache is small because objects that live longer than about 100 ms are freed only by a full garbage collection.
+ * - `maxTransferBytes` 4 MiB: at least one entry of the largest size, and below the transport's message limit (8 MiB).
+ * - `maxClockSkewMs` 500 (at least 1): log entries are stamped with the leader's clock, so its error shifts all due
+ *   times. Must exceed a round trip, which is part of the error in a measured clock offset.
+ * - `transferTimeoutMs` 1,000 (10 to 60,000): enough to catch up one window and run an election. It is also the
+ *   longest that a transfer delays callers.
  */
 export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
   electionRoundMs: 200,
@@ -83,46 +88,61 @@ export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
 });
 
 /**
- * How far above its own `chosenThroughSlot` an acceptor takes entries, in windows of the leader. One window is what a follower
- * at the leader's heels needs; the rest is for one that hears late how far slots are chosen. Beyond it a follower fetches
- * first, so that what it holds in memory stays bounded.
+ * How far above its own `chosenThroughSlot` an acceptor takes entries, as a multiple of the leader's window. An
+ * up-to-date follower needs one window; the rest is slack for a follower that learns late which slots are chosen.
+ * Beyond this horizon a follower must fetch first, which bounds its memory.
  */
 export const ACCEPT_HORIZON_WINDOWS = 4;
 
-/** Between two ticks at the most. What is sent again after a time, or given up, is that much late; election rounds end on time. */
+/** The longest time between two ticks. Resends and timeouts can be this late; election rounds end on time. */
 export const MAX_TICK_INTERVAL_MS = 50;
 
 /**
- * A node without a vote asks for a snapshot, though others have the log, when that is there sooner: it lacks more than `slots`, or more than
- * `largeSlots` that hold more than `bytes` if they are as large as those that came last.
+ * When a non-voter asks for a snapshot although peers still have the log: it lacks more than `slots` slots, or more
+ * than `largeSlots` slots whose size, estimated from the last fetched chunk, exceeds `bytes`.
  */
 export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
 
-/** In one round of so many every member asks all others; in between only those that it needs to hear (`Election`). */
+/**
+ * Every member polls all others once in this many rounds. In between it polls only the peers that it needs
+ * (`Election`).
+ */
 export const ROUNDS_BETWEEN_FULL_ONES = 5;
 
-/** For how many rounds it counts how far the clock of a peer was off: longer than two rounds in which all ask all lie apart. */
+/** How many rounds a measured clock offset stays valid. Longer than the interval between rounds that poll all peers. */
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 
-/** Rounds in a row that a leader or candidate may lack a quorum of supporters before it gives way, so that its clients learn. */
+/**
+ * Consecutive rounds without a quorum of supporters after which a leader or candidate steps down, so that its clients
+ * find out.
+ */
 export const MAX_UNHAPPY_ROUNDS = 5;
 
-/** Resend periods without progress in phase 1 after which a candidate starts over with a new ballot and whoever answers then. */
+/** Resend periods without progress in phase 1 after which a candidate gives up, to retry with a new ballot. */
 export const CANDIDACY_STALLS_AFTER_RESENDS = 5;
 
-/** Rounds for which a candidate that lacked a trimmed log leaves the field to others: they need two or three to find out. */
+/**
+ * Rounds that a candidate waits after giving up because it needed a snapshot. Peers need two or three rounds to take
+ * over.
+ */
 export const ROUNDS_BEFORE_STANDING_AGAIN = 4;
 
-/** Withheld messages above which an acceptor whose disk is slow no longer takes questions that others can answer. */
+/** With this many messages waiting for a slow disk, an acceptor drops new prepares, accepts and fetches. */
 export const MAX_WITHHELD_MESSAGES = 4_096;
 
-/** Catch-up reads from the log under way at the most, for all peers together. */
+/** The maximum number of concurrent log reads for catch-up, over all peers. */
 export const MAX_LOADS_IN_FLIGHT = 4;
 
-/** Of entries in one answer to a peer that catches up; one entry may be larger. Reading and sending it holds its source up. */
+/**
+ * The maximum size of the entries in one catch-up reply, because reading and sending them delays the sender. A single
+ * entry may be larger.
+ */
 export const MAX_FETCHED_BYTES = 256 * KIB;
 
-/** Entries in one such answer. They are applied in one step, and small ones cost by their number: a thousand would hold the peer up for long. */
+/**
+ * The maximum number of entries in one catch-up reply. The receiver applies them in one step, so a thousand small
+ * entries would block it for too long.
+ */
 export const MAX_FETCHED_ENTRIES = 256;
 
 function assertRange(name: keyof ReplicaOptions, value: number, min: number, max: number): void {

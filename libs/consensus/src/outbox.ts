@@ -4,10 +4,10 @@ import type { Message, MessageBody, MessageHeader } from './messages.js';
 import { Queue } from './queue.js';
 import type { NodeId, Slot } from './types.js';
 
-/** What every message of this replica says of its sender. */
+/** The header fields that are the same in every message from this replica. */
 export type Sender = Omit<MessageHeader, 'to'>;
 
-/** The message whose release waits for a flush. */
+/** A message that waits for the flush of `token`. */
 interface Withheld {
   readonly token: number;
   readonly message: Message;
@@ -18,9 +18,10 @@ const NO_EFFECTS: readonly Effect[] = Object.freeze([]);
 /**
  * Collects the effects of one step, and withholds what must not leave before a flush (I6, P1).
  *
- * All writes of a step go into one `persist` at its end. A message that reveals a durable fact is given to `sendAfterFlush`: it
- * is kept until the token of everything written so far is done. Tokens may be done in any order; a message leaves when its own
- * and every lower token are done, so a later write can't vouch for an earlier one that is still under way.
+ * All writes of a step go into one `persist` effect at its end. A message that reveals a durable fact goes through
+ * `sendAfterFlush`, which holds it until everything written so far is flushed. Flushes may finish in any order. A
+ * message is released only when its own token and all lower tokens are done, so a later write can't stand in for an
+ * earlier one that is still in flight.
  */
 export class Outbox {
   private readonly headers = new Map<NodeId, MessageHeader>();
@@ -35,7 +36,7 @@ export class Outbox {
 
   constructor(private readonly sender: Sender) {}
 
-  /** Every write under this token and below it is on the disk. */
+  /** All writes with this token or a lower one are durable. */
   get durableToken(): number {
     return this.durableThroughToken;
   }
@@ -53,7 +54,7 @@ export class Outbox {
     return this.writes.length > 0 ? this.issuedToken + 1 : this.issuedToken;
   }
 
-  /** This step has written something. */
+  /** True if the current step has added a write. */
   get hasWrites(): boolean {
     return this.writes.length > 0;
   }
@@ -62,42 +63,44 @@ export class Outbox {
     this.effects.push(effect);
   }
 
-  /** Adds a write to the persist of this step and gives its token. */
+  /** Adds a write to this step's `persist` effect and returns that effect's token. */
   write(write: LogWrite): number {
     this.writes.push(write);
     return this.issuedToken + 1;
   }
 
-  /** A hint that rides along with the next persist, whenever that is. */
+  /** Sets the chosen-through hint, which is written along with the next `persist` effect. */
   hintChosenThrough(slot: Slot): void {
     this.chosenThroughHint = slot;
   }
 
-  /** Has the hint persisted now, if the persisted one is below `slot`. */
+  /** Writes the pending chosen-through hint in this step if the last written hint is below `slot`. */
   persistHint(slot: Slot): void {
     if (this.hintedThroughSlot < slot) this.writeHint();
   }
 
-  /** Has it persisted that slots are chosen through `slot`; gives the token of that write. */
+  /** Writes that slots are chosen through `slot`, forcing a flush. Returns the token of the write. */
   writeChosenThrough(slot: Slot): number {
     this.chosenThroughHint = undefined;
     this.hintedThroughSlot = slot;
     return this.write({ kind: 'chosenThrough', slot, isAwaited: true });
   }
 
-  /** For messages that reveal nothing durable. */
+  /** Sends a message at once. Only for messages that reveal nothing that still has to be flushed. */
   send(to: NodeId, body: MessageBody): void {
     this.effects.push({ type: 'send', message: { header: this.header(to), body } });
   }
 
-  /** For messages that reveal a promise, an accept or what follows from one (I6). */
+  /**
+   * Sends a message once all writes so far are flushed. Required for messages that reveal a promise or an accept (I6).
+   */
   sendAfterFlush(to: NodeId, body: MessageBody): void {
     const token = this.coveringToken;
     if (token <= this.durableThroughToken) this.send(to, body);
     else this.withheld.push({ token, message: { header: this.header(to), body } });
   }
 
-  /** One persist is on the disk: releases what waited for it. */
+  /** Marks one `persist` effect as durable, and releases the messages that waited for it. */
   persisted(token: number): void {
     const known = token > this.durableThroughToken && token <= this.issuedToken && !this.doneOutOfOrder.has(token);
     assert(known, 'storageDone answers one outstanding persist', () => String(token));
@@ -111,7 +114,10 @@ export class Outbox {
     }
   }
 
-  /** Ends the step: one persist with all writes, last, so that what needn't wait for the disk is on its way before. */
+  /**
+   * Ends the step and returns its effects. The `persist` effect comes last, so that messages that don't wait for the
+   * disk are sent first.
+   */
   finish(): readonly Effect[] {
     if (this.writes.length > 0) {
       this.writeHint();

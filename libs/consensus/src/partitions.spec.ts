@@ -4,8 +4,8 @@ import { TEST_OPTIONS } from './options.spec-support.js';
 import type { NodeId } from './types.js';
 
 /**
- * OmniPaxos (EuroSys 2023, section 2 and figure 1): partial partitions in which leaders of other protocols come to a standstill. Here
- * each has to be over within four election time-outs, which is what a round is.
+ * The partial partitions of OmniPaxos (EuroSys 2023, section 2 and figure 1), which stall other protocols. The cluster
+ * must recover from each within four election rounds.
  */
 const LIMIT_MS = 4 * TEST_OPTIONS.electionRoundMs;
 
@@ -24,7 +24,7 @@ function onlyHub(cluster: TestCluster, hub: NodeId): void {
   }
 }
 
-/** How long until a new command is applied at some node that leads; the command is proposed wherever a leader says it serves. */
+/** Measures the time until a new command is applied. The command is proposed at every leader that reports serving. */
 function recoveryMs(cluster: TestCluster): number {
   const startedMs = cluster.nowMs;
   const answered = (): boolean => cluster.alive.some(({ texts }) => texts.some((value) => value.includes('after')));
@@ -36,7 +36,7 @@ function recoveryMs(cluster: TestCluster): number {
   return cluster.nowMs - startedMs;
 }
 
-/** Every follower in turn as the node with the good connections: names decide rounds, so one of them proves little. */
+/** Each follower takes a turn as the well-connected node, because round lengths depend on node ids. */
 const followers = [0, 1, 2, 3];
 
 describe('partial partitions', () => {
@@ -95,7 +95,7 @@ describe('partial partitions', () => {
     expect(cluster.nowMs - startedMs).toBeLessThanOrEqual(LIMIT_MS);
   });
 
-  // Before it has heard that the others trimmed what it lacks it stands, and learns that from their promises.
+  // A node that doesn't know yet that its peers trimmed the log becomes a candidate, and learns it from their promises.
   it.each([0, 100, 200, 300])(
     '(N=3) a member back for %d ms that lacks the log leaves the field: a leader is there in time (P18)',
     (knownForMs) => {

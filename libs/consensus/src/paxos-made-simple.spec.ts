@@ -2,7 +2,7 @@ import { ballot, commands, TestCluster, text } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 import type { AcceptedEntry, Ballot } from './types.js';
 
-/** The claims of Lamport, "Paxos Made Simple" (2001), each as this core keeps it; sections as in the paper. */
+/** Tests the claims of Lamport's "Paxos Made Simple" (2001) against this core, in the paper's sections. */
 
 const b2 = (round: number): Ballot => ballot(round, 'c2');
 const b3 = (round: number): Ballot => ballot(round, 'c3');
@@ -17,7 +17,7 @@ function applied(solo: Solo): string[] {
   return solo.take('apply').map(({ slot, entry }) => `${slot}=${text(entry)}`);
 }
 
-/** What c1 proposes as a leader after these promises of c2. */
+/** Returns what c1 proposes as leader after c2's promise reports these accepted entries. */
 function proposedAfter(accepted: readonly AcceptedEntry[], durable?: readonly AcceptedEntry[]): string[] {
   const promised = b2(7);
   const solo = new Solo({
@@ -309,7 +309,7 @@ describe('3 implementing a state machine', () => {
   });
 
   it('it proposes what it found, fills gaps with no-ops, and puts new commands behind', () => {
-    // The example of the paper: slots 138 and 139 unknown beside 135 to 137 and 140, here from 1.
+    // Like the paper's example of gaps between recovered slots, but numbered from 1.
     const found = proposedAfter([held(1, b2(3), 'a'), held(4, b2(3), 'd')]);
     expect(found).toEqual(['1=a', '2=noop', '3=noop', '4=d']);
   });

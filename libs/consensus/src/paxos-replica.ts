@@ -37,7 +37,7 @@ import type { Ballot, NodeId, Slot, SlotEntry } from './types.js';
 const FOLLOWER: RoleState = Object.freeze({ kind: 'follower' });
 const NO_EFFECTS: readonly Effect[] = Object.freeze([]);
 
-/** All control flow of the three roles. The parts that it directs hold the state, and know nothing of each other. */
+/** The control flow of the follower, candidate and leader roles. The components that it drives hold the state. */
 export class PaxosReplica implements Replica {
   private readonly env: Environment;
   private readonly outbox: Outbox;
@@ -46,7 +46,7 @@ export class PaxosReplica implements Replica {
   private readonly catchup: Catchup;
   private readonly clients: ClientRequests;
   private role: RoleState = FOLLOWER;
-  /** After a candidacy that lacked a trimmed log: others get the time to stand. */
+  /** The earliest time for the next candidacy. Set after one failed for lack of a snapshot, to let peers take over. */
   private standsNotBeforeMs = 0;
   private lastEmittedRole: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
   private fatalEffect: Effect | undefined;
@@ -209,7 +209,10 @@ export class PaxosReplica implements Replica {
     this.components.repair.onTick();
   }
 
-  /** A candidate that gets no further, say because who held what it must fetch is gone, asks those that answer now. */
+  /**
+   * Resends prepares, or gives up a stalled candidacy (for example when the peer that it must fetch from is gone) and
+   * polls again.
+   */
   private tickCandidate(phase1: Phase1): void {
     const patienceMs = CANDIDACY_STALLS_AFTER_RESENDS * this.env.options.resendAfterMs;
     if (this.env.nowMs - phase1.lastProgressMs < patienceMs) return phase1.onTick();
@@ -240,7 +243,9 @@ export class PaxosReplica implements Replica {
     if (this.leading?.reads.push(readId, isConfirmed) !== true) this.clients.refuseReads([readId], this.leaderHint());
   }
 
-  /** This leader and the peer that promised no other a higher ballot are a phase-2 quorum. */
+  /**
+   * True if this leader and the peer that holds this promise form a phase-2 quorum that has promised no higher ballot.
+   */
   private isQuorumWith({ nodeId, storageId, ballot }: HeldPromise): boolean {
     const { membership } = this.env;
     if (membership.phase2Quorum > 2 || nodeId === this.env.nodeId || !membership.isVoter(nodeId)) return false;
@@ -268,9 +273,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * A report may come from a peer whose identity isn't durable yet. What it says of ballots and leaders costs time at the
-   * worst; but what its sender says is chosen at its ballot is a fact that counts, and a blank twin could say it of a ballot
-   * that the other one used: so that is taken from identified peers only (I10).
+   * Handles a peer's status, even if the peer's storage id isn't durable here yet. Wrong ballots or leaders in a report
+   * only cost time. But a leader's `chosenThroughSlot` affects safety, and a node with a blank disk could claim it for
+   * a ballot that its predecessor used. So slots are learned only from identified peers (I10).
    */
   private onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { ballot, leader, chosenThroughSlot } = report;
@@ -334,8 +339,8 @@ export class PaxosReplica implements Replica {
     const higher = compareBallots(body.ballot, this.acceptor.promised) > 0;
     this.election.noteBallot(body.ballot);
     this.catchup.noteTrimmed(from, body.trimmedThroughSlot);
-    // A leader knows first what is chosen at its ballot; what was on its way to the candidate it was is of no use now. Damaged
-    // records it repairs like anybody else, from a peer that promised nothing higher.
+    // A leader ignores late catch-up replies from its candidacy, because it decides the next slots itself. It still
+    // repairs damaged records, but only from a peer that has promised no higher ballot.
     if (this.role.kind === 'leader') {
       if (!higher) this.components.repair.onFetched(from, body);
       return;
@@ -356,8 +361,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * Only of the own storage id: a node that was replaced in time doesn't take the refusal of another for its own. Who joined under a name that was
-   * used before is refused by those that haven't heard of it, and tells them.
+   * Stops the replica if a peer refuses its storage id. A rejection of another storage id was meant for a previous
+   * disk, and is ignored. A member that joined under a reused node id is refused by peers with an older member set, so
+   * it sends them the new set instead of stopping.
    */
   private onRejected(from: NodeId, { storageId }: RejectedBody): void {
     if (storageId !== this.config.storageId) return;
@@ -371,7 +377,7 @@ export class PaxosReplica implements Replica {
     this.fatalEffect = { type: 'fatal', code: 'oldCopy', reason };
   }
 
-  /** The leader that this node follows hands over: no election round is waited for. A repeated or late one changes nothing. */
+  /** Becomes a candidate at once when the current leader hands over. A repeated or late `handOver` is ignored. */
   private onHandOver({ ballot }: HandOverBody): void {
     const follows = this.role.kind === 'follower' && equalBallots(ballot, this.acceptor.promised);
     if (!follows || !this.components.fitness.fit || !this.mayStand()) return;
@@ -416,8 +422,9 @@ export class PaxosReplica implements Replica {
   }
 
   /**
-   * A set of members is chosen, and nothing is proposed above. What may be chosen there already, by a leader before, their promises tell: so phase 1
-   * comes first, at the same ballot. Who isn't among them hands over.
+   * Switches to a newly chosen member set, above which nothing is proposed yet. An earlier leader may already have
+   * chosen later slots with the new members, so phase 1 runs again first, at the same ballot. A leader that is not a
+   * voter in the new set hands over instead.
    */
   private changeOver(leading: Leading): void {
     const { phase2, reads } = leading;
@@ -432,7 +439,7 @@ export class PaxosReplica implements Replica {
     this.stepDown();
   }
 
-  /** Goes on with the members that are in force once a quorum of them has promised. */
+  /** Resumes phase 2 once a quorum of the new members has promised. */
   private settleRenewal(leading: Leading, renewal: Phase1): void {
     const outcome = renewal.evaluate();
     if (outcome.kind === 'waiting') return;
@@ -440,19 +447,22 @@ export class PaxosReplica implements Replica {
       leading.renewal = undefined;
       return leading.phase2.begin(outcome.entries);
     }
-    // A leader before this one went on with those members: this one catches up first.
+    // Another leader has already chosen later slots with the new members. Step down and catch up first.
     this.stepDown();
     this.election.startRound(this.standing());
   }
 
-  /** Somebody else stands or leads with a ballot at or above the promise: follow, and give up whatever was held below it. */
+  /** Follows the owner of `ballot`, which is at or above the promise. Steps down if this node's own ballot is lower. */
   private yieldTo(ballot: Ballot): void {
     const ownBallot = this.ownBallot();
     if (ownBallot !== undefined && compareBallots(ballot, ownBallot) > 0) return this.stepDown(ballot);
     this.election.follow(ballot);
   }
 
-  /** Back to a follower, of `successor` if one is known. What wasn't applied has an unknown outcome, what was only queued was never proposed. */
+  /**
+   * Becomes a follower, of `successor` if one is known. Unapplied proposals are refused with an unknown outcome, and
+   * queued ones as never proposed.
+   */
   private stepDown(successor?: Ballot): void {
     const { role } = this;
     this.role = FOLLOWER;
@@ -493,7 +503,8 @@ export class PaxosReplica implements Replica {
   }
 
   private settleCandidate(phase1: Phase1): void {
-    // P10: a leader's slots must not be overtaken by a snapshot. The candidacy waits, or stalls and starts over.
+    // P10: a snapshot must not overtake a leader's slots. The candidate waits for the install, or stalls and starts
+    // over.
     if (this.acceptor.installingSlot !== undefined) return;
     if (!this.env.membership.selfVotes) return this.stepDown();
     const outcome = phase1.evaluate();
@@ -504,7 +515,8 @@ export class PaxosReplica implements Replica {
     const recovered = phase1.recoverWithoutThoseAhead();
     if (recovered !== undefined) return this.lead(phase1.ballot, recovered);
     if (phase1.awaitsPromises) return;
-    // Everybody trimmed what this candidate lacks. A transfer may take minutes: let somebody stand who needs none (P18).
+    // All peers have trimmed the entries that this candidate lacks. A snapshot may take minutes, so let an up-to-date
+    // node take over (P18).
     this.env.counters.candidaciesWithoutLog += 1;
     const { electionRoundMs } = this.env.options;
     this.standsNotBeforeMs = this.env.nowMs + ROUNDS_BEFORE_STANDING_AGAIN * electionRoundMs;
@@ -534,7 +546,7 @@ export class PaxosReplica implements Replica {
     return this.leading?.serves ?? false;
   }
 
-  /** Where a client should go: here when this node leads, and only its queue is full. */
+  /** The node that a refused client should try. A leader names itself, for example when its queue is full. */
   private leaderHint(): NodeId | undefined {
     if (this.role.kind === 'leader') return this.env.nodeId;
     return this.role.kind === 'follower' ? this.election.leaderHint : undefined;
@@ -550,11 +562,13 @@ export class PaxosReplica implements Replica {
   private mayStand(): boolean {
     const { membership, nowMs } = this.env;
     if (!mayVote(this.components) || !mayLead(this.components) || nowMs < this.standsNotBeforeMs) return false;
-    // Where later members serve, this node only has to catch up.
+    // If a newer member set exists and a peer is healthy and has a leader, this node only needs to catch up.
     return membership.isCurrent || !membership.others.some((peer) => this.components.fitness.isFit(peer));
   }
 
-  /** On a disk without room this node is as silent as one that crashed, to whatever would have to be written. */
+  /**
+   * True if the message needs a write and the disk is full. The message is then ignored, as if this node had crashed.
+   */
   private lacksRoomFor(body: PrepareBody | AcceptBody, entries: readonly SlotEntry[]): boolean {
     if (this.env.mayWrite || !this.acceptor.hasToWrite(body, entries)) return false;
     this.env.counters.diskFullRefusals += 1;

@@ -1,7 +1,10 @@
 import { ballot, commands, TestCluster, text } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 
-/** Each pitfall of the list, in a whole cluster where that takes one; the parts have their own tests of the same claims. */
+/**
+ * Tests each known pitfall (P1, P2, ...), in a whole cluster where needed. The components have their own tests of the
+ * same claims.
+ */
 describe('pitfalls', () => {
   it('P1 (N=3): an accept whose flush is lost at a crash was never counted', () => {
     const cluster = new TestCluster();
@@ -134,7 +137,7 @@ describe('pitfalls', () => {
     const leader = cluster.start();
     cluster.run(200);
     const [first = '', second = ''] = cluster.ids.filter((id) => id !== leader.nodeId);
-    // The leader reaches nobody but its own disk: its value stays its own.
+    // The isolated leader accepts the value on its own disk only.
     cluster.isolate(leader.nodeId);
     cluster.propose(leader.nodeId, 'stale');
     cluster.settle();

@@ -1,4 +1,4 @@
-/** First in, first out, in amortised constant time; `Array.shift` is linear. Its owner bounds it. */
+/** A FIFO queue with amortised constant-time operations, unlike `Array.shift`. The caller must bound its length. */
 export class Queue<T> {
   private items: T[] = [];
   private head = 0;
@@ -25,7 +25,7 @@ export class Queue<T> {
     return item;
   }
 
-  /** Empties the queue and gives what was in it, in order. */
+  /** Empties the queue and returns its items in order. */
   drain(): T[] {
     const rest = this.items.slice(this.head);
     this.items = [];

@@ -12,7 +12,7 @@ const fetched = (entries: SlotEntry[], trimmedThroughSlot = 0) => ({
   trimmedThroughSlot,
 });
 
-/** Chosen and applied through 9, with damaged records; both peers know as much. */
+/** Creates a node that has applied slots 1 to 9 but has damaged records. Its peers have the same slots. */
 function damaged(damagedSlots: number[], size = 3): Solo {
   const durable = { ...emptyDisk(), promised: b2, chosenThroughSlot: 9, imageSlot: 8, damagedSlots };
   const solo = new Solo({ size, durable });

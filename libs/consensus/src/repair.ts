@@ -11,13 +11,13 @@ interface RepairFetch {
 }
 
 /**
- * Damaged records of chosen entries, fetched again from a peer and written over, in the background: one question at a time.
+ * Repairs damaged records of chosen entries in the background, by fetching them from a peer, one request at a time.
  *
- * They are of no harm to this replica, which has applied them; but no peer can be served from them, and a replica that starts
- * with an older image could not replay them. What every peer has trimmed is given up: the next trim here takes it along.
+ * This replica has already applied these entries. But it can't serve them to peers, and couldn't replay them after
+ * restarting from an older checkpoint. A slot that all peers have trimmed is given up; a later local trim removes it.
  */
 export class Repair {
-  /** In order of slots. */
+  /** The slots that await repair, in ascending order. */
   private damaged: Slot[];
   private readonly givenUp = new Set<Slot>();
   private fetch: RepairFetch | undefined;
@@ -32,20 +32,20 @@ export class Repair {
     this.damaged = damagedSlots.filter((slot) => this.matters(slot)).sort((left, right) => left - right);
   }
 
-  /** Records that are still to be repaired. */
+  /** The number of records that await repair. */
   get length(): number {
     return this.damaged.length;
   }
 
   /**
-   * True where the record is damaged: as good as trimmed, for who asks. It must be told so even while a repair is hoped for:
-   * else two replicas wait for ever, one for the entry and one for a peer that has it (P19).
+   * True if the slot's record is damaged. A peer that asks for it is told that it is trimmed, even while a repair is
+   * pending. Otherwise two replicas could wait for each other forever (P19).
    */
   isUnreadable(slot: Slot): boolean {
     return this.givenUp.has(slot) || this.damaged.includes(slot);
   }
 
-  /** A read of the log met a damaged record. What is trimmed by now doesn't matter any more. */
+  /** Queues a slot for repair after a log read found it damaged. A slot that is already trimmed is ignored. */
   add(slot: Slot): void {
     if (!this.matters(slot) || this.damaged.includes(slot) || this.givenUp.has(slot)) return;
     this.damaged = [...this.damaged, slot].sort((left, right) => left - right);
@@ -70,7 +70,10 @@ export class Repair {
     this.attempts += 1;
   }
 
-  /** Takes what it needs of a chunk; true when the chunk answers a question of its own. */
+  /**
+   * Repairs any damaged slots in the chunk. Returns true if the chunk answers a repair fetch rather than a catch-up
+   * fetch.
+   */
   onFetched(from: NodeId, { entries }: FetchedBody): boolean {
     for (const { slot, entry } of entries) {
       if (!this.damaged.includes(slot) || !this.matters(slot) || !this.env.mayWrite) continue;
@@ -87,7 +90,7 @@ export class Repair {
     return true;
   }
 
-  /** Does what can be done now for one slot; false when nothing can. */
+  /** Rewrites the slot from memory, gives it up, or fetches it. Returns false if no peer can be asked yet. */
   private tryRepair(slot: Slot): boolean {
     const { env, acceptor, catchup } = this;
     const held = acceptor.log.get(slot);

@@ -9,13 +9,16 @@ export interface ReplicaConfig {
   readonly clusterId: string;
   readonly groupId: number;
   readonly nodeId: NodeId;
-  /** Minted when this node's data directory was formatted (I10). */
+  /** Generated when this node's data directory was formatted (I10). */
   readonly storageId: string;
-  /** The set of members after the slots that `DurableState` calls chosen. */
+  /** The member set in force after `DurableState.chosenThroughSlot`. */
   readonly members: MemberSet;
-  /** A later set of which this node has only heard, say when it joined: whom it asks for the log. */
+  /**
+   * A newer member set that this node's log hasn't reached, for example from joining. The node fetches the log from
+   * these members.
+   */
   readonly contacts?: MemberSet | undefined;
-  /** The highest feature level that this program supports; told to peers. Default 1. */
+  /** The highest feature level that this software supports, which is reported to peers. Default 1. */
   readonly featureLevel?: number | undefined;
   /** Breaks ties between candidates of one round: the higher wins. A safe integer from 0. */
   readonly priority: number;
@@ -25,20 +28,23 @@ export interface ReplicaConfig {
 /**
  * One member of a Paxos group, as a pure step function: the same inputs give the same effects on every machine.
  *
- * The host carries effects out in order, and gives each `persist` back as `storageDone` when it is on the disk. The first input is a
- * tick. Time moves by ticks alone: the host ticks before an input when the last tick is 10 ms old, and without one when
- * `nextTickMs` has come. What `step` throws is an `InvariantViolation`: the process must stop.
+ * The host carries out effects in order, and answers each `persist` with `storageDone` once it is durable. The first
+ * input must be a tick. Only ticks advance time: the host sends one at `nextTickMs`, and before any input if the last
+ * tick is 10 ms old. If `step` throws (an `InvariantViolation`), the process must stop.
  */
 export interface Replica {
   step(input: Input): readonly Effect[];
-  /** Latest time of the next tick, by the clock of the ticks. */
+  /** The deadline for the next tick, on the same clock as the ticks' `nowMs`. */
   readonly nextTickMs: number;
-  /** To go with a read that is asked of the leader; undefined while this node may not vote after its start. */
+  /**
+   * The promise to attach to a read that is forwarded to the leader. Undefined until the disk check after a start has
+   * passed.
+   */
   readonly promise: HeldPromise | undefined;
   status(): ReplicaStatus;
 }
 
-/** A replica that goes on from what its disk holds. */
+/** Creates a replica that resumes from its durable state. */
 export function createReplica(config: ReplicaConfig, durable: DurableState): Replica {
   return new PaxosReplica(config, createComponents(config, durable));
 }

@@ -1,41 +1,44 @@
 import type { NodeId } from './types.js';
 
-/** How far an answer may lag and still tell how slow a round trip is. */
+/** How many rounds late a reply may be and still count as a round-trip measurement. */
 const REMEMBERED_ROUNDS = 64;
-/** One late round may be chance: growth is gradual, so that a single pause costs little and steady slowness little time. */
+/** Rounds grow gradually, so that a single pause has little effect while sustained slowness is soon matched. */
 const GROWTH = 1.5;
 const SHRINKAGE = 0.8;
-/** A round stays longer by so much than the slowest round trip of late, which fades by so much a round: else it would shrink until replies are late again. */
+/**
+ * A round doesn't shrink below ROOM times the slowest recent round trip, or replies would be late again. That
+ * measurement decays by FADING per round.
+ */
 const ROOM = 1.5;
 const FADING = 0.9;
-/** Above it the peers are too slow to be led at all. */
+/** The longest round, as a multiple of the base length. Slower peers can't be led at all. */
 const MAX_STRETCH = 16;
 
-/** Whose replies a round can't do without. */
+/** The replies that an election round depends on. */
 export interface Awaited {
-  /** The leader that is followed. */
+  /** The leader that this node follows, if any. */
   readonly leader: NodeId | undefined;
-  /** As many peers as make a quorum; undefined when no quorum is asked for. */
+  /** The number of peers needed for a quorum; undefined if this node only needs its leader's reply. */
   readonly peers: number | undefined;
 }
 
 /**
  * How long an election round waits for its replies.
  *
- * A round that is shorter than a round trip never sees its replies: on a host that is short of CPU, leaders would be deposed one
- * after the other though all links work. So a round in which awaited replies to earlier ones came late makes the next one longer,
- * and one without makes it shorter again. Only awaited replies count: a peer that wakes up after seconds answers all that it
- * missed, and would make the whole group slow to replace its next leader. It adapts by each node alone: a round's number means
- * something to its own node only.
+ * A round that is shorter than a round trip never sees its replies. On a host that is short of CPU, one leader after
+ * another would be deposed although all links work. So the next round is longer if an awaited reply came late, and
+ * shorter otherwise. Only awaited replies count: a peer that wakes after seconds answers every poll that it missed,
+ * which would make the whole group slow to replace its next leader. Each node adapts on its own, and round numbers are
+ * local to a node.
  */
 export class RoundLength {
   private currentMs: number;
   private late = false;
   private slowestMs = 0;
-  /** By number modulo their count. */
+  /** Start time and reply count of recent rounds, indexed by round number modulo `REMEMBERED_ROUNDS`. */
   private readonly startedAtMs = new Float64Array(REMEMBERED_ROUNDS);
   private readonly repliesTo = new Uint16Array(REMEMBERED_ROUNDS);
-  /** The last round that each peer replied to: repeated and replayed replies tell nothing. */
+  /** The last round that each peer replied to, for ignoring duplicate and replayed replies. */
   private readonly repliedTo = new Map<NodeId, number>();
 
   constructor(private readonly baseMs: number) {
@@ -51,7 +54,7 @@ export class RoundLength {
     this.repliesTo[round % REMEMBERED_ROUNDS] = 0;
   }
 
-  /** A peer replied to this round, which may be over. */
+  /** Records a peer's reply to `round`, which may already have ended. */
   replied(peer: NodeId, round: number, now: { readonly round: number; readonly ms: number }, awaited: Awaited): void {
     if (round > now.round || now.round - round >= REMEMBERED_ROUNDS) return;
     if (round <= (this.repliedTo.get(peer) ?? 0)) return;
@@ -62,11 +65,11 @@ export class RoundLength {
     if (peer !== awaited.leader && replies !== awaited.peers) return;
     const tookMs = now.ms - (this.startedAtMs[place] ?? now.ms);
     if (tookMs > this.currentMs) this.late = true;
-    // No more than what one late round may ask for: what was late once by a pause of seconds says nothing of the next round.
+    // Cap the sample at one growth step: a single pause of seconds says nothing about the next round.
     this.slowestMs = Math.max(this.slowestMs, Math.min(tookMs, GROWTH * this.currentMs));
   }
 
-  /** A round took its whole time. True when the next one is longer. */
+  /** Adjusts the length after a round that ran its full time. Returns true if the next round is longer. */
   ended(): boolean {
     const { baseMs, late, slowestMs, currentMs: before } = this;
     if (late) this.currentMs = Math.min(before * GROWTH, baseMs * MAX_STRETCH);

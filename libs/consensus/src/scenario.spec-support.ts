@@ -10,11 +10,11 @@ import { createReplica } from './replica.js';
 
 export interface Scenario {
   readonly commands: readonly { readonly line: string; readonly expected: string }[];
-  /** The file as it would be written with what was found in place of what was expected. */
+  /** Renders the file with the actual output in place of the expected output. */
   render(found: readonly string[]): string;
 }
 
-/** A scenario file: comments and commands, each command followed by `----` and what it prints, up to an empty line. */
+/** Parses a scenario file. Each command is followed by `----` and its expected output, up to an empty line. */
 export function parseScenario(source: string): Scenario {
   const blocks = source.trimEnd().split(/\n\n+/);
   const parsed = blocks.map((block) => {
@@ -40,7 +40,7 @@ export function parseScenario(source: string): Scenario {
   };
 }
 
-/** Runs the commands of a scenario file on a cluster in memory; what happens is printed. */
+/** Runs the commands of a scenario file on an in-memory cluster, and prints what happens. */
 export class ScenarioRunner {
   private cluster = new TestCluster();
   private output: string[] = [];
@@ -155,7 +155,7 @@ export class ScenarioRunner {
     }
   }
 
-  /** A node's data directory is formatted anew, with another storage id. */
+  /** Reformats a node's data directory with a new storage id. */
   private makeBlank(id: string, storageId: string): void {
     const { cluster } = this;
     const members = memberSet(cluster.voters);
@@ -213,7 +213,7 @@ export class ScenarioRunner {
     this.cluster.onEffect = (nodeId, effect) => this.trace(nodeId, effect);
   }
 
-  /** Elects a leader and lets everybody settle, without printing how: in a fresh cluster the last member wins. */
+  /** Silently elects a leader and lets the cluster settle. In a fresh cluster the last member wins. */
   private start(): void {
     this.cluster.start();
     this.cluster.run(300);
@@ -221,7 +221,10 @@ export class ScenarioRunner {
     this.printStatus();
   }
 
-  /** Delivers what is on its way and matches, once, without what follows from it; `deliver all` until nothing is left. */
+  /**
+   * Delivers the matching messages in flight, but not the messages that they trigger. `deliver all` runs until none is
+   * left.
+   */
   private deliver(words: readonly string[], named: ReadonlyMap<string, string>): void {
     const { cluster } = this;
     if (words.includes('all')) return cluster.settle();

@@ -4,7 +4,7 @@ import { parseScenario, ScenarioRunner } from './scenario.spec-support.js';
 
 const folder = join(__dirname, '..', 'testdata');
 
-/** With SYNOD_UPDATE_SCENARIOS=1 the files are written anew from what happens; read the difference before keeping it. */
+/** With SYNOD_UPDATE_SCENARIOS=1 the files are rewritten from the actual output. Review the diff before keeping it. */
 const update = process.env['SYNOD_UPDATE_SCENARIOS'] === '1';
 
 describe('scenarios', () => {

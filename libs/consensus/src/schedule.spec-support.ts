@@ -7,7 +7,7 @@ import { compareBallots } from './ballot.js';
 import type { ReplicaStatus } from './status.js';
 import type { Ballot, Entry, Member, MemberSet, NodeId } from './types.js';
 
-/** One step of a schedule; what `pick` chooses among is decided when the step runs. */
+/** One step of a random schedule. `pick` selects among the options that exist when the step runs. */
 export type Step =
   | { readonly do: 'deliver' | 'lose' | 'repeat'; readonly pick: number }
   | { readonly do: 'tick'; readonly node: number; readonly ms: number }
@@ -42,11 +42,11 @@ const basics = [
   { weight: 1, arbitrary: fc.record({ do: fc.constant('heal' as const) }) },
 ] as const;
 
-/** Messages, flushes, crashes and cuts in any order. */
+/** Generates message deliveries, flushes, crashes and link cuts in any order. */
 export const anyStep: fc.Arbitrary<Step> = fc.oneof(...basics);
 
 const back = fc.constantFrom(0, 0, 1, 3);
-/** The same with images, trims, snapshots and what happens to disks: P10 is that all of these race. */
+/** Like `anyStep`, plus checkpoints, trims, snapshots and disk faults, which race with each other (P10). */
 export const anyStepWithSnapshots: fc.Arbitrary<Step> = fc.oneof(
   ...basics,
   { weight: 8, arbitrary: fc.record({ do: fc.constant('image' as const), node, back }) },
@@ -60,7 +60,7 @@ export const anyStepWithSnapshots: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ do: 'loseImage' as const }) },
 );
 
-/** The same with members that come and go. */
+/** Like `anyStep`, plus members that join and leave. */
 export const anyStepWithMembers: fc.Arbitrary<Step> = fc.oneof(
   ...basics,
   { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('join' as const, 'promote', 'remove', 'replace'), pick }) },
@@ -80,7 +80,7 @@ export const tightOptions: fc.Arbitrary<Partial<ReplicaOptions>> = fc.record({
   maxTransferBytes: fc.constantFrom(60, 1_000_000),
 });
 
-/** Runs a schedule in which anything may happen, message by message and flush by flush. */
+/** Runs a random schedule, one message and one flush at a time. */
 export class Schedule {
   readonly cluster: TestCluster;
   readonly reads = new Map<number, number>();
@@ -124,7 +124,7 @@ export class Schedule {
     }
   }
 
-  /** Repairs everything: all nodes converge, serve, and hold what was acknowledged. */
+  /** Heals all faults, and checks that all nodes converge, serve, and hold every acknowledged command. */
   converge(): void {
     const { cluster } = this;
     cluster.heal();
@@ -137,7 +137,7 @@ export class Schedule {
     cluster.run(1_500);
     cluster.start();
     this.startWhoJoined();
-    // Images reach what was trimmed anywhere, as a host's do by and by: a lost image is then made good by a snapshot.
+    // Checkpoint every node, as real hosts eventually do, so that a snapshot can replace a lost checkpoint.
     for (const nodeId of cluster.ids) cluster.flushImage(nodeId);
     cluster.run(1_500);
     cluster.start();
@@ -243,7 +243,7 @@ export class Schedule {
         cluster.node(idOf(next.node)).wallOffsetMs = next.ms;
         return;
       case 'loseImage': {
-        // One image of the group at the most: the fault budget. It shows at the next start.
+        // The fault budget allows one lost checkpoint per group. The loss shows at the next start.
         const node = cluster.node('c1');
         if (node.installing || this.isDamaged) return;
         cluster.crash('c1');
@@ -267,7 +267,7 @@ export class Schedule {
     }
   }
 
-  /** One record of the group becomes unreadable: more than one could be the last copy of a chosen value. */
+  /** Damages one record in the group. Damaging more could destroy the last copy of a chosen value. */
   private damage(id: string, choice: number): void {
     const { disk } = this.cluster.node(id);
     const held = [...disk.accepted.keys()].filter((slot) => slot > disk.trimmedThroughSlot);
@@ -285,11 +285,11 @@ export class Schedule {
   }
 }
 
-/** Sets of members for a schedule, and what it knows of those that left. */
+/** Generates member sets for a schedule, and tracks the removed members. */
 class MemberChanges {
   private chosen: MemberSet | undefined;
   private joined = 0;
-  /** With the version of the set that was the first without them. */
+  /** The removed members, each with the version of the first set without it. */
   private readonly left = new Map<NodeId, number>();
 
   applied(entry: Entry): void {
@@ -304,7 +304,7 @@ class MemberChanges {
     return this.left.has(id);
   }
 
-  /** Whose disk may be lost for good, as a member with this status says. */
+  /** Returns the removed members whose disks are no longer needed, according to this status. */
   unneeded({ set, setIsSettled }: ReplicaStatus): NodeId[] {
     return [...this.left].filter(([, version]) => setIsSettled && version <= set.version).map(([id]) => id);
   }

@@ -3,7 +3,7 @@ import type { MemberReport } from './messages.js';
 import type { Components } from './components.js';
 import type { Ballot } from './types.js';
 
-/** A learner never votes, and a node that has just started not before it knows that its disk is no older copy. */
+/** A learner never votes. A voter votes only after it has verified that its disk is not an older copy. */
 export function mayVote({ env, disk }: Components): boolean {
   return env.membership.selfVotes && disk.isPassed;
 }
@@ -13,17 +13,20 @@ export function unfitReason(components: Components): string {
   return components.fitness.unfitReason || (lacksState(components) ? 'snapshot' : '');
 }
 
-/** This node may lead: it is fit, or nobody else is. */
+/** True if this node is fit enough to lead (see `Fitness.fitEnough`) and isn't waiting for a snapshot. */
 export function mayLead(components: Components): boolean {
   return components.fitness.fitEnough && !lacksState(components);
 }
 
-/** Who lacks what all others trimmed would depose a leader that serves, only to wait for a snapshot before it could recover. */
+/**
+ * True if this node needs or is installing a snapshot. As a candidate it would depose a working leader and then be
+ * unable to recover.
+ */
 function lacksState({ catchup, acceptor }: Components): boolean {
   return catchup.needsSnapshot || acceptor.installingSlot !== undefined;
 }
 
-/** What this node says of itself. `ownBallot`: as a leader or candidate. */
+/** Builds the status that this node sends to peers. `ownBallot` is its ballot as leader or candidate. */
 export function memberReport(components: Components, ownBallot: Ballot | undefined, featureLevel = 1): MemberReport {
   const { env, acceptor, election, fitness, membershipSync, disk } = components;
   const standsForSure = ownBallot !== undefined && acceptor.promiseIsDurable;

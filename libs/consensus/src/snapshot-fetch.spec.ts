@@ -15,7 +15,7 @@ const trimmedReply = (chosenThroughSlot: number, trimmedThroughSlot: number) => 
 const chosen = (chosenThroughSlot: number) => ({ type: 'chosen' as const, ballot: b2, chosenThroughSlot });
 const disk = (given: Partial<DurableState>): DurableState => ({ ...emptyDisk(), promised: b2, ...given });
 
-/** c1 has nothing; c2 leads and c3 follows, both chosen through 9 and trimmed through 5. */
+/** Creates an empty c1. Leader c2 and follower c3 are both chosen through slot 9 and trimmed through slot 5. */
 function behind(options: SoloOptions = {}): Solo {
   const solo = new Solo(options);
   solo.tick();
@@ -361,7 +361,7 @@ describe('a start with a checkpoint above what the log knows chosen', () => {
   });
 });
 
-/** Asked for a snapshot as a follower, and leads by now. */
+/** Creates a node that requested a snapshot as a follower and has since become the leader. */
 function leaderWithTransfer(): Solo {
   const solo = behind();
   const answers = { chosenThroughSlot: 0, ballot: b2 };

@@ -3,15 +3,15 @@ import type { Acceptor } from './acceptor.js';
 import type { Environment } from './environment.js';
 import type { NodeId, Slot } from './types.js';
 
-/** Resend periods for which others may still be heard before a leader that alone has a snapshot is asked for it. */
+/** If only the leader is known to have a snapshot, wait this many resend periods for another peer before asking it. */
 const PATIENCE_IN_RESENDS = 2;
 
 /**
- * The asking half of snapshots: one transfer at a time, carried by the host outside the core's messages.
+ * The requesting side of snapshots. The host runs one transfer at a time, outside the core's messages.
  *
- * A transfer may take minutes, so there is no time-out here: the host sees whether bytes come, and says so when they don't. All
- * else goes on meanwhile, log entries included; if those close the gap first, the snapshot is discarded. Installing is one
- * decision at the moment when the snapshot is here, on what is needed then.
+ * A transfer may take minutes, so there is no timeout here: the host reports a failure when no more bytes arrive.
+ * Replication continues in the meantime, and if log entries close the gap first, the snapshot is discarded. Whether to
+ * install is decided once, when the snapshot has arrived.
  */
 export class SnapshotFetch {
   private from: NodeId | undefined;
@@ -29,14 +29,14 @@ export class SnapshotFetch {
     return this.from !== undefined;
   }
 
-  /** One was installed since the start. */
+  /** True if a snapshot was installed since this replica started. */
   get hasInstalled(): boolean {
     return this.installed;
   }
 
   /**
-   * Asks one of `holders` for a snapshot, if none is on its way. The leader is asked last, for it has the most to do; a member that
-   * has just started hears it first, and waits a moment for the others.
+   * Asks one of `holders` for a snapshot, unless a transfer is running. The leader is asked last because it is the
+   * busiest. A member that has just started sees the leader first, so it waits briefly for the other peers.
    */
   request(holders: readonly NodeId[]): void {
     const { env, acceptor } = this;
@@ -51,12 +51,15 @@ export class SnapshotFetch {
     if (peer === undefined) return;
     this.from = peer;
     this.onlyLeaderSinceMs = undefined;
-    // One below the trim where the image was lost: what the log holds begins above the trim, and the snapshot has to reach it.
+    // After a lost checkpoint, the snapshot must reach at least the trim point, because the log starts above it.
     const aboveSlot = Math.max(acceptor.chosenThroughSlot, acceptor.trimmedThroughSlot - 1);
     env.outbox.emit({ type: 'fetchSnapshot', peer, aboveSlot });
   }
 
-  /** A leader has no use for one: what it doesn't know chosen it is about to choose at its own ballot. */
+  /**
+   * Installs or discards a received snapshot. A leader always discards it, because it chooses the remaining slots
+   * itself.
+   */
   onReceived(slot: Slot, leads: boolean): void {
     const { env, acceptor } = this;
     const { counters, outbox } = env;
@@ -73,7 +76,7 @@ export class SnapshotFetch {
     outbox.emit({ type: 'installSnapshot', slot });
   }
 
-  /** The next peer is asked, after a delay. */
+  /** Handles a failed transfer. The next peer is asked after a delay. */
   onFailed(peer: NodeId): void {
     if (this.from !== peer) return;
     this.from = undefined;

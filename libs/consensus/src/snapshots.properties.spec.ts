@@ -4,7 +4,7 @@ import { anyStepWithSnapshots, Schedule, tightOptions } from './schedule.spec-su
 
 const steps = fc.array(anyStepWithSnapshots, { minLength: 60, maxLength: 500, size: 'max' });
 
-/** A schedule that never gets there proves nothing. */
+/** Events that the schedules must trigger, or the test proves nothing. */
 const MUST_REACH: readonly (keyof ReplicaCounters)[] = [
   'slotsTrimmed',
   'snapshotsInstalled',

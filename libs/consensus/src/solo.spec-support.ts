@@ -20,14 +20,16 @@ export interface SoloOptions {
   readonly options?: Partial<ReplicaOptions>;
   readonly durable?: DurableState;
   readonly learners?: readonly NodeId[];
-  /** True: c1 has heard of nobody's storage id yet. */
+  /** If true, the replica starts without knowing any peer's storage id. */
   readonly strangers?: boolean;
   readonly featureLevel?: number;
-  /** Another name than c1, say that of a learner. */
+  /** The replica's node id, for example a learner's. Default c1. */
   readonly nodeId?: NodeId;
 }
 
-/** One replica, c1, whose peers c2, c3, ... are played by the test. Effects gather until they are taken. */
+/**
+ * A single replica, c1, whose peers c2, c3, ... are played by the test. Effects accumulate until the test takes them.
+ */
 export class Solo {
   readonly replica: Replica;
   readonly disk = new TestDisk();
@@ -99,7 +101,7 @@ export class Solo {
     return this.input({ type: 'propose', proposals });
   }
 
-  /** Finishes the flushes under way, oldest first. */
+  /** Finishes pending flushes, oldest first. */
   flush(count = Infinity): readonly Effect[] {
     const done: Effect[] = [];
     const due = this.disk.pending.splice(0, count);
@@ -110,14 +112,14 @@ export class Solo {
     return done;
   }
 
-  /** Effects of one type since they were last taken. */
+  /** Removes and returns the accumulated effects of one type. */
   take<T extends Effect['type']>(type: T): EffectOf<T>[] {
     const taken = this.effects.filter((effect): effect is EffectOf<T> => effect.type === type);
     this.effects = this.effects.filter((effect) => effect.type !== type);
     return taken;
   }
 
-  /** Messages of one type sent since they were last taken. */
+  /** Removes and returns the sent messages of one type. */
   sent<T extends MessageBody['type']>(type: T): { readonly to: NodeId; readonly body: BodyOf<T> }[] {
     const isMine = (effect: Effect): boolean => effect.type === 'send' && effect.message.body.type === type;
     const messages = this.effects
@@ -170,7 +172,7 @@ export class Solo {
     return this.status.ballot;
   }
 
-  /** Makes c1 a leader that serves, its no-op chosen with the first peers. */
+  /** Makes c1 a serving leader, by having just enough peers promise and accept its no-op. */
   lead(): Ballot {
     const own = this.stand();
     const needed = Math.floor((this.peers.length + 1) / 2);
@@ -183,7 +185,7 @@ export class Solo {
     return own;
   }
 
-  /** A leader's accept with one entry per value, from `fromSlot` up. */
+  /** Delivers a leader's accept with one entry per value, starting at `fromSlot`. */
   accept(
     from: NodeId,
     at: Ballot,

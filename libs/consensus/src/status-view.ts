@@ -3,7 +3,7 @@ import type { Components, RoleState } from './components.js';
 import type { PeerStatus, ReplicaStatus } from './status.js';
 import type { Ballot, NodeId } from './types.js';
 
-/** What the replica knows of its role beside its parts. */
+/** The status fields that come from the replica's role rather than from its components. */
 export interface RoleView {
   readonly role: RoleState;
   readonly ownBallot: Ballot | undefined;

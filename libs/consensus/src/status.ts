@@ -2,18 +2,18 @@ import type { ReplicaCounters } from './counters.js';
 import type { Role } from './io.js';
 import type { Ballot, MemberSet, NodeId, Slot } from './types.js';
 
-/** How a peer was last heard. */
+/** What this replica last learned about a peer. */
 export interface PeerStatus {
   readonly nodeId: NodeId;
-  /** `nowMs` of the last poll reply; undefined before the first. */
+  /** `nowMs` when the peer last reported its status; undefined before the first report. */
   readonly heardAtMs: number | undefined;
-  /** The peer's wall clock minus this node's, at that reply; includes the way of the reply. */
+  /** The peer's wall clock minus this node's at the last report, not corrected for network delay. */
   readonly wallOffsetMs: number | undefined;
   readonly chosenThroughSlot: Slot;
   readonly happy: boolean;
-  /** As of the last poll reply; empty when it is fit to lead, or wasn't heard. */
+  /** Why the peer isn't fit to lead, as of its last report. Empty if it is fit or hasn't reported. */
   readonly unfitReason: string;
-  /** The highest feature level that it supports; 0 before it was heard. */
+  /** The highest feature level that the peer supports; 0 before its first report. */
   readonly featureLevel: number;
   readonly learner: boolean;
   /** While leading: accepts sent and not answered, and whether the stream to the peer has stopped. */
@@ -22,8 +22,9 @@ export interface PeerStatus {
 }
 
 /**
- * Whether a learner may get its vote, as its leader sees it: it lacks few slots, and all of them are in the log. One that needs a snapshot may have
- * nothing at all, however near its slot is: the first one of a restored group holds all that the group began with.
+ * Whether the leader may promote a learner: it lacks at most `maxLagSlots` slots, and all of them are still in the log.
+ * A learner that needs a snapshot may have no state at all, however small its lag, because the first slot of a restored
+ * group stands for the whole restored state.
  */
 export function hasCaughtUp(
   learner: NodeId,
@@ -38,7 +39,7 @@ export function hasCaughtUp(
   return learnerSlot > 0 && learnerSlot >= Math.max(trimmedThroughSlot, chosenThroughSlot - maxLagSlots);
 }
 
-/** A look into a replica, for metrics, tests and the simulator. */
+/** A read-only view of a replica, for metrics, tests and the simulator. */
 export interface ReplicaStatus {
   readonly role: Role;
   /** The ballot held as leader or candidate, or that of the leader followed; the zero ballot when none. */
@@ -46,23 +47,26 @@ export interface ReplicaStatus {
   readonly leader: NodeId | undefined;
   readonly serving: boolean;
   readonly happy: boolean;
-  /** Why this node isn't fit to lead, `clock` among them; empty when it is. */
+  /** Why this node isn't fit to lead, for example `clock`; empty if it is fit. */
   readonly unfitReason: string;
   readonly promised: Ballot;
   readonly durablePromised: Ballot;
   readonly chosenThroughSlot: Slot;
   readonly appliedSlot: Slot;
   readonly trimmedThroughSlot: Slot;
-  /** How far any peer says that slots are chosen. */
+  /** The highest slot that this node or any peer knows to be chosen. */
   readonly highestKnownChosenSlot: Slot;
   readonly imageSlot: Slot;
   readonly needsSnapshot: boolean;
   readonly installingSnapshot: boolean;
-  /** Damaged records that are to be fetched again. */
+  /** The number of damaged records that await repair. */
   readonly damagedSlots: number;
   /** The latest set of members that this node knows. */
   readonly set: MemberSet;
-  /** A quorum of them has all that was chosen before them, and this node knows it: who left isn't needed any more. */
+  /**
+   * True once this node knows that a quorum of `set` has persisted all slots through the set's entry. Removed members
+   * are then no longer needed.
+   */
   readonly setIsSettled: boolean;
   readonly openSlots: number;
   readonly openBytes: number;

@@ -4,7 +4,7 @@ import type { AcceptedEntry, Entry, Slot } from './types.js';
 const FOUNDED_MS = Date.UTC(2026, 11, 22);
 const MINUTE_MS = 60_000;
 
-/** A backup of a group with this age, after a thousand slots a second. */
+/** Describes a backup of a group that has run for `ageMs` at a thousand slots per second. */
 function backupAfter(ageMs: number) {
   return { clusterId: 'former', formerClusterIds: [], slot: baseAt(FOUNDED_MS) + ageMs, atMs: FOUNDED_MS + ageMs };
 }

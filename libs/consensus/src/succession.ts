@@ -2,58 +2,58 @@ import { compareBallots } from './ballot.js';
 import { NOOP } from './entry.js';
 import type { AcceptedEntry, Slot, SlotEntry } from './types.js';
 
-/** What a group has to know of the one whose state it begins with, after a recovery or a restore. */
+/** Describes the group whose state a new group starts from, after a recovery or a restore. */
 export interface FormerGroup {
   readonly clusterId: string;
-  /** Those that it had replaced itself, the latest first. */
+  /** The ids of the clusters that the former group had replaced, newest first. */
   readonly formerClusterIds: readonly string[];
-  /** The slot of that state. */
+  /** The slot of the inherited state. */
   readonly slot: Slot;
-  /** When the state was so, by a wall clock. */
+  /** The wall-clock time of the inherited state. */
   readonly atMs: number;
 }
 
-/** By what a group is told from every other, and from every earlier life of its own. */
+/** The identity that distinguishes a group from all others, including the groups that it was restored from. */
 export interface Succession {
   readonly clusterId: string;
-  /** Whose members must not go on, should they come back: the latest first. */
+  /** The ids of the replaced clusters, newest first. Their members must stop if they come back. */
   readonly formerClusterIds: readonly string[];
-  /** The group counts its slots from here, and with them job ids and fencing tokens. */
+  /** The slot from which the group counts. Job ids and fencing tokens are derived from slots. */
   readonly base: Slot;
 }
 
-/** No group takes so many slots a second for long. */
+/** An upper bound on the sustained rate at which a group uses slots. */
 const SLOTS_PER_SECOND = 65_536;
-/** What a group may have used beyond what clocks say: hours of a busy one. */
+/** A margin for slots that the former group may have used beyond the clock-based estimate: hours of heavy load. */
 const SPARE_SLOTS = 2 ** 22;
 
-/** So many groups before it a group remembers. */
+/** How many former cluster ids a group remembers. */
 const MAX_FORMER_GROUPS = 16;
 
-/** From where a group counts that begins at this time: above all that earlier ones can have used. */
+/** Returns the base slot for a group that starts at `wallMs`, above any slot that an earlier group can have used. */
 export function baseAt(wallMs: number): Slot {
   return Math.floor((wallMs / 1_000) * SLOTS_PER_SECOND);
 }
 
 /**
- * The same for a group that goes on with what another one had at `slot`. It rises with the time: should this be done twice with one backup, the
- * second group counts above the first.
+ * Returns the base slot for a group that continues from another group's state. It grows with time, so if one backup is
+ * restored twice, the second group counts above the first.
  */
 function baseAfter(former: Pick<FormerGroup, 'slot' | 'atMs'>, wallMs: number): Slot {
   const sinceMs = Math.max(0, wallMs - former.atMs);
   return Math.max(baseAt(wallMs), former.slot + SPARE_SLOTS + baseAt(sinceMs));
 }
 
-/** A group goes on with the state of another one. `newId`: a cluster id that no group has had. */
+/** Creates the identity of a group that continues from the state of `former`. `newId` must be an unused cluster id. */
 export function succeed(former: FormerGroup, newId: string, wallMs: number): Succession {
   const formerClusterIds = [former.clusterId, ...former.formerClusterIds].slice(0, MAX_FORMER_GROUPS);
   return { clusterId: newId, formerClusterIds, base: baseAfter(former, wallMs) };
 }
 
 /**
- * What a recovered group does after the state at `appliedSlot`: all that its survivors have accepted above, for any of it may have been
- * acknowledged. Of several values for a slot the one of the highest ballot counts: if any of them was chosen, it is that one (I4). A slot for which
- * nobody has a value is empty. `logs`: the accepted entries of each survivor.
+ * Returns the entries that a recovered group applies after `appliedSlot`: everything that the survivors accepted,
+ * because any of it may have been acknowledged. For each slot the highest ballot wins, since it has the chosen value if
+ * any of them does (I4). A slot without a value becomes a no-op. `logs` has each survivor's accepted entries.
  */
 export function survivingEntries(appliedSlot: Slot, logs: readonly (readonly AcceptedEntry[])[]): readonly SlotEntry[] {
   const highest = new Map<Slot, AcceptedEntry>();

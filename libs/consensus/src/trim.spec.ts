@@ -3,7 +3,7 @@ import { Solo } from './solo.spec-support.js';
 
 const b2 = ballot(1, 'c2');
 
-/** A follower that applied `count` entries of c2. */
+/** Creates a follower that has applied `count` entries from leader c2. */
 function follower(count: number, options = {}): Solo {
   const solo = new Solo({ options });
   for (let slot = 1; slot <= count; slot += 1) solo.accept('c2', b2, slot, [`v${slot}`], slot - 1);
@@ -62,7 +62,7 @@ describe('trim', () => {
       [1, 5],
       [0, 5],
     ]);
-    // What is trimmed is not damaged.
+    // A trimmed slot doesn't count as damaged.
     expect(solo.status).toMatchObject({ damagedSlots: 0, counters: { loadsPassedByTrim: 2 } });
   });
 
@@ -119,7 +119,7 @@ describe('trim', () => {
     cluster.run(300);
     cluster.trimAll(leader.nodeId);
     cluster.heal();
-    // Only the one that is behind may stand.
+    // Make the others unhealthy, so that only the lagging node may become a candidate.
     leader.healthy = false;
     cluster.node(second).healthy = false;
     cluster.drop = ({ header, body }) => body.type === 'chosen' || (body.type === 'fetched' && header.to !== first);

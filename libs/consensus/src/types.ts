@@ -1,4 +1,7 @@
-/** Identity of a coordinator in the Paxos group. Never reused, not even for a machine that replaces another. */
+/**
+ * The name of a coordinator in the Paxos group. A new disk may use it again only by joining after the old member was
+ * removed (I10).
+ */
 export type NodeId = string;
 
 /** Position in the replicated log, from 1; 0 means none. A safe integer. */
@@ -17,28 +20,28 @@ export interface Ballot {
 /** One node of the group, as the log names it. */
 export interface Member {
   readonly nodeId: NodeId;
-  /** Where others reach it; of no meaning to consensus. */
+  /** The address at which peers reach the member. The core doesn't use it. */
   readonly address: string;
-  /** The data directory with which it joined (I10); empty for one that was there from the first start. */
+  /** The id of the data directory that the member joined with (I10); empty for a founding member. */
   readonly storageId: string;
-  /** False for a learner: it gets and applies the log, and counts in no quorum. */
+  /** False for a learner, which receives and applies the log but counts in no quorum. */
   readonly votes: boolean;
-  /** Of a learner: who leaves when it gets its vote. For the host alone. */
+  /** The member that this learner replaces when it is promoted. The core doesn't act on it. */
   readonly replaces?: NodeId;
 }
 
-/** All members from one slot on. */
+/** The members of the group, in force from one slot until the next change. */
 export interface MemberSet {
-  /** 0 for those of the first start; each later set has the next number. */
+  /** 0 for the founding members; each change adds 1. */
   readonly version: number;
   readonly members: readonly Member[];
-  /** What invitations to join are signed with, for the host alone. */
+  /** The key that signs invitations to join. Only the host uses it. */
   readonly inviteKey?: string;
 }
 
 /**
- * What a slot holds. A no-op fills a true hole found in phase 1. Commands are opaque bytes to consensus. A set of members governs every
- * slot above its own.
+ * The value of a slot. A no-op fills a hole found in phase 1. Commands are opaque bytes to consensus. A member set
+ * governs the slots above its own.
  */
 export type Entry =
   | { readonly kind: 'noop' }
@@ -52,7 +55,7 @@ export interface AcceptedEntry {
   readonly entry: Entry;
 }
 
-/** An entry at its slot, where the ballot goes without saying. */
+/** An entry and its slot, for contexts in which the ballot is implied. */
 export interface SlotEntry {
   readonly slot: Slot;
   readonly entry: Entry;

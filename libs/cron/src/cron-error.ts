@@ -1,16 +1,16 @@
 import { TypedError } from '@synod/base';
 
 export type CronErrorFacts =
-  /** A field of a cron expression, or (with field `expression`) the whole of it. */
+  /** One field of a cron expression is invalid, or the whole expression if `field` is `expression`. */
   | { readonly code: 'cronInvalid'; readonly field: string; readonly value: string; readonly allowed: string }
-  /** Every field is valid, and no day has them all: 30 February. */
+  /** Every field is valid, but no date matches them all, as in 30 February. */
   | { readonly code: 'cronNeverDue'; readonly expression: string }
   | { readonly code: 'timeZoneUnknown'; readonly timeZone: string }
   | { readonly code: 'intervalInvalid'; readonly field: string; readonly value: string; readonly allowed: string }
-  /** A text that {@link formatTiming} didn't write, or that a newer program did. */
+  /** The text wasn't written by {@link formatTiming}, or was written by a newer version. */
   | { readonly code: 'timingUnreadable' };
 
-/** What was asked of a schedule's times can't be had. The message says which field is wrong, and what is allowed there. */
+/** A schedule's timing is invalid. The message names the wrong field and the allowed values. */
 export class CronError extends TypedError<CronErrorFacts> {}
 
 export function cronInvalid(field: string, value: string, allowed: string): CronError {

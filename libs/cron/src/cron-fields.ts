@@ -1,15 +1,18 @@
 import { cronInvalid } from './cron-error.js';
 
-/** A cron expression that was checked, in numbers only: what the library behind {@link WallTimes} is given. */
+/** A validated cron expression with names replaced by numbers, as {@link WallTimes} passes it to croner. */
 export interface CronPattern {
   /** Six fields: second, minute, hour, day of month, month, day of week. */
   readonly fields: string;
   /**
-   * A star begins the second, minute or hour: such a job runs by the clock as it shows, where one that names its hour and
-   * minute means that time of the day (cron(8), "special considerations").
+   * True if the second, minute or hour starts with `*`. Such a job follows the wall clock through daylight saving
+   * changes, whereas other jobs mean a fixed time of day (cron(8), "special considerations").
    */
   readonly isWildcard: boolean;
-  /** A day must have both the day of month and the day of week. Else either is enough, as in crontab(5), where neither has a star. */
+  /**
+   * True if a date must match both the day of month and the day of week. As in crontab(5), either is enough when
+   * neither field starts with `*`.
+   */
   readonly bothDays: boolean;
 }
 
@@ -17,9 +20,9 @@ interface FieldRules {
   readonly name: string;
   readonly minimum: number;
   readonly maximum: number;
-  /** Lower case; the number is its place plus `minimum`. */
+  /** Lower-case names of the values. A name stands for its index plus `minimum`. */
   readonly names: readonly string[];
-  /** What may stand for a single value besides: `L`, `15W`, `5#2`. */
+  /** Matches the field's special forms, such as `L`, `15W` or `5#2`. */
   readonly special: RegExp | undefined;
   readonly allowed: string;
 }
@@ -60,7 +63,10 @@ const MACROS: Readonly<Record<string, string>> = {
 
 const MAX_EXPRESSION_LENGTH = 1_000;
 
-/** Throws `cronInvalid`, which names the field. Five fields begin with the minute, six with the second. */
+/**
+ * Validates an expression: five fields start with the minute, six with the second. Throws `cronInvalid`, which names
+ * the field.
+ */
 export function parseCronFields(expression: string): CronPattern {
   const text = expression.trim();
   if (text.length > MAX_EXPRESSION_LENGTH) {
@@ -99,8 +105,9 @@ export function parseCronFields(expression: string): CronPattern {
 }
 
 /**
- * Programs that write a question mark, or a second and `6L`, number the days of the week from 1 = Sunday (Quartz, AWS) or from 0, and none can tell
- * which was meant. Throws `cronInvalid` with the names of both; what was set before goes on as it was understood.
+ * Refuses numeric weekdays in an expression that looks like another dialect (a `?`, or six fields with `6L`). Quartz
+ * and AWS count Sunday as 1 and cron as 0, so the meaning is ambiguous. Throws `cronInvalid` with both readings as day
+ * names. Schedules that are already stored keep their meaning.
  */
 export function refuseForeignWeekdays(expression: string): void {
   const fields = expression.trim().split(/\s+/);
@@ -113,7 +120,7 @@ export function refuseForeignWeekdays(expression: string): void {
   throw cronInvalid(DAY_OF_WEEK.name, dayOfWeek, allowed);
 }
 
-/** Not the 2 of `mon#2`, nor a step. */
+/** Matches a weekday number, but not the 2 in `mon#2` or a step size. */
 const WEEKDAY_NUMBER = /(?<![#/\d])\d(?!\d)/g;
 
 function macro(text: string): string {
@@ -150,7 +157,7 @@ function checkedItem(rules: FieldRules, item: string): string {
     if (steps === '') return `${from}`;
     throw cronInvalid(rules.name, item, `a step after * or a range: write ${from}-${lastValue(rules)}${steps}`);
   }
-  // Sunday ends a week as well as it begins one.
+  // At the end of a range, `sun` means 7 rather than 0.
   const to = rules === DAY_OF_WEEK && last === 'sun' ? 7 : valueOf(rules, item, last);
   if (from > to)
     throw cronInvalid(rules.name, item, `a range that rises: write ${from}-${lastValue(rules)},${rules.minimum}-${to}`);
@@ -177,7 +184,7 @@ function lastValue(rules: FieldRules): number {
   return rules === DAY_OF_WEEK ? 6 : rules.maximum;
 }
 
-/** `fri#2` as `5#2`. */
+/** Replaces a leading name with its number: `fri#2` becomes `5#2`. */
 function withNumbers(rules: FieldRules, item: string): string {
   return item.replace(/^[a-z]{3}/, (name) => {
     const place = rules.names.indexOf(name);

@@ -3,25 +3,25 @@ import type { DstRule } from './timing.js';
 import type { WallTimes } from './wall-times.js';
 import type { ZoneClock, ZoneSegment } from './zone-clock.js';
 
-/** More jumps of a clock than any zone makes between two days that a cron expression can name. */
+/** Bounds the search. No time zone has this many clock changes between two dates that match a cron expression. */
 const MAX_SEGMENTS = 1_000;
 const MINUTE_MS = 60_000;
-/** What changes a clock by as much or more is, for cron(8), somebody who sets it right, and no summer time. */
+/** cron(8) treats a clock change of this size or more as a correction, not as daylight saving time. */
 const CORRECTION_MS = 180 * MINUTE_MS;
 
 /**
- * The moments at which a zone's clock shows the times of a cron expression.
+ * Computes the instants at which a time zone's clock matches a cron expression.
  *
- * The clock is a chain of segments in which it runs evenly, joined by jumps; within one, wall time and real time differ by a
- * constant, and no rule is needed. At a jump forward some wall times are never shown; at one back some are shown twice:
+ * A zone's clock is a chain of segments with a constant UTC offset, joined by jumps. A jump forward skips some wall
+ * times, and a jump back repeats some. The daylight saving rule decides what happens to those times:
  *
- * - `both` takes each moment at which the clock shows a time: nothing for what was skipped, twice what is repeated;
- * - `skip` likewise, but of what is repeated only the first;
- * - `once` is `skip`, and whatever was skipped is due, as one firing, at the moment of the jump;
- * - `cron` does what the source of Debian's cron does. An expression with a star in second, minute or hour goes by the clock as it
- *   shows: `both`. Any other is due, for each minute that was skipped, right after the jump, and not again for what is repeated;
- *   a jump of three hours or more is none of its business: `both` again. A moment is decided once, so that skipped times which are
- *   due together are a millisecond apart, and what is due at the moment of the jump itself comes behind them.
+ * - `both` fires whenever the clock shows a matching time: never for skipped times, and twice for repeated ones.
+ * - `skip` is like `both`, but fires only the first time for repeated times.
+ * - `once` is like `skip`, but all skipped times fire as one, at the instant of the jump.
+ * - `cron` follows the source code of Debian's cron. An expression with `*` in the second, minute or hour acts like
+ *   `both`. Any other fires right after the jump for each skipped minute, and only once for repeated times. Jumps of
+ *   three hours or more count as corrections and act like `both`. An instant can fire only once, so the skipped times
+ *   fire one millisecond apart, followed by any time that is due at the jump itself.
  */
 export class CronTimes implements NominalTimes {
   private readonly rule: Exclude<DstRule, 'cron'> | 'fixed';
@@ -54,7 +54,7 @@ export class CronTimes implements NominalTimes {
     return this.rule === 'both' || (this.rule === 'fixed' && previousOffsetMs - offsetMs > CORRECTION_MS);
   }
 
-  /** Whether something that the clock skipped is due at this moment, in or right after its jump forward. */
+  /** True if a time skipped by the jump at the start of this segment fires at `atMs`, at or right after the jump. */
   private isMadeUpFor({ startMs, offsetMs, previousOffsetMs }: ZoneSegment, atMs: number): boolean {
     const skippedFromMs = startMs + previousOffsetMs;
     const shownFromMs = startMs + offsetMs;
@@ -73,7 +73,7 @@ export class CronTimes implements NominalTimes {
     return wallMs !== undefined && wallMs < toWallMs;
   }
 
-  /** cron knows no seconds: what is due more than once in a minute counts once. */
+  /** Counts the minutes in the range that have a matching time. cron has no seconds, so each minute counts once. */
   private minutesDue(fromWallMs: number, toWallMs: number): number {
     let minutes = 0;
     for (let fromMs = fromWallMs; ; minutes += 1) {

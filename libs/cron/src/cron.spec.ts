@@ -78,7 +78,7 @@ describe('cron expressions', () => {
     const { facts, message } = failure(cron(expression));
     expect(facts).toMatchObject({ code: 'cronInvalid', field: 'day of week' });
     expect(message).toContain(allowed);
-    // A schedule that has it already goes on.
+    // A schedule that was already stored with this expression keeps working.
     expect(new KeptTimes().of(formatTiming(cron(expression))).next(0)).toBeGreaterThan(0);
   });
 

@@ -22,12 +22,12 @@ interface Case {
   readonly due: Readonly<Record<DstRule, readonly string[]>>;
 }
 
-/** A rule's times where all rules agree. */
+/** The expected times for a case in which all rules agree. */
 function all(...due: string[]): Case['due'] {
   return { cron: due, skip: due, once: due, both: due };
 }
 
-// Times due are in UTC.
+// The expected times are in UTC.
 const CASES: readonly Case[] = [
   {
     zone: 'Europe/Berlin',
@@ -190,7 +190,7 @@ const CASES: readonly Case[] = [
     to: '2011-12-31T12:00Z',
     expression: '0 12 * * *',
     due: {
-      // For cron a jump of three hours or more is a clock that was set right.
+      // The `cron` rule treats a jump of three hours or more as a clock correction.
       cron: ['12-29T22:00', '12-30T22:00'],
       once: ['12-29T22:00', '12-30T10:00', '12-30T22:00'],
       skip: ['12-29T22:00', '12-30T22:00'],
@@ -220,7 +220,7 @@ const WALKS: readonly (readonly [zone: string, from: string, days: number])[] = 
   ['Africa/Casablanca', '2026-03-21T00:00Z', 2],
   ['Asia/Kolkata', '2026-03-28T00:00Z', 2],
   ['Pacific/Apia', '2011-12-28T00:00Z', 4],
-  // Three hours, forward and back: where cron begins to take a jump for a correction.
+  // Jumps of exactly three hours, forward and back: the threshold at which cron assumes a correction.
   ['Antarctica/Casey', '2011-10-27T00:00Z', 2],
   ['Antarctica/Casey', '2012-02-21T00:00Z', 2],
   ['Antarctica/Vostok', '2023-12-17T00:00Z', 2],

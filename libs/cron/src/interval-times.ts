@@ -1,6 +1,8 @@
 import type { NominalTimes } from '@synod/base';
 
-/** Every so many milliseconds, counted from the epoch plus an offset: they don't move with whoever computes them. */
+/**
+ * Times at a fixed interval. They count from the Unix epoch plus an offset, so every process computes the same times.
+ */
 export class IntervalTimes implements NominalTimes {
   constructor(
     private readonly everyMs: number,

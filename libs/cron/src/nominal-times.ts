@@ -13,7 +13,7 @@ const MAX_INTERVAL_MS = 366 * 24 * 3_600_000;
 const MAX_KEPT_CLOCKS = 256;
 const clocks = new Map<string, ZoneClock>();
 
-/** The nominal times of a timing. Throws a {@link CronError} that says what is wrong with it. */
+/** Validates a timing and returns its nominal times. Throws a {@link CronError} that says what is wrong. */
 export function nominalTimes(timing: Timing): NominalTimes {
   if (timing.kind === 'every') {
     checkInterval(timing);
@@ -30,9 +30,9 @@ export function nominalTimes(timing: Timing): NominalTimes {
 }
 
 /**
- * Nominal times by the text of their timing, those asked for last kept: reading an expression takes some 60 us, and what croner makes
- * of it 80 KiB, so that neither each time nor all of them is a good answer. Throws as {@link parseTiming}; texts were checked when
- * they were set.
+ * An LRU cache of nominal times, keyed by the timing's text. Parsing an expression takes about 60 us and croner's
+ * result takes 80 KiB, so neither parsing every time nor caching everything would do. Throws like {@link parseTiming};
+ * the texts were validated when the schedule was set.
  */
 export class KeptTimes {
   private readonly kept = new Map<string, NominalTimes>();
@@ -61,21 +61,24 @@ function timesOf(timing: Timing): NominalTimes {
   return new CronTimes(new WallTimes(timing.expression), clockOf(timing.timeZone), timing.dst);
 }
 
-/** The next `count` after `afterMs`, fewer when there are no more. */
+/** Returns the next `count` times after `afterMs`, or fewer if there are no more. */
 export function previewTimes(times: NominalTimes, afterMs: number, count: number): number[] {
   const found: number[] = [];
   for (let at = times.next(afterMs); at !== undefined && found.length < count; at = times.next(at)) found.push(at);
   return found;
 }
 
-/** One line of text that says all of a timing; equal timings have equal texts. What keeps it need not understand it. */
+/**
+ * Serializes a timing as one line of text, which can be stored without being understood. Equal timings give equal
+ * texts.
+ */
 export function formatTiming(timing: Timing): string {
   return timing.kind === 'every'
     ? JSON.stringify({ everyMs: timing.everyMs, offsetMs: timing.offsetMs })
     : JSON.stringify({ cron: timing.expression, timeZone: timing.timeZone, dst: timing.dst });
 }
 
-/** What {@link formatTiming} wrote. Throws `timingUnreadable`. */
+/** Parses the output of {@link formatTiming}. Throws `timingUnreadable`. */
 export function parseTiming(text: string): Timing {
   let fields: Readonly<Record<string, unknown>> | null;
   try {
@@ -93,7 +96,7 @@ export function parseTiming(text: string): Timing {
   throw unreadable(undefined);
 }
 
-/** Clocks keep what they found out about their zones, and many schedules share a zone. */
+/** Returns a shared clock for the zone, because clocks cache their segments and many schedules use the same zone. */
 function clockOf(timeZone: string): ZoneClock {
   const known = clocks.get(timeZone);
   if (known !== undefined) return known;

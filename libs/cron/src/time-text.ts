@@ -1,7 +1,7 @@
 import { TypedError } from '@synod/base';
 import { momentsAt } from './zone-clock.js';
 
-/** A text that is no time. `allowed` says what it must be. */
+/** A text is not a valid time. `allowed` describes the expected form. */
 export class TimeError extends TypedError<{
   readonly code: 'timeInvalid';
   readonly value: string;
@@ -9,7 +9,7 @@ export class TimeError extends TypedError<{
 }> {}
 
 const SECONDS = /^\d{10}$/;
-/** Today 13 digits; 15 from the year 5138 on. */
+/** Unix time in milliseconds: 13 digits today, and 15 from the year 5138 on. */
 const MILLISECONDS = /^\d{13,15}$/;
 const TIME =
   /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?)?$/i;
@@ -17,8 +17,11 @@ const TIME =
 const FORMS = 'such as 2026-12-24T18:00:00Z, 2026-12-24T19:00+01:00, or Unix time in seconds';
 
 /**
- * A time as people and programs write it: a day, or a day and a time, with an offset or in the zone that `zoneOf` names; or Unix time, of which 10 digits are
- * seconds and 13 milliseconds. @throws TimeError what it should have been: also for 30 February, and for what a clock shows never or twice
+ * Parses a date, a date and time, or a Unix time (10 digits are seconds, 13 are milliseconds). A text without a UTC
+ * offset is read in the time zone that `zoneOf` returns.
+ *
+ * @throws TimeError for a malformed text, an impossible date such as 30 February, or a local time that the zone skips
+ * or repeats
  */
 export function readTime(text: string, zoneOf?: () => string): number {
   if (SECONDS.test(text)) return Number(text) * 1_000;

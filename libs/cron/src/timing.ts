@@ -1,4 +1,4 @@
-/** What happens where a zone's clock jumps; see `CronTimes`. */
+/** How a schedule treats the times that a daylight saving change skips or repeats; see `CronTimes`. */
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
 export const DST_RULES: readonly DstRule[] = ['cron', 'skip', 'once', 'both'];
@@ -7,16 +7,16 @@ export interface CronTiming {
   readonly kind: 'cron';
   /** Five fields, six with seconds in front, or a macro. */
   readonly expression: string;
-  /** Of the IANA database. */
+  /** An IANA time zone name, such as `Europe/Berlin`. */
   readonly timeZone: string;
   readonly dst: DstRule;
 }
 
 export interface IntervalTiming {
   readonly kind: 'every';
-  /** 1 s to 366 days, whole seconds. */
+  /** The interval: whole seconds, from 1 s to 366 days. */
   readonly everyMs: number;
-  /** Less than `everyMs`: due when (time - offset) is a multiple of it. */
+  /** The schedule is due when (time - offset) is a multiple of `everyMs`. Must be less than `everyMs`. */
   readonly offsetMs: number;
 }
 

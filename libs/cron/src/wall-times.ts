@@ -3,8 +3,8 @@ import { cronInvalid } from './cron-error.js';
 import { parseCronFields } from './cron-fields.js';
 
 /**
- * The times on a clock on the wall that a cron expression names, without a zone: wall time is counted in milliseconds as if the
- * clock showed UTC. croner finds them; what becomes of them where a zone's clock jumps is decided elsewhere.
+ * The wall-clock times that match a cron expression, found by croner. There is no time zone here: a wall time is in
+ * milliseconds, as if the clock showed UTC. `CronTimes` handles zones and daylight saving.
  */
 export class WallTimes {
   /** See `CronPattern`. */
@@ -22,14 +22,14 @@ export class WallTimes {
     }
   }
 
-  /** Whether there is one at all. */
+  /** True if any time matches the expression. */
   get isEverDue(): boolean {
     return this.notBefore(ANY_DAY_MS) !== undefined;
   }
 
-  /** The first of them that is not before this one. */
+  /** Returns the first matching wall time at or after `wallMs`. */
   notBefore(wallMs: number): number | undefined {
-    // croner gives what is after a whole second.
+    // croner returns times strictly after a whole second, so start one second earlier.
     const secondBeforeMs = (Math.ceil(wallMs / 1_000) - 1) * 1_000;
     return this.cron.nextRun(new Date(secondBeforeMs))?.getTime();
   }

@@ -1,6 +1,6 @@
 /**
- * The rules once more, in the plainest way and without the libraries of the product: walks through real time minute by minute,
- * asks Intl what the clock shows, and compares the fields of the expression with it.
+ * A naive reference implementation of the rules, without the product's libraries. It walks through real time minute by
+ * minute, asks Intl what the clock shows, and matches the expression's fields against that.
  */
 export interface Shown {
   readonly atMs: number;
@@ -9,7 +9,7 @@ export interface Shown {
   readonly day: number;
   readonly month: number;
   readonly weekday: number;
-  /** As one number, so that it can be compared. */
+  /** The wall time as one number, for comparisons. */
   readonly wallMs: number;
 }
 
@@ -48,7 +48,7 @@ function shownAt(atMs: number, wallMs: number): Shown {
   };
 }
 
-/** Numbers, lists, ranges and steps; no names. */
+/** Matches a value against one field. Supports numbers, lists, ranges and steps, but not names. */
 function has(field: string, value: number, minimum: number, maximum: number): boolean {
   return field.split(',').some((item) => {
     const [range = '', step = '1'] = item.split('/');
@@ -58,7 +58,7 @@ function has(field: string, value: number, minimum: number, maximum: number): bo
   });
 }
 
-/** Each field is read once, for all its values: a walk has hundreds of thousands of minutes. */
+/** Precomputes a lookup table for each field, because a walk covers hundreds of thousands of minutes. */
 function matcherOf(expression: string): (shown: Shown) => boolean {
   const fields = expression.split(' ') as [string, string, string, string, string];
   const table = (field: string, minimum: number, maximum: number): boolean[] =>
@@ -76,9 +76,9 @@ function matcherOf(expression: string): (shown: Shown) => boolean {
 }
 
 /**
- * When Debian's cron(8) would run the expression, after the main loop of its cron.c (3.0pl1-162): it wakes each minute, and tells by
- * how far the minute on the wall is ahead of the one it had come to whether the clock was moved. The first minute walked only says
- * where the clock stood; a minute in which it runs the job several times is there as often.
+ * Returns when Debian's cron(8) would run the expression, following the main loop of its cron.c (3.0pl1-162). cron
+ * wakes every minute, and detects a clock change by comparing the wall minute with the last minute that it handled. The
+ * first minute only initializes the clock. A minute with several runs is listed once per run.
  */
 export function debianTimes(expression: string, shown: readonly Shown[]): number[] {
   const isWildcard = /^\*|^\S+ \*/.test(expression);
@@ -108,7 +108,7 @@ export function debianTimes(expression: string, shown: readonly Shown[]): number
   return times;
 }
 
-/** The times of an expression among the minutes walked; the first of them only says where the clock stood. */
+/** Returns the expression's times among the walked minutes. The first minute only initializes the clock. */
 export function walkedTimes(expression: string, rule: 'skip' | 'once' | 'both', shown: readonly Shown[]): number[] {
   const matches = matcherOf(expression);
   const times: number[] = [];

@@ -1,21 +1,24 @@
 import { Temporal } from 'temporal-polyfill';
 import { CronError } from './cron-error.js';
 
-/** A stretch of time in which a zone's clock runs evenly: wall time is real time plus `offsetMs`. */
+/** A period in which a zone's UTC offset is constant: wall time is real time plus `offsetMs`. */
 export interface ZoneSegment {
-  /** The first moment of it; -Infinity when the zone never jumped before. */
+  /** The segment's first instant; -Infinity if the zone's offset never changed before. */
   readonly startMs: number;
-  /** The first moment after it; Infinity when the zone never jumps again, as far as is known. */
+  /** The first instant after the segment; Infinity if no later change is known. */
   readonly endMs: number;
   readonly offsetMs: number;
-  /** Of the segment before. Lower than `offsetMs`: the clock jumped forward, and wall time was skipped; higher: it is repeated. */
+  /**
+   * The previous segment's offset. If it is lower than `offsetMs`, the clock jumped forward and skipped wall time. If
+   * higher, wall time repeats.
+   */
   readonly previousOffsetMs: number;
 }
 
 const MAX_KEPT_SEGMENTS = 64;
 const NANOSECONDS = 1_000_000;
 
-/** The clock of a time zone, from the time zone data that Node brings along. */
+/** The clock of a time zone, based on the time zone data that ships with Node. */
 export class ZoneClock {
   private readonly segments: ZoneSegment[] = [];
   readonly timeZone: string;
@@ -68,8 +71,8 @@ export class ZoneClock {
 const DAY_MS = 24 * 3_600_000;
 
 /**
- * The moments at which a zone's clock shows this wall time (milliseconds, as if the clock showed UTC): none where the clock jumps over it, two
- * where it is put back. Throws `timeZoneUnknown`.
+ * Returns the instants at which a zone's clock shows `wallMs` (milliseconds, as if the clock showed UTC): none if the
+ * clock skips that time, two if it repeats it. Throws `timeZoneUnknown`.
  */
 export function momentsAt(wallMs: number, timeZone: string): readonly number[] {
   const clock = new ZoneClock(timeZone);

@@ -1,14 +1,17 @@
 import { Ring } from './ring.js';
 
 const VIRTUAL_NODES = 128;
-/** A ring of random points with v virtual nodes has shares that deviate by about 1/sqrt(v); a quarter more is allowed. */
+/** With v virtual nodes, shares on a random ring deviate by about 1/sqrt(v). The test allows 25 % more. */
 const MAX_DEVIATION = 1.25 / Math.sqrt(VIRTUAL_NODES);
 const MAX_SHARE_OF_MEAN = 1.5;
 
 const nodesOf = (count: number, weight: (at: number) => number = () => 1) =>
   Array.from({ length: count }, (_, at) => ({ nodeId: `worker-${at}`, weight: weight(at) }));
 
-/** Over rings of many seeds: relative standard deviation of shares, and the worst of all. Shares are exact: lengths of arcs, no sampled keys. */
+/**
+ * Measures the relative standard deviation of shares, and the worst share, over many seeds. Shares are exact arc
+ * lengths, not sampled.
+ */
 function measure(count: number, seeds: number): { readonly deviation: number; readonly worst: number } {
   let squares = 0;
   let worst = 0;

@@ -11,7 +11,7 @@ interface GoldenPlacement {
   readonly preferenceLists: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Recorded once, and never recorded again: keys must not move with a version of Synod, a runtime or a machine. */
+/** Never re-record this file: keys must not move between versions of Synod, runtimes or machines. */
 const file = join(__dirname, '..', 'testdata', 'golden-placements.json');
 const golden = JSON.parse(readFileSync(file, 'utf8')) as readonly GoldenPlacement[];
 

@@ -3,21 +3,21 @@ import { utf8Bytes } from './utf8.js';
 /**
  * MurmurHash3, x86, 32 bits, over the UTF-8 bytes of a text.
  *
- * Why this one: placement needs every bit of the result to depend on every bit of a short and regular key (`w1`, `w2`, …),
- * needs a family of functions (the seed) for virtual nodes, and needs 32-bit multiplication only, which JavaScript has in
- * `Math.imul`. FNV-1a is simpler, but its last bytes hardly reach its upper bits, so that numbered names lie in clusters on
- * a ring. xxHash32 is as good, and faster only from some hundred bytes on. It does not resist an adversary: whoever may
- * choose worker ids can choose them badly, and harms the balance, nothing else.
+ * Why this hash: placement needs every bit of the result to depend on every bit of short, regular keys (`w1`, `w2`, …).
+ * It needs a seed, for virtual nodes, and only 32-bit multiplication, which JavaScript has in `Math.imul`. FNV-1a is
+ * simpler, but the last input bytes barely affect its upper bits, so numbered names cluster on a ring. xxHash32 is as
+ * good, but faster only above a few hundred bytes. MurmurHash3 doesn't resist an adversary: someone who chooses worker
+ * ids can unbalance the placement, but do no other harm.
  */
 export function murmur3(text: string, seed: number): number {
   return murmur3Signed(text, seed) >>> 0;
 }
 
 /**
- * The same bits as a signed number, for callers that only look at bits: V8 allocates what a function returns from 2^31 on, unless it
- * inlines that function.
+ * The same hash as a signed number, for callers that only use the bits. V8 allocates a return value of 2^31 or more on
+ * the heap, unless it inlines the function.
  *
- * Nearly all of its time goes into reading characters. It is one loop, and short, so that V8 inlines all of it into a lookup on the ring.
+ * Reading characters takes nearly all the time. The code is one short loop, so that V8 inlines it into ring lookups.
  */
 export function murmur3Signed(text: string, seed: number): number {
   const length = text.length;
@@ -34,7 +34,7 @@ export function murmur3Signed(text: string, seed: number): number {
       allCodes = first | second | third | fourth;
       block = first | (second << 8) | (third << 16) | (fourth << 24);
     } else if (left > 0) {
-      // Keys come in all lengths: a loop here would be guessed wrong by the processor as often as not.
+      // Key lengths vary, so a loop over the remaining characters would often be mispredicted by the CPU.
       const first = text.charCodeAt(at);
       const second = left > 1 ? text.charCodeAt(at + 1) : 0;
       const third = left > 2 ? text.charCodeAt(at + 2) : 0;
@@ -52,7 +52,7 @@ function murmur3OfUtf8(text: string, seed: number): number {
   return murmur3OfBytes(utf8Bytes(text), seed) | 0;
 }
 
-/** The same over bytes. */
+/** MurmurHash3 over raw bytes. */
 export function murmur3OfBytes(bytes: Uint8Array, seed: number): number {
   const length = bytes.length;
   const blocksEnd = length & ~3;
@@ -66,7 +66,10 @@ export function murmur3OfBytes(bytes: Uint8Array, seed: number): number {
   return avalanche(hash ^ scramble(rest) ^ length);
 }
 
-/** The finalizer alone: a permutation of 32-bit numbers in which every bit of the result depends on every bit. Unsigned. */
+/**
+ * MurmurHash3's finalizer: a permutation of 32-bit numbers in which every output bit depends on every input bit.
+ * Unsigned.
+ */
 export function avalanche(value: number): number {
   return avalancheSigned(value) >>> 0;
 }
@@ -77,13 +80,13 @@ function avalancheSigned(value: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** 0 for a block of zeros: where nothing is left of a text, nothing changes. */
+/** Mixes one 4-byte block. A zero block gives 0, so an empty tail leaves the hash unchanged. */
 function scramble(block: number): number {
   const mixed = Math.imul(block, 0xcc9e2d51);
   return Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
 }
 
-/** Between two blocks. */
+/** Mixes the hash state after each full block. */
 function step(hash: number): number {
   return (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { NO_TABLE, ownerTable, placeIn } from './owner-table.js';
 
-/** Points rising, each with the place of its owner behind it. */
+/** Builds an entries array: pairs of point and node index, sorted by point. */
 function entriesOf(points: readonly (readonly [point: number, place: number])[]): Uint32Array {
   return Uint32Array.from([...points].sort(([left], [right]) => left - right).flat());
 }
@@ -26,7 +26,7 @@ describe('table of owners', () => {
         const nearPoints = points.flatMap(([point]) => [point - 1, point, point + 1].map((hash) => hash >>> 0));
         for (const hash of [...hashes, ...nearPoints, 0, 0xffff_ffff]) {
           const place = placeIn(table, hash);
-          // A hash is the same bits as a signed number.
+          // The signed form of a hash must give the same answer.
           expect(placeIn(table, hash | 0)).toBe(place);
           if (place >= 0) expect(place).toBe(ownerOf(entries, hash));
         }

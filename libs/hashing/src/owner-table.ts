@@ -1,36 +1,37 @@
 /**
- * Whose each hash is, by its upper bits: with it, nearly every lookup on a ring reads one place of memory and its neighbour.
+ * A table from the upper bits of a hash to its owner. With it, nearly every ring lookup reads just two adjacent cells.
  *
- * A cell stands for the hashes that share their upper bits. In one number it holds the place of the owner of the first point among or after them
- * and, below that, the lower bits of this point: all ones when the point comes after them. A hash beyond the point has the owner that the next cell names.
- * A cell with several points is negative: it doesn't tell.
+ * A cell covers all hashes with the same upper bits, and describes the first ring point in or after that range. Its
+ * upper bits hold the place (index) of that point's node. Its lower bits hold the point's lower bits, or all ones if
+ * the point lies after the range. A hash beyond the point belongs to the node in the next cell. A cell whose range has
+ * several points is negative, and the caller must search the ring instead.
  */
 export interface OwnerTable {
   readonly cells: Int32Array;
-  /** Bits of a hash below those that choose its cell. */
+  /** The number of hash bits below those that select the cell. */
   readonly lowBits: number;
-  /** A number of so many ones. */
+  /** A mask of `lowBits` one-bits. */
   readonly lowOnes: number;
 }
 
-/** A table has 4 MiB at most, unless the places of nodes need more bits than that. */
+/** Limits a table to 4 MiB, unless the node indexes need more bits. */
 const MAX_TABLE_BITS = 20;
 
-/** Tells of no hash. */
+/** A placeholder table that has no answer for any hash. */
 export const NO_TABLE: OwnerTable = { cells: new Int32Array(5).fill(-1), lowBits: 30, lowOnes: 2 ** 30 - 1 };
 
 /**
- * Of at least one point. `entries`: points rising, each with the place of its owner behind it; all places are below `places`. Four to eight
- * cells for each point, so that few have two.
+ * Builds the table for a non-empty ring. `entries` holds pairs of point and node index, sorted by point; all indexes
+ * are below `places`. There are four to eight cells per point, so few cells contain two points.
  */
 export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   const bitsForPoints = Math.min(MAX_TABLE_BITS, 34 - Math.clz32(entries.length / 2));
   const bitsForPlaces = 32 - Math.clz32(places);
-  // One more for the sign.
+  // Reserve one more bit for the sign.
   const bits = Math.max(bitsForPoints, bitsForPlaces + 1);
   const lowBits = 32 - bits;
   const lowOnes = 2 ** lowBits - 1;
-  // Behind the last cell stands what lies beyond the last point: the first one, as the ring is closed.
+  // The ring wraps around, so cells after the last point, and one extra cell at the end, belong to the first point.
   const cells = new Int32Array(2 ** bits + 1).fill(((entries[1] as number) << lowBits) | lowOnes);
   let next = 0;
   for (let at = 0; at < entries.length; at += 2) {
@@ -47,10 +48,10 @@ export function ownerTable(entries: Uint32Array, places: number): OwnerTable {
   return { cells, lowBits, lowOnes };
 }
 
-/** The place of the hash's owner; negative when the table doesn't tell. */
+/** Returns the index of the node that owns `hash`, or a negative number if the table has no answer. */
 export function placeIn({ cells, lowBits, lowOnes }: OwnerTable, hash: number): number {
   const at = hash >>> lowBits;
-  // 1 when the hash lies beyond the point of its cell, else 0. A branch would be guessed wrong too often.
+  // 1 if the hash lies beyond its cell's point, otherwise 0. A branch would be mispredicted too often.
   const beyond = (((cells[at] as number) & lowOnes) - (hash & lowOnes)) >>> 31;
   return (cells[at + beyond] as number) >> lowBits;
 }

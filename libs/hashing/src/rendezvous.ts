@@ -5,8 +5,9 @@ const KEY_SEED = 0x3c6ef372;
 const NODE_SEED = 0x1f83d9ab;
 
 /**
- * The nodes in the order of the key's preference, by rendezvous hashing (Thaler and Ravishankar 1998): each bids for the key with a hash of
- * both, and the highest comes first. A node that comes or goes changes nothing in the order of the others. It asks every node, so it is for few.
+ * Orders nodes by the key's preference, using rendezvous hashing (Thaler and Ravishankar 1998): each node bids a hash
+ * of the key and its id, and the highest bid comes first. Adding or removing a node doesn't reorder the others. Every
+ * call hashes every node, so it suits small sets.
  */
 export function rendezvousOrder(key: string, nodeIds: readonly string[]): string[] {
   const keyHash = murmur3(key, KEY_SEED);

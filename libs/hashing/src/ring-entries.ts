@@ -1,19 +1,19 @@
-// What a ring does with its sorted points; see `Ring`.
+// Operations on a ring's sorted array of points; see `Ring`.
 
 import { assert } from '@synod/base';
 
-/** What a node has on the ring. */
+/** One node's points on the ring. */
 export interface PlacedPoints {
-  /** The node's place in `names`. */
+  /** The node's index in `Ring.names`. */
   readonly at: number;
-  /** Its own points, rising. */
+  /** The node's points, in ascending order. */
   readonly points: Uint32Array;
 }
 
-/** All points, rising, each with the place of its node behind it. Where points coincide, the nodes stand as they are given. */
+/** Returns pairs of point and node index, sorted by point. Equal points keep the order of `nodes`. */
 export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   const total = nodes.reduce((sum, node) => sum + node.points.length, 0);
-  // A point and the rank of its node in one exact number: sorts by both.
+  // Pack each point and its node's rank into one exact float, so that a numeric sort orders by both.
   const rankRange = nodes.length + 1;
   assert(rankRange < 2 ** 21, 'a ring has fewer than 2^21 nodes');
   const keys = new Float64Array(total);
@@ -32,7 +32,10 @@ export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   return entries;
 }
 
-/** By the upper bits of a hash: index of the first point with these bits or higher ones. */
+/**
+ * Builds the bucket index: for each value of a hash's upper bits, the position of the first point with these bits or
+ * higher.
+ */
 export function startsOf(entries: Uint32Array, lowBits: number): Uint32Array {
   const starts = new Uint32Array(2 ** (32 - lowBits));
   let bucket = 0;
@@ -44,8 +47,9 @@ export function startsOf(entries: Uint32Array, lowBits: number): Uint32Array {
 }
 
 /**
- * What {@link startsOf} gives after some points came or went: a bucket begins later, or earlier, by as many of them as lie in buckets before
- * it. A pass over the buckets by hundreds, where making them anew decides at each point.
+ * Updates the result of {@link startsOf} in place after the `changed` points were added or removed. Each bucket shifts
+ * by `step` for every changed point in an earlier bucket. This is faster than rebuilding, which branches at every
+ * point.
  */
 export function shiftStarts(starts: Uint32Array, lowBits: number, changed: Uint32Array, step: number): void {
   let bucket = 0;
@@ -58,7 +62,7 @@ export function shiftStarts(starts: Uint32Array, lowBits: number, changed: Uint3
   for (; bucket < starts.length; bucket += 1) starts[bucket] = (starts[bucket] as number) + shift;
 }
 
-/** New entries from old ones, with some left out or put in: what lies between is copied in blocks. Indices are those of points. */
+/** Copies an entries array while skipping or inserting points. Unchanged runs are copied in bulk. */
 export class BlockCopy {
   size = 0;
   private from = 0;
@@ -68,7 +72,7 @@ export class BlockCopy {
     readonly entries: Uint32Array,
   ) {}
 
-  /** Copies what has not been copied, up to this index of the old ones, exclusive. */
+  /** Copies the remaining old entries up to index `end`, exclusive. */
   upTo(end: number): void {
     if (end === this.from) return;
     this.entries.set(this.old.subarray(this.from, end), this.size);
@@ -76,7 +80,7 @@ export class BlockCopy {
     this.from = end;
   }
 
-  /** Leaves out the next of the old ones. */
+  /** Skips the next old entry. */
   skip(): void {
     this.from += 2;
   }

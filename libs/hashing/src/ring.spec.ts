@@ -4,7 +4,7 @@ import { Ring } from './ring.js';
 
 const manyNodes = (count: number) => Array.from({ length: count }, (_, at) => ({ nodeId: `w${at}`, weight: 1 }));
 
-/** Nodes of this ring share points: one virtual node each would rarely, so thousands of nodes are asked for a pair. */
+/** Finds two node ids whose points collide. With one virtual node each, that takes thousands of tries. */
 function collidingPair(): readonly [string, string] {
   const pointToNode = new Map<number, string>();
   for (let at = 0; ; at += 1) {
@@ -73,7 +73,7 @@ describe('ring', () => {
   });
 
   it('answers alike before it has a table of owners, with one, and after a change', () => {
-    // More points than keys: it takes as many lookups as points to have a table.
+    // Use more points than keys, because the table is built only after as many lookups as there are points.
     const ring = new Ring({ virtualNodes: 128 }, manyNodes(30));
     const keys = Array.from({ length: 3_000 }, (_, at) => `k${at}`);
     const hasTable = () => (ring as unknown as { readonly table: object }).table !== NO_TABLE;
@@ -102,7 +102,7 @@ describe('ring', () => {
     const ring = new Ring({ virtualNodes: 16 }, manyNodes(20));
     const present = new Set(manyNodes(20).map(({ nodeId }) => nodeId));
     for (let at = 0; at < 120; at += 1) {
-      // Down to few, so that the number of buckets changes as well.
+      // Shrink to a few nodes, so that the number of buckets changes too.
       const nodeId = `w${(at * 7) % (at < 60 ? 20 : 90)}`;
       if (present.delete(nodeId)) ring.remove(nodeId);
       else {

@@ -8,7 +8,7 @@ import type { PlacedPoints } from './ring-entries.js';
 /** A node with its weight: its share of the keys relative to others. */
 export interface WeightedNode {
   readonly nodeId: string;
-  /** Above 0, at most 1,000; 1 is usual. */
+  /** Above 0 and at most 1,000; usually 1. */
   readonly weight: number;
 }
 
@@ -16,20 +16,21 @@ const MAX_WEIGHT = 1_000;
 
 export interface RingOptions {
   /**
-   * Points of a node of weight 1. 1 to 4,096, default 128: shares then deviate by 1/sqrt(128) = 9 % (one standard
-   * deviation). Four times the points halve that, and cost four times the memory and update time.
+   * The number of points for a node of weight 1, from 1 to 4,096. With the default of 128, shares have a standard
+   * deviation of 1/sqrt(128) = 9 %. Four times as many points halve that, but cost four times the memory and update
+   * time.
    */
   readonly virtualNodes: number;
-  /** Which of many equally good rings; all processes of a cluster need the same. Default 0. */
+  /** Selects one of many equally good rings. All processes of a cluster must use the same seed. Default 0. */
   readonly seed: number;
 }
 
 const DEFAULT_RING_OPTIONS: RingOptions = { virtualNodes: 128, seed: 0 };
 
-/** Keys and points are hashed apart, or a key that is a node's id would lie on that node's first point. */
+/** Keys use a different seed than points, or a key equal to a node's id would land on that node's first point. */
 const KEY_SEED = 0x7f4a7c15;
 
-/** By UTF-16 code units: total, and the same on every machine. All ties are broken by it. */
+/** Compares ids by UTF-16 code units, which gives the same total order on every machine. Used to break all ties. */
 export function compareIds(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
@@ -42,32 +43,36 @@ interface RingNode extends PlacedPoints {
 /**
  * Consistent hashing on a ring with virtual nodes (Karger et al. 1997).
  *
- * Each node has points on a circle of 2^32 places; a key belongs to the node of the first point at or after its hash. So a
- * node that leaves gives up its own keys and no other moves, and one that joins takes keys and no other moves. Nodes whose
- * points coincide are in order of id. The points lie sorted in typed arrays. As they are spread evenly, the upper bits of a hash
- * tell nearly where its successor is: a lookup reads the index of the first point with those bits and goes on from there, past one
- * point on average, where a binary search would touch seventeen places in memory. An update is one merge and one pass for that index,
- * which at 128,000 points takes some tenths of a millisecond.
+ * Each node has points on a circle of 2^32 positions, and a key belongs to the node of the first point at or after its
+ * hash. So when a node joins or leaves, only the keys that it gains or loses move. Equal points are ordered by node id.
+ *
+ * The points are sorted in typed arrays. They are spread evenly, so the upper bits of a hash nearly locate its
+ * successor: a lookup starts at the first point with those bits and scans one more point on average, where a binary
+ * search would touch seventeen memory locations. An update is one merge plus one pass over that index, which takes a
+ * few tenths of a millisecond at 128,000 points.
  */
 export class Ring {
   private readonly options: RingOptions;
   private readonly keySeed: number;
   private readonly nodes = new Map<string, RingNode>();
-  /** Ids by place; a place that is free again is undefined and in `freePlaces`. */
+  /**
+   * Node ids by place, which is a node's index in the ring's arrays. An unused place is undefined and listed in
+   * `freePlaces`.
+   */
   private readonly names: (string | undefined)[] = [];
   private readonly freePlaces: number[] = [];
-  /** All points, rising, each with the place of its node behind it: what a lookup reads lies in one line of the cache. */
+  /** Pairs of point and node index, sorted by point. They are interleaved so that a lookup reads one cache line. */
   private entries: Uint32Array = new Uint32Array(0);
-  /** What `entries` was before the last change, to be written over by the next. */
+  /** The previous `entries` buffer, which the next change reuses. */
   private spare: Uint32Array = new Uint32Array(0);
-  /** By the upper bits of a hash: index in `entries` of the first point with these bits or higher ones. */
+  /** For each value of a hash's upper bits, the index in `entries` of the first point with these bits or higher. */
   private starts: Uint32Array = new Uint32Array(2);
-  /** Bits of a hash below those. */
+  /** The number of hash bits below those that index `starts`. */
   private lowBits = 31;
   private table: OwnerTable = NO_TABLE;
-  /** Lookups without an answer of the table until one is made; below 0 there is one. */
+  /** Counts down the slow lookups until the owner table is built. Zero or less once it exists. */
   private lookupsToTable = 0;
-  /** By place: the walk that visited the node last. */
+  /** For each node index, the number of the last walk that visited the node. */
   private visited: Uint32Array = new Uint32Array(0);
   private walk = 0;
 
@@ -94,7 +99,7 @@ export class Ring {
     this.merge(node);
   }
 
-  /** False when it was not there. */
+  /** Removes a node. Returns false if it wasn't on the ring. */
   remove(nodeId: string): boolean {
     const node = this.nodes.get(nodeId);
     if (node === undefined) return false;
@@ -104,7 +109,8 @@ export class Ring {
     let at = 0;
     let previous = -1;
     for (const point of node.points) {
-      // Where points coincide, the node's own is among the first of them; its second of the same value, after its first.
+      // Several entries may have this point, so scan for this node's own. If the node has it twice, continue after the
+      // first.
       at = point === previous ? at + 2 : this.indexOf(point, at);
       while (entries[at + 1] !== node.at) at += 2;
       copy.upTo(at);
@@ -128,8 +134,8 @@ export class Ring {
   }
 
   /**
-   * The owner and then its successors, each node once, at most `count`: who takes the key when those before can't. Every
-   * prefix is the same whatever the count.
+   * Returns up to `count` distinct nodes: the key's owner, then the successors that take over if earlier nodes can't. A
+   * shorter list is always a prefix of a longer one.
    */
   preferenceList(key: string, count: number): readonly string[] {
     const preferred: string[] = [];
@@ -138,7 +144,10 @@ export class Ring {
     return preferred;
   }
 
-  /** The first node of the whole preference list that `accepts` takes; undefined when it takes none. Asks each node once at most. */
+  /**
+   * Returns the first node in the key's preference list for which `accepts` is true, or undefined. Tests each node at
+   * most once.
+   */
   firstAccepted(key: string, accepts: (nodeId: string) => boolean): string | undefined {
     const { entries, visited } = this;
     const length = entries.length;
@@ -157,8 +166,8 @@ export class Ring {
   }
 
   /**
-   * The one of these nodes that comes first in the key's preference list; undefined when none of them is known. The same
-   * as `firstAccepted` of these, at the cost of their number: for few of many.
+   * Returns whichever of `nodeIds` comes first in the key's preference list, or undefined if none is on the ring. Its
+   * cost depends only on the number of candidates, so it beats `firstAccepted` for a few nodes out of many.
    */
   firstOf(key: string, nodeIds: Iterable<string>): string | undefined {
     const hash = this.hashOf(key);
@@ -178,12 +187,12 @@ export class Ring {
     return nearest;
   }
 
-  /** The part of all possible keys that belongs to each node, from 0 to 1; sorted by node id. In time of the whole ring. */
+  /** Returns each node's fraction of the key space, from 0 to 1, sorted by node id. Scans the whole ring. */
   shares(): ReadonlyMap<string, number> {
     const { entries } = this;
     const owned = new Float64Array(this.names.length);
     for (let at = 0; at < entries.length; at += 2) {
-      // From after the point before up to this one; the first point also has what lies after the last.
+      // A point owns the arc since the previous point. The first point's arc wraps around from the last.
       const before = at === 0 ? (entries[entries.length - 2] as number) - 2 ** 32 : (entries[at - 2] as number);
       const owner = entries[at + 1] as number;
       owned[owner] = (owned[owner] as number) + (entries[at] as number) - before;
@@ -197,7 +206,7 @@ export class Ring {
     return this.hashOf(key) / 2 ** 32;
   }
 
-  /** The node that a key at this place would belong to; undefined without nodes. */
+  /** Returns the owner of a position on the circle, as given by `placeOf`; undefined if the ring is empty. */
   ownerAt(place: number): string | undefined {
     return this.ownerByPoints(Math.floor(place * 2 ** 32));
   }
@@ -212,7 +221,7 @@ export class Ring {
     return entries.length === 0 ? undefined : this.names[entries[this.successor(hash) + 1] as number];
   }
 
-  /** By itself, as V8 inlines `owner` with all that it calls only while that is short. */
+  /** A separate method, because V8 inlines `owner` and its callees only while they are short. */
   private buildTable(): void {
     this.table = ownerTable(this.entries, this.names.length);
   }
@@ -225,7 +234,9 @@ export class Ring {
     return at === entries.length ? 0 : at;
   }
 
-  /** Index of the first point at or after this one, not before `from`; the length when there is none. */
+  /**
+   * Returns the index of the first entry at or after `point`, starting at `from`; the array's length if there is none.
+   */
   private indexOf(point: number, from: number): number {
     const { entries } = this;
     let at = Math.max(from, this.starts[point >>> this.lowBits] as number);
@@ -257,16 +268,19 @@ export class Ring {
     return node;
   }
 
-  /** The first points are the same at any weight, so that a change of weight moves its difference alone. */
+  /**
+   * Computes a node's points. Every weight uses a prefix of the same sequence, so a weight change moves only the keys
+   * of the added or removed points.
+   */
   private pointsOf(nodeId: string, weight: number): Uint32Array {
     const { virtualNodes, seed } = this.options;
     const points = new Uint32Array(Math.max(1, Math.round(virtualNodes * weight)));
-    // Seeds of consecutive virtual nodes are spread: the family of functions is better for it.
+    // Spread the seeds of consecutive virtual nodes, which makes their hashes more independent.
     for (let at = 0; at < points.length; at += 1) points[at] = murmur3(nodeId, seed + Math.imul(at + 1, 0x9e3779b1));
     return points.sort();
   }
 
-  /** All at once: sorting beats merging one by one. */
+  /** Adds all initial nodes at once, because one sort is faster than merging them one by one. */
   private build(nodes: readonly WeightedNode[]): void {
     const admitted = nodes.map(({ nodeId, weight }) => this.admit(nodeId, weight));
     admitted.sort((left, right) => compareIds(left.nodeId, right.nodeId));
@@ -287,22 +301,28 @@ export class Ring {
     this.take(copy.entries, node.points, 2);
   }
 
-  /** Where the next entries go: into the place of those before the last change. Fresh memory would cost more than what is copied into it. */
+  /**
+   * Returns a buffer for the next entries. It reuses the spare buffer if possible, because allocating costs more than
+   * copying.
+   */
   private roomFor(length: number): Uint32Array {
     const { spare } = this;
     if (spare.length >= length) return spare.subarray(0, length);
     return new Uint32Array(length + (length >>> 3)).subarray(0, length);
   }
 
-  /** `changed`: points that are there since the last entries, or no longer, and what each adds to the indices behind it. */
+  /**
+   * Switches to new entries. `changed` lists the added or removed points, and `step` is how far each shifts the later
+   * indexes.
+   */
   private take(entries: Uint32Array, changed?: Uint32Array, step = 0): void {
     this.spare = new Uint32Array(this.entries.buffer);
     this.entries = entries;
     this.table = NO_TABLE;
     const count = entries.length / 2;
-    // A table pays for itself by about as many lookups as there are points. A ring that changes all the time has none.
+    // The owner table pays off after about one lookup per point, so a constantly changing ring never builds one.
     this.lookupsToTable = count;
-    // One to two buckets for each point, and two at least.
+    // Use one to two buckets per point, and at least two.
     const bits = Math.min(24, 32 - Math.clz32(Math.max(2, count) - 1));
     if (this.lowBits === 32 - bits && changed !== undefined) {
       shiftStarts(this.starts, this.lowBits, changed, step);

@@ -1,6 +1,9 @@
 const REPLACEMENT = 0xfffd;
 
-/** UTF-8 of a text, as every encoder has it: a lone surrogate becomes U+FFFD. (TextEncoder is no part of the language.) */
+/**
+ * Encodes text as UTF-8; a lone surrogate becomes U+FFFD. Written by hand because `TextEncoder` isn't part of
+ * ECMAScript.
+ */
 export function utf8Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length * 3);
   let size = 0;

@@ -1,5 +1,5 @@
-// Durable appends per second, one after the other and with several callers. Usage: node libs/storage/bench/append.mjs
-// [directory] [seconds]. The directory decides the figure: give one on the disk that you mean.
+// Measures durable appends per second, serially and with concurrent callers. Results depend on the directory's disk.
+// Usage: node libs/storage/bench/append.mjs [directory] [seconds]
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ const { outputFiles } = buildSync({
 });
 const bundle = join(directory, 'storage.cjs');
 writeFileSync(bundle, outputFiles[0].contents);
-// The bundle finds lmdb from the place that this file is in.
+// Resolve the bundle's `require('lmdb')` relative to this file.
 const require = createRequire(import.meta.url);
 const module = { exports: {} };
 new Function('module', 'exports', 'require', outputFiles[0].text)(module, module.exports, require);

@@ -1,5 +1,6 @@
-// Records per second into the image, in batches and as a replacement, and how long each holds up the event loop. Usage: node
-// libs/storage/bench/image.mjs [directory] [seconds]. The directory decides the figure: give one on the disk that you mean.
+// Measures records per second into the checkpoint, in batches and as a full replacement, and how long each blocks the
+// event loop. Results depend on the directory's disk.
+// Usage: node libs/storage/bench/checkpoint.mjs [directory] [seconds]
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -18,7 +19,7 @@ const { outputFiles } = buildSync({
   external: ['lmdb'],
   write: false,
 });
-// The bundle finds lmdb from the place that this file is in.
+// Resolve the bundle's `require('lmdb')` relative to this file.
 const require = createRequire(import.meta.url);
 const module = { exports: {} };
 new Function('module', 'exports', 'require', outputFiles[0].text)(module, module.exports, require);
@@ -29,7 +30,7 @@ const keyOf = (index) => `j/${String(index).padStart(12, '0')}`;
 let isOver = false;
 let longestTurnMs = 0;
 
-/** Turns the event loop as fast as it goes, and notes the longest turn. */
+/** Spins the event loop and records its longest turn. */
 async function watchTurns() {
   for (let last = performance.now(); !isOver;) {
     await nextTurn();

@@ -7,21 +7,24 @@ import type { DiskHealthOptions } from './disk-health.js';
 import { flushDirectory, renameDurably, writeAll } from './durable-file.js';
 
 export interface BallastOptions extends DiskHealthOptions {
-  /** Default 64 MiB, or 3 % of a smaller disk: as much as the mark below which the disk is full. */
+  /** Size of the ballast file. Default: 64 MiB or 3 % of the disk, whichever is less, like the `full` watermark. */
   readonly ballastBytes?: number;
 }
 
-/** `held`: it's there · `released`: it was given up now, for the sake of a start · `absent`: there is no room for it. */
+/**
+ * `held`: the ballast file exists. `released`: it was just deleted to allow a start. `absent`: there is no such file.
+ */
 export type BallastState = 'held' | 'released' | 'absent';
 
 const BALLAST_FILE = 'ballast';
 const STEP_BYTES = 2 ** 20;
 
 /**
- * A file that is there to be given up. A full disk must not keep a node from starting: recovery has to write, if only a few pages.
+ * Deletes the ballast file if the disk is below the `full` watermark. The ballast reserves space so that a full disk
+ * can't keep a node from starting: recovery has to write at least a few pages. With the freed space the node can start,
+ * report the problem, and trim.
  *
- * Call before the stores of `directory` are opened, with the directory there. Where less is free than the mark of a full disk, the
- * ballast goes, and with it a node can start, say what is wrong, and trim.
+ * Call this before opening the stores in `directory`, which must exist.
  */
 export async function releaseBallastIfFull(directory: string, options: BallastOptions = {}): Promise<BallastState> {
   const file = join(directory, BALLAST_FILE);
@@ -35,8 +38,8 @@ export async function releaseBallastIfFull(directory: string, options: BallastOp
 }
 
 /**
- * Makes the ballast when it isn't there and the disk would not be low with it: when a directory is formatted, and again when there
- * is room. Call now and then; one call at a time. Rejects with what the file system says, and leaves nothing then.
+ * Creates the ballast file if it is missing and wouldn't make the disk `low`. Call it after formatting a directory and
+ * then periodically, never concurrently. Rejects with the file system's error, and then leaves no partial file.
  */
 export async function createBallastIfRoom(directory: string, options: BallastOptions = {}): Promise<BallastState> {
   const file = join(directory, BALLAST_FILE);
@@ -65,15 +68,19 @@ async function fill(path: string, bytes: number): Promise<void> {
   }
 }
 
-/** Takes the room without writing to it, so that the first commits of a node don't wait behind it. False where that can't be done. */
+/**
+ * Allocates the space without writing it, so that the node's first commits don't queue behind it. Returns false if that
+ * fails.
+ */
 async function reserve(path: string, bytes: number): Promise<boolean> {
-  // Only the result counts: the program may be missing or fail, and some file systems say yes and reserve nothing.
+  // Check the result, not the exit status: `fallocate` may be missing, and some file systems succeed without
+  // allocating.
   const ended = new Promise((end) => execFile('fallocate', ['-l', String(bytes), path], { env: process.env }, end));
   await ended.catch(() => undefined);
   return (await allocatedBytes(path)) >= bytes;
 }
 
-/** No file system leaves them out or makes them smaller. */
+/** Fills the file with random bytes, which no file system can compress or store sparsely. */
 async function writeRandomBytes(file: FileHandle, bytes: number): Promise<void> {
   const step = randomBytes(Math.min(STEP_BYTES, bytes));
   for (let position = 0; position < bytes;) {
@@ -81,7 +88,7 @@ async function writeRandomBytes(file: FileHandle, bytes: number): Promise<void> 
   }
 }
 
-/** What a file takes on the disk, which a sparse one doesn't; 0 when there is none. */
+/** Returns the disk space that a file really occupies, not counting sparse regions; 0 if it doesn't exist. */
 async function allocatedBytes(path: string): Promise<number> {
   try {
     const { blocks, size } = await stat(path);

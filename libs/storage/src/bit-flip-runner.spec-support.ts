@@ -6,7 +6,7 @@ export const FLIPS = Number(process.env['SYNOD_BIT_FLIPS'] ?? 150);
 const PAGE_BITS = 4096 * 8;
 const HEADER_BITS = 160 * 8;
 
-/** A third anywhere, a third in the headers of pages, a third in the two meta pages. */
+/** Picks bits to flip: a third anywhere, a third in page headers, and a third in the two meta pages. */
 export function chooseBits(fileBytes: number, count: number): number[] {
   const random = generator(Number(process.env['SYNOD_BIT_FLIP_SEED'] ?? FLIP_SEED));
   const pages = fileBytes / 4096;
@@ -19,8 +19,8 @@ export function chooseBits(fileBytes: number, count: number): number[] {
 }
 
 /**
- * What the child's `mode` says of each bit. A damaged file may crash LMDB; that is loud, so it counts as `refused crash`, and the
- * next process goes on behind it.
+ * Runs the child program in `mode`, and collects its outcome for each bit. A damaged file may crash LMDB. A crash isn't
+ * silent corruption, so it counts as `refused crash`, and a new child continues with the next bit.
  */
 export async function outcomesOf(
   program: string,
@@ -46,7 +46,7 @@ export async function outcomesOf(
   return outcomes;
 }
 
-/** How often each outcome came. Told on stderr when flips were asked for. */
+/** Counts each outcome. The counts are printed to stderr if SYNOD_BIT_FLIPS is set. */
 export function countsOf(outcomes: ReadonlyMap<number, string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const outcome of outcomes.values()) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);

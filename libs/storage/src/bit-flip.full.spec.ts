@@ -51,12 +51,12 @@ test('a checkpoint that crashes its reader does so only once: the next start set
   const subject = join(directory, 'subject');
   await writeCheckpointSubject(subject);
   let crashes = 0;
-  // Headers and pointers of pages. Which of them crash it depends on where LMDB put what.
+  // These bits are in page headers and pointers. Which of them cause a crash depends on LMDB's page layout.
   for (const bit of [2_621_742, 2_654_969, 1_114_589, 2_654_757, 1_638_543, 2_883_848, 33_971, 321]) {
     const outcome = (await outcomesOf(program, 'flipImage', subject, [bit])).get(bit);
     if (outcome?.startsWith('refused crash') !== true) continue;
     const image = await openCheckpoint(`${subject}.flipped`);
-    // What lies behind a damaged pointer differs from process to process: this one may have read it well.
+    // The memory behind a damaged pointer differs between processes, so this process may have read it without crashing.
     if (image.state !== undefined) {
       await image.close();
       continue;

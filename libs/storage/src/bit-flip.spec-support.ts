@@ -11,7 +11,7 @@ export const FLIP_SEED = 7;
 export const FLIP_BATCHES = 90;
 const FURTHER_BATCHES = 6;
 
-/** Makes the file that bits are flipped in: trees of two levels, overflow pages, free pages, several commits. */
+/** Creates the log whose bits are flipped. It has two-level trees, overflow pages, free pages and several commits. */
 export async function writeSubject(directory: string): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let number = 1; number <= FLIP_BATCHES; number++) await log.append(batchOf(FLIP_SEED, number));
@@ -19,8 +19,8 @@ export async function writeSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit: a copy of the subject with that bit flipped, opened, read in full, written to, opened and read again. Says
- * `start <bit>` and then one of `right`, `unknown`, `refused <code>`, `wrong <why>`.
+ * For each bit, copies the subject and flips the bit, then opens, reads, writes, reopens and rereads the copy. Reports
+ * `start <bit>` and then `right`, `unknown`, `refused <code>` or `wrong <why>`.
  */
 export async function flipAndCheck(
   subject: string,

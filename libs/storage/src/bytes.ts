@@ -3,7 +3,7 @@ import { assert } from '@synod/base';
 
 const TWO_TO_32 = 0x1_0000_0000;
 
-/** Checksum of every record: CRC-32 as in zlib. It finds every error of one bit and every burst up to 32 bits. */
+/** The checksum of every record: zlib's CRC-32. It detects all single-bit errors and all bursts of up to 32 bits. */
 export function checksum(bytes: Uint8Array): number {
   return crc32(bytes);
 }
@@ -15,7 +15,7 @@ export function writeUint64(target: Buffer, value: number, offset: number): numb
   return target.writeUInt32BE(value % TWO_TO_32, offset + 4);
 }
 
-/** Reads what {@link writeUint64} wrote; undefined when it is no safe integer. */
+/** Reads a value written by {@link writeUint64}; undefined if it isn't a safe integer. */
 export function readUint64(source: Buffer, offset: number): number | undefined {
   const value = source.readUInt32BE(offset) * TWO_TO_32 + source.readUInt32BE(offset + 4);
   return Number.isSafeInteger(value) ? value : undefined;
@@ -28,13 +28,13 @@ export function uint64Key(value: number): Buffer {
   return key;
 }
 
-/** Prefixes `body`'s checksum: the envelope of every small record. `framed` has 4 free bytes at its start. */
+/** Writes the checksum of the rest of `framed` into its first 4 bytes, which the caller must leave free. */
 export function seal(framed: Buffer): Buffer {
   framed.writeUInt32BE(checksum(framed.subarray(4)), 0);
   return framed;
 }
 
-/** The sealed record's body, or undefined when the checksum does not hold. */
+/** Returns the body of a record written by {@link seal}, or undefined if its checksum is wrong. */
 export function unseal(framed: Buffer | undefined): Buffer | undefined {
   if (framed === undefined || framed.length < 5) return undefined;
   const body = framed.subarray(4);

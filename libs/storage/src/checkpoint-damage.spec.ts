@@ -22,7 +22,7 @@ async function open(): Promise<CheckpointStore> {
 
 const dataFile = (): string => join(directory, 'image', 'data.mdb');
 
-/** Writes past the store, as damage would. */
+/** Writes to LMDB directly, bypassing the store, to simulate damage. */
 async function tamper(write: (environment: CheckpointEnvironment, sink: WriteSink) => void): Promise<void> {
   const environment = openEnvironment<CheckpointTreeName>({
     path: join(directory, 'image'),

@@ -6,7 +6,10 @@ import { contentOf, openCheckpoint } from './checkpoint.spec-support.js';
 const SEED = 7;
 const BATCHES = 40;
 
-/** Makes the file that bits are flipped in: trees of two levels, overflow pages, free pages, several commits. */
+/**
+ * Creates the checkpoint whose bits are flipped. It has two-level trees, overflow pages, free pages and several
+ * commits.
+ */
 export async function writeCheckpointSubject(directory: string): Promise<void> {
   const image = await openCheckpoint(directory);
   for (let number = 1; number <= BATCHES; number++) await image.write(checkpointBatchOf(SEED, number));
@@ -14,8 +17,9 @@ export async function writeCheckpointSubject(directory: string): Promise<void> {
 }
 
 /**
- * For each bit: a copy of the subject with that bit flipped, opened, read in full. Says `start <bit>` and then `right`, `older` (a
- * whole image of an earlier batch), `damaged` (found while reading), `absent <why>` or `wrong <why>`.
+ * For each bit, copies the subject, flips the bit, and reads the whole copy. Reports `start <bit>` and then `right`,
+ * `older` (the intact checkpoint of an earlier batch), `damaged` (found while reading), `absent <why>` or `wrong
+ * <why>`.
  */
 export async function flipImageAndCheck(
   subject: string,

@@ -1,30 +1,32 @@
 import type { Slot } from '@synod/consensus';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 
-/** `discarded`: what the records hold is no image. */
+/** `whole`: the records are a complete checkpoint. `discarded`: they must not be used. */
 export type CheckpointPhase = 'whole' | 'discarded';
 
-/** Which of the two trees of records the image is in: another one is made in the other. */
+/** Which of the two record trees holds the checkpoint. A replacement is built in the other tree. */
 export type CheckpointSide = 0 | 1;
 
-/** The one record that says what the others are. */
+/** The record that describes the checkpoint and allows its other records to be verified. */
 export interface CheckpointManifest {
   readonly phase: CheckpointPhase;
   readonly side: CheckpointSide;
   readonly slot: Slot;
   readonly records: number;
-  /** Sum modulo 2^32 of the checksums of all records: one that vanished, or is of an older commit, changes it. */
+  /**
+   * The sum of all record checksums, modulo 2^32. It reveals a record that is missing or comes from an older commit.
+   */
   readonly recordSum: number;
   readonly stateHash: string;
-  /** Whose image this is; see `OpenCheckpointStoreOptions`. */
+  /** The node that the checkpoint belongs to; see `OpenCheckpointStoreOptions`. */
   readonly owner: string;
 }
 
 const VERSION = 2;
 const PHASES: readonly CheckpointPhase[] = ['whole', 'discarded'];
-/** The byte of the phase holds the side in its upper half. */
+/** The side is stored in the upper four bits of the phase byte. */
 const SIDE_SHIFT = 4;
-/** Checksum 4, version 1, phase and side 1, slot 8, records 8, sum 4. */
+/** Field sizes in bytes: checksum 4, version 1, phase and side 1, slot 8, record count 8, record sum 4. */
 const HEAD_BYTES = 26;
 
 export function encodeCheckpointManifest(manifest: CheckpointManifest): Buffer {

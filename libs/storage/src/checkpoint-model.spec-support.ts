@@ -2,7 +2,7 @@ import { generator } from './crash-model.spec-support.js';
 import type { CheckpointBatch, CheckpointChange } from './checkpoint-store.js';
 import { batchAt } from './checkpoint.spec-support.js';
 
-/** Batch `number` (from 1) of the run `seed`, at the slot of that number: adds, changes and removes some of 400 records. */
+/** Generates batch `number` (from 1, also its slot) for `seed`. It adds, changes and removes some of 400 records. */
 export function checkpointBatchOf(seed: number, number: number): CheckpointBatch {
   const random = generator(seed * 1_000_003 + number);
   const changes = Array.from({ length: 1 + random(40) }, (_, index): CheckpointChange => {
@@ -14,7 +14,7 @@ export function checkpointBatchOf(seed: number, number: number): CheckpointBatch
   return batchAt(number, changes);
 }
 
-/** What the image holds after the first `batches` batches. */
+/** Returns the expected records of the checkpoint after the first `batches` batches. */
 export function imageAfter(seed: number, batches: number): Map<string, string> {
   const held = new Map<string, string>();
   for (let number = 1; number <= batches; number++) {

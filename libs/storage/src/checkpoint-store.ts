@@ -1,40 +1,43 @@
 import type { Slot } from '@synod/consensus';
 
 /**
- * One record of applied state. A key has 1 to 511 bytes. Keys are short and in order of creation wherever there is one:
- * appending to a tree is cheap.
+ * One record of the applied state. A key has 1 to 511 bytes. Keys should be short and, where possible, sort in order of
+ * creation, because appending to a tree is cheap.
  */
 export interface CheckpointRecord {
   readonly key: string;
   readonly bytes: Uint8Array;
 }
 
-/** A record that changed since the last batch; without bytes it is gone. */
+/** A record that changed since the last batch. Undefined `bytes` deletes the record. */
 export interface CheckpointChange {
   readonly key: string;
   readonly bytes: Uint8Array | undefined;
 }
 
-/** What an image is of: the state right after `slot`, with the hash that a replica computes of it. */
+/** Describes a checkpoint: the state right after `slot`, and the hash that a replica computes for that state. */
 export interface CheckpointState {
   readonly slot: Slot;
   readonly stateHash: string;
-  /** Records that the image holds. */
+  /** The number of records in the checkpoint. */
   readonly records: number;
 }
 
-/** Why there is no image. */
+/** Why there is no checkpoint. */
 export type CheckpointAbsence =
-  /** None was ever written. */
+  /** No checkpoint was ever written. */
   | 'new'
-  /** Its manifest is damaged, or the file as a whole. */
+  /** The manifest or the whole file is damaged. */
   | 'damaged'
-  /** It was dropped by `discard`. */
+  /** The checkpoint was dropped by `discard`. */
   | 'discarded'
-  /** It is that of another owner: another cluster, group, or storage id. */
+  /** The checkpoint belongs to another cluster, group or storage id. */
   | 'foreign';
 
-/** All changes from one applied slot to a later one. Made durable as one transaction, so an image is never between two slots. */
+/**
+ * All changes from one applied slot to a later one. They are written in one transaction, so a checkpoint always matches
+ * a slot.
+ */
 export interface CheckpointBatch {
   readonly slot: Slot;
   readonly stateHash: string;
@@ -51,57 +54,58 @@ export interface CheckpointStoreStats {
 
 export interface ReadingOptions {
   /**
-   * How long the reading may last; after that it throws `readingTooLong`. While it lasts no page that it could need is used
-   * again, so the file grows with every write. Default 180 s.
+   * How long the reading may stay open before it throws `readingTooLong`. While it is open, LMDB can't reuse the pages
+   * that it may need, so the file grows with every write. Default 180 s.
    */
   readonly maxDurationMs?: number;
 }
 
-/** The image as it was at one moment, whatever is written meanwhile. */
+/** A consistent view of the checkpoint at one moment, unaffected by later writes. */
 export interface CheckpointReading {
   readonly state: CheckpointState;
   /**
-   * All records in order of their keys' bytes, in chunks of bounded size, once. Throws `imageDamaged` at a record whose checksum
-   * is wrong, and at the end when the records as a whole are not those of the manifest.
+   * Yields all records in byte order of their keys, in chunks of bounded size. Iterate only once. Throws `imageDamaged`
+   * at a record with a wrong checksum, or at the end if the records don't match the manifest.
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
-  /** Ends the reading. Twice is fine. */
+  /** Ends the reading. Safe to call more than once. */
   close(): void;
 }
 
 /**
- * The durable, write-behind image of the applied state, in an environment of its own: a large batch must not hold up a flush of
- * the log. It may lag behind the applied slot, never run ahead of it; what it lacks is replayed from the log.
+ * The durable, write-behind checkpoint of the applied state. It has its own LMDB environment, so that a large batch
+ * doesn't delay a log flush. It may lag behind the applied slot but is never ahead of it; the rest is replayed from the
+ * log.
  */
 export interface CheckpointStore {
-  /** What is durable; undefined when there is none. */
+  /** The durable checkpoint; undefined if there is none. */
   readonly state: CheckpointState | undefined;
-  /** Why `state` is undefined; undefined when it is not. */
+  /** Why `state` is undefined. Undefined if there is a checkpoint. */
   readonly absence: CheckpointAbsence | undefined;
-  /** Starts a consistent reading; undefined when there is no image. Whoever starts one closes it. */
+  /** Opens a consistent view of the checkpoint, which the caller must close. Undefined if there is no checkpoint. */
   openReading(options?: ReadingOptions): CheckpointReading | undefined;
   /**
-   * All records of one reading without a limit of time, for the start, before anything is written. Nothing when there is no
-   * image. Throws as {@link CheckpointReading.records} does.
+   * Yields all records without a time limit, for use at start-up before any write. Yields nothing if there is no
+   * checkpoint. Throws like {@link CheckpointReading.records}.
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   /**
-   * Batches become durable in the order of their slots, which rise. Resolves after the flush; a failed one is fatal, as in the
-   * log. The caller may use its buffers again once the call has returned. Where there is no image, the batch is taken for the
-   * whole of a new one.
+   * Writes a batch and resolves after the flush. Slots must increase, and batches become durable in that order. A
+   * failed flush is fatal, as in the log. The caller may reuse its buffers once the call returns. If there is no
+   * checkpoint, the batch is taken as the complete content of a new one.
    */
   write(batch: CheckpointBatch): Promise<void>;
   /**
-   * Puts other content in place of all. It is made beside the image, which stays until the other is durable: a member that had
-   * none for that time, and a log that is trimmed below, would be as good as lost. So for that time both take room on the disk.
-   * No `write` is under way or begun meanwhile. Rejects with what `records` throws, and with `imageDamaged` when their number is
-   * not that of `state`; then the image is the one before.
+   * Replaces the whole checkpoint. The old one stays until the new one is durable, because a member with a trimmed log
+   * and no checkpoint has lost its state. Both take disk space in the meantime. No `write` may run concurrently.
+   * Rejects with the error that `records` throws, or with `imageDamaged` if their count differs from `state.records`;
+   * the old checkpoint is then kept.
    */
   replace(state: CheckpointState, records: AsyncIterable<readonly CheckpointRecord[]>): Promise<void>;
-  /** Drops the image: what it held turned out to be damaged. */
+  /** Drops the checkpoint, after its content turned out to be damaged. */
   discard(): Promise<void>;
   stats(): CheckpointStoreStats;
-  /** Flushes what is queued. Twice is fine. */
+  /** Flushes queued batches and closes the store. Safe to call more than once. */
   close(): Promise<void>;
 }
 

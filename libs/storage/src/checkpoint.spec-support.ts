@@ -10,7 +10,7 @@ export function openCheckpoint(
   return openCheckpointStore({ directory, owner: OWNER, onFatal: () => undefined, ...more });
 }
 
-/** Records `prefix0000`, `prefix0001` … each with `text` in it. */
+/** Creates `count` records with numbered keys after `prefix`, each containing `text`. */
 export function recordsOf(count: number, text: string, prefix = 'j/'): CheckpointRecord[] {
   return Array.from({ length: count }, (_, index) => ({
     key: `${prefix}${String(index).padStart(6, '0')}`,

@@ -25,7 +25,7 @@ export interface Child {
   readonly process: ChildProcessWithoutNullStreams;
   /** Every line of stdout so far. */
   readonly lines: readonly string[];
-  /** Resolves with the next line that `matches`, or undefined when the process ends before. */
+  /** Resolves with the next line that `matches`, or with undefined if the process exits first. */
   untilLine(matches: (line: string) => boolean): Promise<string | undefined>;
   /** Resolves when the process is gone and its output read. */
   readonly ended: Promise<NodeJS.Signals | number>;
@@ -35,7 +35,7 @@ export function startChild(program: string, args: readonly string[]): Child {
   return follow(spawn(process.execPath, [program, ...args], { env: { ...process.env, NODE_PATH: MODULES } }));
 }
 
-/** Follows a process line by line. */
+/** Reads a process's output line by line. */
 export function follow(process: ChildProcessWithoutNullStreams, output: 'stdout' | 'stderr' = 'stdout'): Child {
   const lines: string[] = [];
   const waiting = new Set<{ matches: (line: string) => boolean; resolve: (line: string | undefined) => void }>();

@@ -1,6 +1,6 @@
 /**
- * The program that tests run as a process of its own, to kill it, to trace it, or because a damaged file may crash it. Its
- * first argument says what to do; it reports by lines on stdout.
+ * The program that tests run as a child process, in order to kill it, trace it, or let a damaged file crash it. Its
+ * first argument selects the mode, and it reports through lines on stdout.
  */
 import { lockDirectory } from './directory-lock.js';
 import { openLogStore } from './lmdb-log-store.js';
@@ -19,7 +19,7 @@ async function heardLine(): Promise<void> {
   await new Promise((resolve) => process.stdin.once('data', resolve));
 }
 
-/** Appends batch after batch, a few at a time, and says which are acknowledged, until it's killed. */
+/** Appends batches, a few at a time, and prints the acknowledged ones until the process is killed. */
 async function appendForever(directory: string, seed: number, from: number): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let number = from; ; number += 4) {
@@ -30,7 +30,7 @@ async function appendForever(directory: string, seed: number, from: number): Pro
   }
 }
 
-/** Appends and trims a thousand slots behind, time after time, until it's killed. */
+/** Keeps appending, and trimming a thousand slots behind, until the process is killed. */
 async function trimForever(directory: string): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
   for (let slot = 1; ; slot++) {
@@ -42,7 +42,7 @@ async function trimForever(directory: string): Promise<void> {
   }
 }
 
-/** Writes batch after batch, a few at a time, until it's killed. */
+/** Writes checkpoint batches, a few at a time, until the process is killed. */
 async function writeCheckpoint(directory: string, seed: number, from: number): Promise<void> {
   const image = await openCheckpoint(directory);
   for (let number = from; ; number += 3) {
@@ -61,7 +61,7 @@ async function writeCheckpointOnce(directory: string): Promise<void> {
   say('acknowledged');
 }
 
-/** Replaces the image time after time, and says when some of it is on the disk, and when all is. */
+/** Replaces the checkpoint repeatedly, and reports when each replacement is partly and fully on disk. */
 async function replaceImage(directory: string): Promise<void> {
   const image = await openCheckpoint(directory);
   for (let round = 1; ; round++) {

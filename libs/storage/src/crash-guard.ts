@@ -3,7 +3,10 @@ import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-/** Opens an environment as the store does, reads all that it has, and ends with 0. What LMDB throws is for the caller to find: it is no crash. */
+/**
+ * A script that opens an LMDB environment, reads all of it, and exits with 0. It ignores exceptions: they aren't
+ * crashes, and the store will hit them itself.
+ */
 const READ_ALL = `
 const { open } = require(process.argv[1]);
 try {
@@ -17,20 +20,24 @@ try {
 process.exit(0);
 `;
 
-/** By these a process ends that follows a damaged pointer. Any other signal, such as that of a service manager, says nothing of the file. */
+/**
+ * The signals that kill a process that follows a damaged pointer. Others, such as a service manager's, say nothing
+ * about the file.
+ */
 const CRASHES: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGBUS', 'SIGSEGV', 'SIGABRT']);
 
-/** The same damage may make LMDB loop for ever. This is far more than a slow disk needs to read a whole file. */
+/** Damage can also make LMDB loop forever. This timeout is far more than a slow disk needs to read the whole file. */
 const READ_LIMIT_MS = { least: 30_000, perMib: 3_000 };
 
 /**
- * Some flipped bits make LMDB crash the process that reads, by a signal: at each start again, and with no word of the cause. So there is a mark
- * while a file is new to the process. Who finds the mark of a process that ended so lets another one read the file first.
+ * Detects a file that crashes LMDB. Some bit flips kill the reading process with a signal, at every start and without
+ * an error message. So a marker file exists from opening until the store's first commit or its close. A process that
+ * finds a leftover marker first has a child process read the file.
  */
 export class CrashGuard {
   private readonly mark: string;
 
-  /** What lies behind the end of the file is mapped or not as in the store. */
+  /** `mapSizeBytes` must match the store's, so that the child maps the same range beyond the end of the file. */
   constructor(
     private readonly path: string,
     private readonly mapSizeBytes: number,
@@ -38,7 +45,7 @@ export class CrashGuard {
     this.mark = join(path, 'being-read');
   }
 
-  /** False when reading the environment in `path` crashes a process, or never ends. */
+  /** Returns false if reading the environment in `path` crashes or hangs a child process. */
   mayRead(): boolean {
     if (!existsSync(this.mark)) return true;
     const lmdb = createRequire(__filename).resolve('lmdb');
@@ -53,7 +60,7 @@ export class CrashGuard {
     writeFileSync(this.mark, '');
   }
 
-  /** The process has read, or written, what it has to. Twice is fine. */
+  /** Removes the marker, once the process has used the file without crashing. Safe to call more than once. */
   end(): void {
     rmSync(this.mark, { force: true });
   }

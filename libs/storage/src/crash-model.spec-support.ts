@@ -1,7 +1,7 @@
 import type { LogWrite, Slot } from '@synod/consensus';
 import { accept, ballotOf } from './storage.spec-support.js';
 
-/** A small generator with a seed, so that parent and child agree on what was written without talking. */
+/** A small seeded random generator, so that parent and child agree on the written data without communicating. */
 export function generator(seed: number): (below: number) => number {
   let state = (seed * 2_654_435_761 + 1) >>> 0;
   return (below) => {
@@ -11,9 +11,9 @@ export function generator(seed: number): (below: number) => number {
 }
 
 /**
- * Batch `number` (from 1) of the run `seed`: one call of append. Each promises its own number as the round, so that the promise
- * found later says how many batches are durable. Some are large enough for overflow pages, some go back to earlier slots, some
- * jump ahead and leave holes, some trim, far enough behind that no later batch goes back there. Every seventh brings a peer.
+ * Generates the writes of append call `number` (from 1) for `seed`. Each batch promises its own number as the round, so
+ * the recovered promise shows how many batches are durable. Some batches need overflow pages, rewrite earlier slots,
+ * leave holes, or trim (far enough back that no later batch writes there). Every seventh batch adds a peer.
  */
 export function batchOf(seed: number, number: number): readonly LogWrite[] {
   const random = generator(seed * 1_000_003 + number);
@@ -31,14 +31,14 @@ export function batchOf(seed: number, number: number): readonly LogWrite[] {
 }
 
 export interface LogModel {
-  /** What the slots above the trim hold. */
+  /** The contents of the untrimmed slots. */
   readonly held: Map<Slot, string>;
   readonly trimmedThroughSlot: Slot;
   readonly lastSlot: Slot;
   readonly peers: Map<string, string>;
 }
 
-/** What the log holds after the first `batches` batches. */
+/** Returns the expected contents of the log after the first `batches` batches. */
 export function modelAfter(seed: number, batches: number): LogModel {
   const held = new Map<Slot, string>();
   const peers = new Map<string, string>();

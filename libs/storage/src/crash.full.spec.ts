@@ -12,7 +12,10 @@ beforeAll(() => {
 
 afterAll(removeDirectories);
 
-/** Runs the child from batch `from` until it has acknowledged `batches` more, kills it, and gives the last acknowledged. */
+/**
+ * Runs the child from batch `from` until it has acknowledged `batches` more, and kills it. Returns the last
+ * acknowledged batch.
+ */
 async function appendAndKill(directory: string, seed: number, from: number, batches: number): Promise<number> {
   const child = startChild(program, ['appendForever', directory, String(seed), String(from)]);
   child.process.stderr.pipe(process.stderr);
@@ -22,7 +25,9 @@ async function appendAndKill(directory: string, seed: number, from: number, batc
   return Math.max(...child.lines.map((line) => Number(line.split(' ')[1])));
 }
 
-/** Checks that the log holds exactly the first batches, all of the acknowledged ones among them; returns how many. */
+/**
+ * Checks that the log holds a prefix of the batches that includes all acknowledged ones. Returns the prefix's length.
+ */
 async function checkAfterCrash(directory: string, seed: number, acknowledged: number): Promise<number> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('other'), onFatal: () => undefined });
   const recovered = log.recover();

@@ -32,7 +32,7 @@ async function openLog(): Promise<LogStore> {
 
 const dataFile = (): string => join(directory, 'log', 'data.mdb');
 
-/** Writes past the log, as damage would. */
+/** Writes to LMDB directly, bypassing the log store, to simulate damage. */
 async function tamper(write: (environment: LogEnvironment, sink: WriteSink) => void): Promise<void> {
   const environment = openEnvironment<LogTreeName>({
     path: join(directory, 'log'),

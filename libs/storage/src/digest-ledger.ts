@@ -7,12 +7,15 @@ import { getBytes } from './lmdb-environment.js';
 import type { Tree } from './lmdb-environment.js';
 import { blockOf, firstBlockAbove, lastBlockThrough, SlotDigest } from './slot-digest.js';
 
-/** Digests kept in memory. Appends touch the last ones; a new leader accepts again a window of slots behind them. */
+/**
+ * How many digests are cached. Appends touch only the latest ones, and a new leader re-accepts a window of earlier
+ * slots.
+ */
 const MAX_CACHED = 64;
 
 interface Known {
   readonly digest: SlotDigest;
-  /** Checksum of the record as the next commit finds it; undefined when there is none yet. */
+  /** The checksum of the digest's stored record, as the next commit will find it; undefined if it isn't stored yet. */
   checksum: number | undefined;
 }
 
@@ -25,7 +28,7 @@ export interface LogRange {
 export interface DigestUpdate {
   /** Records to write in the same transaction as the entries. */
   readonly records: readonly (readonly [block: number, bytes: Buffer])[];
-  /** Sum of all digests afterwards. */
+  /** The sum of all digest checksums after the update. */
   readonly sum: number;
 }
 
@@ -33,7 +36,7 @@ export interface DigestUpdate {
 export class DigestLedger {
   readonly #known = new Map<number, Known>();
   readonly #tree: Tree;
-  /** Found damaged at opening; written with the first commit. */
+  /** Digests corrected by the scan at opening. The first commit writes them. */
   #repaired: ReadonlyMap<number, SlotDigest>;
   #sum: number;
 
@@ -47,8 +50,9 @@ export class DigestLedger {
   }
 
   /**
-   * Call once for each commit, with no other under way; the entries lie in the range `after` it. Blocks that a jump to a higher
-   * slot skips get a digest too, which says that all their slots are holes; blocks below the trim need none.
+   * Computes the digests for one commit. Call it once per commit, while no other commit runs; `entries` must lie in the
+   * range `after`. Blocks skipped by a jump to a higher slot get an all-holes digest. Blocks below the trim point get
+   * none.
    */
   update(entries: ReadonlyMap<Slot, EncodedEntry>, before: LogRange, after: LogRange): DigestUpdate {
     const firstBlock = firstBlockAbove(after.trimmedThroughSlot);
@@ -69,8 +73,8 @@ export class DigestLedger {
   }
 
   /**
-   * Takes the blocks below `firstBlock` out of the sum: subtracts those that go, or adds up those that stay, whichever are fewer.
-   * So a trim costs little when it is small, and when it leaves little.
+   * Removes the blocks below `firstBlock` from the sum. It subtracts the removed blocks or re-adds the remaining ones,
+   * whichever are fewer, so both a small trim and an almost complete one are cheap.
    */
   #forgetBelow(firstBlock: number, before: LogRange): void {
     const oldest = firstBlockAbove(before.trimmedThroughSlot);
@@ -82,7 +86,9 @@ export class DigestLedger {
     for (const block of [...this.#known.keys()]) if (block < firstBlock) this.#known.delete(block);
   }
 
-  /** Sum over the blocks from `first` through `last`; undefined when they are more than half of `all`. */
+  /**
+   * Sums the checksums of blocks `first` through `last`. Returns undefined if they are more than half of `all` blocks.
+   */
   #sumOf(first: number, last: number, all: number): number | undefined {
     if (last - first + 1 > all / 2) return undefined;
     let sum = 0;
@@ -90,7 +96,7 @@ export class DigestLedger {
     return sum;
   }
 
-  /** Bounds the memory; what was evicted is read again when it's needed. Call after the commit. */
+  /** Shrinks the cache to its limit; evicted digests are read again on demand. Call it after the commit. */
   evict(): void {
     for (const block of this.#known.keys()) {
       if (this.#known.size <= MAX_CACHED) return;
@@ -119,7 +125,7 @@ export class DigestLedger {
     return loaded;
   }
 
-  /** As {@link #find}, without keeping it in memory. */
+  /** Like {@link #find}, but doesn't cache the digest. */
   #peek(block: number): Known {
     return this.#known.get(block) ?? this.#load(block);
   }

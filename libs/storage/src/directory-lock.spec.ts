@@ -22,7 +22,7 @@ function codeAndPidOf(take: () => unknown): unknown {
 }
 
 const NO_SUCH_PROGRAM = 'synod-no-such-program';
-/** Knows the options of BusyBox only, and ends with 1 for all that goes wrong. */
+/** A stand-in for BusyBox's flock: it takes only the basic options, and exits with 1 on any failure. */
 const PLAIN_FLOCK = `#!/bin/sh
 for it; do case $it in -[sxun]|[0-9]) ;; *) exit 1;; esac; done
 flock "$@" || exit 1

@@ -1,12 +1,12 @@
 /**
- * One process at a time may hold a data directory, and a lock must not outlive its holder: not after SIGKILL, not when the
- * pid is used again, not when the holder ran in another container.
+ * Only one process at a time may use a data directory. The lock must not outlive its holder, even after SIGKILL, pid
+ * reuse, or when the holder ran in another container.
  *
- * Node has no call for kernel locks. But flock(2) locks belong to the open file, not to the process: the `flock` program
- * (util-linux, busybox) locks a descriptor that it inherits from us and ends, and the lock stays ours until our descriptor
- * closes, which the kernel sees to. Where there is no such program (macOS), the record in the file decides: pid, start time
- * of that pid and boot id. It can't see into other containers, as the kernel's lock can, and two processes that find a dead
- * holder's record in the same instant may both take it.
+ * Node has no API for kernel locks. But a flock(2) lock belongs to the open file, not to the process. The `flock`
+ * program (util-linux, BusyBox) locks a descriptor that it inherits from us and exits, and we hold the lock until our
+ * descriptor is closed. Without that program (macOS), the record in the lock file decides: pid, process start time and
+ * boot id. That fallback can't see into other containers, and two processes that find a dead holder's record at the
+ * same instant may both take the lock.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -24,7 +24,7 @@ import { join } from 'node:path';
 import { directoryLocked } from './storage-error.js';
 
 export interface DirectoryLock {
-  /** Gives the directory up. Twice is fine. */
+  /** Releases the lock. Safe to call more than once. */
   release(): void;
 }
 
@@ -38,17 +38,17 @@ interface Holder {
   /** Start time of the process in clock ticks since boot; empty where there is no /proc. */
   readonly startTime: string;
   readonly bootId: string;
-  /** Whether the kernel knows of this lock too; then the record is only there to name the holder. */
+  /** Whether the holder also has a kernel lock. If so, this record only serves to name the holder. */
   readonly kernelLock: boolean;
 }
 
 const LOCK_FILE = 'lock';
-/** Exit status of flock(1) for "held by another". BusyBox's can't be asked for a different one. */
+/** The exit status of flock(1) when another process holds the lock. BusyBox has no option to change it. */
 const HELD = 1;
 
 const heldHere = new Set<string>();
 
-/** Takes `directory` (made if missing) for this process. Throws `directoryLocked` with the holder's pid. */
+/** Locks `directory` for this process, creating it if needed. Throws `directoryLocked` with the holder's pid. */
 export function lockDirectory(directory: string, options: LockDirectoryOptions = {}): DirectoryLock {
   mkdirSync(directory, { recursive: true });
   const path = realpathSync(directory);
@@ -63,7 +63,7 @@ export function lockDirectory(directory: string, options: LockDirectoryOptions =
   try {
     writeHolder(descriptor, kernel === 'taken');
   } catch (error) {
-    // A full disk: the kernel's lock must not stay with a descriptor that nobody knows any more.
+    // The write fails on a full disk. Close the descriptor, or its kernel lock could never be released.
     closeSync(descriptor);
     throw error;
   }
@@ -72,13 +72,13 @@ export function lockDirectory(directory: string, options: LockDirectoryOptions =
 }
 
 /**
- * Keeps a directory as it is while it is read, and writes nothing there: it may be on a disk that can't be written. Throws `directoryLocked` with
- * the holder's pid.
+ * Takes a shared lock that keeps writers out while a directory is read. It writes nothing, so it works on a read-only
+ * disk. Throws `directoryLocked` with the holder's pid.
  */
 export function lockToRead(directory: string, options: LockDirectoryOptions = {}): DirectoryLock {
   if (heldHere.has(realpathSync(directory))) throw directoryLocked(directory, process.pid);
   const file = join(directory, LOCK_FILE);
-  // A copy may lack it.
+  // A copied directory may have no lock file.
   if (!existsSync(file)) return { release: () => undefined };
   let descriptor: number | undefined = openSync(file, 'r');
   const holder = readHolder(descriptor);
@@ -106,7 +106,7 @@ function release(path: string, descriptor: number): void {
 
 type KernelLock = 'taken' | 'held' | 'unavailable';
 
-/** `-x`: for one process alone, `-s`: for all that read. */
+/** Locks the descriptor: `-x` for an exclusive lock, `-s` for a shared one. */
 function takeKernelLock(descriptor: number, kind: '-x' | '-s', program = 'flock'): KernelLock {
   const run = spawnSync(program, [kind, '-n', '3'], {
     stdio: ['ignore', 'ignore', 'ignore', descriptor],
@@ -143,8 +143,8 @@ function isAlive(holder: Holder): boolean {
 }
 
 /**
- * Field 22 of /proc/<pid>/stat, or nothing for a zombie: killed, though its parent hasn't asked yet. The name in field 2 may
- * hold spaces and parentheses, so count from the last one.
+ * Returns a process's start time (field 22 of /proc/<pid>/stat), or '' if it is gone or a zombie. The name in field 2
+ * may contain spaces and parentheses, so fields are counted from the last closing parenthesis.
  */
 function startTimeOf(pid: number): string {
   try {

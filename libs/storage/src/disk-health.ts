@@ -4,26 +4,30 @@ const MEBIBYTE = 2 ** 20;
 
 export interface DiskHealthOptions {
   /**
-   * Free bytes below which the disk is `low`. LMDB reports a full disk only when a commit fails, which is fatal, so this must
-   * cover what is written between two looks, with room to delete in. Default: 512 MiB, or 10 % of a smaller disk.
+   * Free bytes below which the disk is `low`. LMDB reports a full disk only by failing a commit, which is fatal, so
+   * this must cover all writes between two checks, plus room for deleting. Default: 512 MiB or 10 % of the disk,
+   * whichever is less.
    */
   readonly lowBytes?: number;
-  /** Free bytes below which the disk is `full`; at most `lowBytes`. Default: 64 MiB, or 3 % of a smaller disk. */
+  /**
+   * Free bytes below which the disk is `full`; at most `lowBytes`. Default: 64 MiB or 3 % of the disk, whichever is
+   * less.
+   */
   readonly fullBytes?: number;
 }
 
 /**
- * `low`: this node doesn't lead, and writes what it must. `full`: it writes nothing, or the next commit could fail and kill
- * it. What is left below the second mark is room to start again in, and for deleting.
+ * At `low`, a node avoids leading and writes only what it must. At `full`, it writes nothing, because a failed commit
+ * would kill it. The space below the `full` watermark is kept for restarting and for deleting.
  */
 export type DiskLevel = 'ok' | 'low' | 'full';
 
 export interface DiskHealth {
-  /** What an unprivileged process may still write. */
+  /** Bytes available to an unprivileged process. */
   readonly freeBytes: number;
   readonly totalBytes: number;
   readonly level: DiskLevel;
-  /** `level` is `ok`. */
+  /** True if `level` is `ok`. */
   readonly happy: boolean;
 }
 
@@ -32,7 +36,7 @@ export interface Watermarks {
   readonly fullBytes: number;
 }
 
-/** The marks for a disk of this size. */
+/** Returns the `low` and `full` watermarks for a disk of this size. */
 export function watermarksOf(totalBytes: number, options: DiskHealthOptions = {}): Watermarks {
   const lowBytes = options.lowBytes ?? Math.min(512 * MEBIBYTE, totalBytes / 10);
   return { lowBytes, fullBytes: Math.min(lowBytes, options.fullBytes ?? Math.min(64 * MEBIBYTE, totalBytes * 0.03)) };
@@ -43,7 +47,7 @@ export function levelOf(freeBytes: number, { lowBytes, fullBytes }: Watermarks):
   return freeBytes < lowBytes ? 'low' : 'ok';
 }
 
-/** Looks at the file system that holds `directory`. */
+/** Checks the free space of the file system that holds `directory`. */
 export async function diskHealth(directory: string, options: DiskHealthOptions = {}): Promise<DiskHealth> {
   const { bavail, blocks, bsize } = await statfs(directory);
   const freeBytes = bavail * bsize;

@@ -2,7 +2,7 @@ import { open, rename } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Writes all of `bytes` at `position`: one call of write may take less. */
+/** Writes all of `bytes` at `position`, retrying short writes. Returns the position after them. */
 export async function writeAll(file: FileHandle, bytes: Uint8Array, position: number): Promise<number> {
   let written = 0;
   while (written < bytes.length) {
@@ -24,7 +24,7 @@ export async function readAt(file: FileHandle, position: number, length: number)
   return bytes.subarray(0, read);
 }
 
-/** Gives a file, which was flushed, its name: durable when this resolves. */
+/** Renames a file that is already flushed. The new name is durable when the promise resolves. */
 export async function renameDurably(from: string, to: string): Promise<void> {
   await rename(from, to);
   await flushDirectory(dirname(to));

@@ -8,10 +8,10 @@ const KIND_NOOP = 0;
 const KIND_COMMANDS = 1;
 const KIND_MEMBERS = 2;
 const KINDS = { noop: KIND_NOOP, commands: KIND_COMMANDS, members: KIND_MEMBERS } as const;
-/** Checksum 4, version 1, kind 1, slot 8. */
+/** Field sizes in bytes: checksum 4, version 1, kind 1, slot 8. */
 const HEAD_BYTES = 14;
 
-/** Bytes of a ballot as {@link writeBallot} lays it out: round 8, priority 8, length 2, node id. */
+/** The encoded size of a ballot: 8 bytes of round, 8 of priority, 2 of length, then the node id. */
 export function ballotBytes(ballot: Ballot): number {
   return 18 + Buffer.byteLength(ballot.nodeId);
 }
@@ -34,13 +34,13 @@ export function readBallot(source: Buffer, start: number): { ballot: Ballot; end
   return { ballot: { round, priority, nodeId: source.toString('utf8', start + 18, end) }, end };
 }
 
-/** An encoded record and its checksum, which the slot digest repeats. */
+/** An encoded record and its checksum, which is also stored in the slot digest. */
 export interface EncodedEntry {
   readonly bytes: Buffer;
   readonly checksum: number;
 }
 
-/** Lays an accepted entry out as FORMAT.md says. The result shares no memory with `accepted`. */
+/** Encodes an accepted entry as described in FORMAT.md. The result shares no memory with `accepted`. */
 export function encodeEntry(accepted: AcceptedEntry): EncodedEntry {
   const { entry } = accepted;
   const commands = entry.kind === 'members' ? [Buffer.from(JSON.stringify(entry.set))] : commandsOf(entry);
@@ -63,8 +63,8 @@ export function encodeEntry(accepted: AcceptedEntry): EncodedEntry {
 }
 
 /**
- * The entry of `slot`, whose commands are views into `bytes`; undefined unless every check holds: the record's checksum, the
- * slot it was written for, and the checksum that the digest expects.
+ * Decodes the entry of `slot`; its commands are views into `bytes`. Returns undefined unless the record's checksum is
+ * valid, equals the digest's `expected` checksum, and the record was written for this slot.
  */
 export function decodeEntry(bytes: Buffer | undefined, slot: number, expected: number): AcceptedEntry | undefined {
   const body = unseal(bytes);
@@ -101,7 +101,7 @@ function decodeCommands(bytes: Buffer, start: number): Uint8Array[] | undefined 
   return offset === bytes.length ? commands : undefined;
 }
 
-/** Whether the record as a whole has a right checksum that equals `expected`, without decoding it. */
+/** Checks, without decoding, that the record belongs to `slot` and has a valid checksum equal to `expected`. */
 export function entryMatches(bytes: Buffer | undefined, slot: number, expected: number): boolean {
   if (bytes === undefined || bytes.length < HEAD_BYTES) return false;
   return (

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { GroupCommit } from './group-commit.js';
 
-/** A commit that ends when it is told to, and the calls that were made of it. */
+/** A test harness that records commit calls, and finishes each commit only on request. */
 class Bench {
   nowMs = 0;
   readonly calls: (readonly string[])[] = [];
@@ -20,7 +20,7 @@ class Bench {
     maxQueued: 3,
   });
 
-  /** Submits one item whose outcome is looked at later. */
+  /** Submits one item, and captures its outcome for a later check. */
   submit(item: string): Promise<unknown> {
     return this.commits.submit(item).then(
       () => 'done',
@@ -28,7 +28,7 @@ class Bench {
     );
   }
 
-  /** Ends the commit that runs; the next one, if anything waits, has begun when this resolves. */
+  /** Finishes the running commit. When this resolves, the next commit has started if any items were queued. */
   async end(error?: Error): Promise<void> {
     this.#end?.(error);
     await nextTurn();

@@ -7,7 +7,7 @@ export interface GroupCommitOptions<Item> {
   /** Called once, when a commit has failed: see {@link killOwnProcess}. */
   readonly onFatal: (error: Error) => void;
   readonly monotonicMs: () => number;
-  /** Items waiting at the most; above it a submission is refused. */
+  /** The maximum number of queued items. Further submissions are refused. */
   readonly maxQueued: number;
 }
 
@@ -19,16 +19,16 @@ interface Waiting<Item> {
 }
 
 /**
- * What a failed commit does unless told otherwise. Whether the data reached the disk is not known any more, and the kernel
- * may say that a second flush succeeded although the first lost pages. SIGKILL, because exit hooks could flush again and
- * pass off lost data as safe (P16).
+ * The default reaction to a failed commit. It is unknown whether the data reached the disk, and the kernel may report
+ * success for a second flush although the first one lost pages. SIGKILL skips exit hooks, which could flush again and
+ * make lost data look durable (P16).
  */
 export function killOwnProcess(error: Error): void {
   process.stderr.write(`synod: a durable commit failed, killing this process: ${error.message}\n`);
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** Group commit: one flush at a time; whatever is submitted while it runs shares the next. */
+/** Group commit: runs one flush at a time. All items submitted during a flush share the next one. */
 export class GroupCommit<Item> {
   #queue: Waiting<Item>[] = [];
   #running: Waiting<Item>[] = [];
@@ -65,7 +65,7 @@ export class GroupCommit<Item> {
     });
   }
 
-  /** Refuses new items, resolves when none is outstanding. */
+  /** Refuses new items, and resolves once all outstanding items are settled. */
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
       if (this.queued === 0) resolve();
@@ -82,8 +82,8 @@ export class GroupCommit<Item> {
 
   async #run(): Promise<void> {
     this.#scheduled = false;
-    // Taken out of the queue, not with it: an array that has waited for long is in the old generation, and what is still in it when
-    // it is let go stays until the next full collection of garbage.
+    // Empty the queue array instead of replacing it. A long-lived array is in V8's old generation, and any items left
+    // in it would stay in memory until the next full garbage collection.
     this.#running = this.#queue.splice(0);
     const startedMs = this.options.monotonicMs();
     try {

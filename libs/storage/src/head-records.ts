@@ -9,31 +9,34 @@ export const LOG_FORMAT_VERSION = 1;
 export const IDENTITY_KEY = Buffer.from('identity');
 export const MANIFEST_KEY = Buffer.from('manifest');
 export const PROMISE_KEY = Buffer.from('promise');
-/** In a tree of its own; see `LogTreeName`. */
+/** Key of the peers record, which is in the `peers` tree rather than in `head`; see `LogTreeName`. */
 export const PEERS_KEY = Buffer.from('peers');
-/** In the tree of peers, too. */
+/** Key of the peers' flush counts, also in the `peers` tree. */
 export const HEARD_KEY = Buffer.from('heard');
 
 const VERSION = 1;
 const MANIFEST_BYTES = 57;
 
-/** Rewritten by every commit: what the log holds, in constant size. */
+/** A fixed-size summary of the log, rewritten by every commit. */
 export interface Manifest {
-  /** Counts the commits from 1. The two snapshots that LMDB keeps differ by exactly one. */
+  /** Counts commits from 1. It differs by exactly one between the two snapshots that LMDB keeps. */
   readonly commitSequence: number;
   readonly incarnation: number;
-  /** Slots in (trimmedThroughSlot, lastSlot] are described by the digests. What lies below may still be there; it is garbage. */
+  /**
+   * The digests describe the slots in (trimmedThroughSlot, lastSlot]. Any lower entries are garbage that awaits
+   * deletion.
+   */
   readonly trimmedThroughSlot: Slot;
   readonly lastSlot: Slot;
   readonly chosenThroughSlot: Slot;
   /**
-   * Sum modulo 2^32 of the checksums of the digests from the block of `trimmedThroughSlot + 1` to that of `lastSlot`: a digest
-   * of an older commit changes it.
+   * The sum, modulo 2^32, of the checksums of the digests from the block of `trimmedThroughSlot + 1` to the block of
+   * `lastSlot`. It reveals a digest that comes from an older commit.
    */
   readonly digestSum: number;
-  /** Checksum of the promise record, so that an older one is not taken for it. */
+  /** The checksum of the promise record, so that a record from an older commit is detected. */
   readonly promiseChecksum: number;
-  /** Checksum of the record of peers; 0 when there is none yet. */
+  /** The checksum of the peers record; 0 if there is none yet. */
   readonly peersChecksum: number;
 }
 
@@ -79,7 +82,7 @@ export function decodePromise(bytes: Buffer | undefined): Ballot | undefined {
   return read?.end === bytes.length ? read.ballot : undefined;
 }
 
-/** Peers in order of their node ids, so that equal sets have equal records. */
+/** Encodes peers sorted by node id, so that equal sets give equal records. */
 export function encodePeers(peers: ReadonlyMap<NodeId, string>): Buffer {
   const parts = [Buffer.alloc(5, VERSION), Buffer.alloc(2)];
   parts[1]?.writeUInt16BE(peers.size);
@@ -108,12 +111,14 @@ export function decodePeers(bytes: Buffer | undefined): Map<NodeId, string> | un
   return peers;
 }
 
-/** How often the logs of others were flushed, by storage id. */
+/** Encodes the flush counts that peers have reported, by storage id. */
 export function encodeHeardFlushes(byStorageId: ReadonlyMap<string, number>): Buffer {
   return seal(Buffer.concat([Buffer.alloc(5, VERSION), Buffer.from(JSON.stringify([...byStorageId]))]));
 }
 
-/** A damaged record is forgotten: it only serves to find out about old copies of other disks. */
+/**
+ * A damaged record decodes as empty. That is acceptable because it only serves to detect old copies of peers' disks.
+ */
 export function decodeHeardFlushes(bytes: Buffer | undefined): Map<string, number> {
   const body = unseal(bytes);
   if (body?.readUInt8(0) !== VERSION) return new Map();

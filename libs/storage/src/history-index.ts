@@ -1,17 +1,17 @@
 import { readUint64, uint64Key, writeUint64 } from './bytes.js';
 import type { BlockKey, HistoryBlock } from './history-store.js';
 
-// Which finished job is in which block. A row of the index has the jobs of one write that were submitted in some slots side by side:
-// so a write has few rows, however many jobs it has, and a search few entries to look at.
+// The index from finished jobs to their blocks. One row holds the jobs of one write that were submitted in a range of
+// adjacent slots. A write therefore needs few rows however many jobs it has, and a lookup scans few entries.
 
 const SLOTS_PER_ROW = 16;
-/** The index in a job id has no more. */
+/** The index part of a job id is always below this. */
 const INDEXES_PER_SLOT = 2 ** 20;
 const BLOCK_KEY_BYTES = 12;
-/** Place of the job within the row 4, key of its block 12. */
+/** Field sizes in bytes: the job's position in the row 4, the key of its block 12. */
 const ENTRY_BYTES = 4 + BLOCK_KEY_BYTES;
 
-/** A job by the slot and the index of its submission. */
+/** Identifies a job by the slot in which it was submitted and its index within that slot. */
 export interface JobPlace {
   readonly slot: number;
   readonly index: number;
@@ -36,12 +36,12 @@ export function rowOf(slot: number): number {
   return Math.floor(slot / SLOTS_PER_ROW);
 }
 
-/** Sorts by the slots of submission, then by the write: `first` is the key of its first block. */
+/** The key of an index row. Keys sort by row number, then by write; `first` is the key of the write's first block. */
 export function rowKey(row: number, first: Buffer): Buffer {
   return Buffer.concat([uint64Key(row), first]);
 }
 
-/** The index of these blocks, by row. */
+/** Builds the index rows for these blocks, keyed by row number. */
 export function indexRows(blocks: readonly HistoryBlock[]): ReadonlyMap<number, Buffer> {
   const rows = new Map<number, number[]>();
   for (const { slot, part, jobs } of blocks) {
@@ -69,7 +69,7 @@ function encode(entries: readonly number[]): Buffer {
   return row;
 }
 
-/** Blocks of this row that hold the job, newest first. */
+/** Yields the blocks in this row that contain the job, newest first. */
 export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
   const place = placeIn(job);
   for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
@@ -77,7 +77,7 @@ export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
   }
 }
 
-/** Adds the jobs of a row that are not there yet, with the newest block that has them: newer rows come before older ones. */
+/** Adds each job of `row` to `jobs` with its newest block, unless it is already there. Pass newer rows first. */
 export function addNewest(jobs: Map<number, BlockKey>, row: Buffer): void {
   for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
     const place = row.readUInt32BE(at);
@@ -85,7 +85,7 @@ export function addNewest(jobs: Map<number, BlockKey>, row: Buffer): void {
   }
 }
 
-/** The jobs that {@link addNewest} gathered from rows of one number, newest first. */
+/** Lists the jobs that {@link addNewest} collected for one row number, newest first. */
 export function newestFirst(row: number, jobs: ReadonlyMap<number, BlockKey>): (JobPlace & { block: BlockKey })[] {
   return [...jobs]
     .sort(([left], [right]) => right - left)

@@ -1,100 +1,113 @@
 import type { JobPlace } from './history-index.js';
 
-/** Where finished jobs lie that left the state with one log entry, or a part of them. Keys rise by slot, then by part. */
+/**
+ * Identifies a block: the log slot in which its jobs left the state, and a part number if they fill several blocks.
+ * Keys sort by slot, then by part.
+ */
 export interface BlockKey {
   readonly slot: number;
   readonly part: number;
 }
 
-/** Some finished jobs as one piece. The same block has the same key on every member. */
+/** A group of finished jobs that is stored as one value. A block has the same key on every member. */
 export interface HistoryBlock extends BlockKey {
-  /** When the last of them ended, Unix time. */
+  /** When the last of the jobs finished, in Unix milliseconds. */
   readonly finishedAtMs: number;
-  /** Which jobs these are, two numbers for each: slot and index of its submission. */
+  /** The block's jobs as a flat list of pairs: submission slot, then index within that slot. */
   readonly jobs: readonly number[];
   /**
-   * By what these jobs are looked for: for each term those that have it, by their number in `jobs`. A term is a number below 65,536, the hash of
-   * something that the caller knows; several things may share one.
+   * The search index: for each term, the positions in `jobs` (counted in pairs) of the jobs that have it. A term is a
+   * hash below 65,536 of a value that the caller defines, so different values may collide.
    */
   readonly terms: ReadonlyMap<number, readonly number[]>;
-  /** Their records, in the caller's encoding. */
+  /** The jobs' records, in the caller's encoding. */
   readonly records: Uint8Array;
 }
 
-/** A block as it goes from one member to another. */
+/** A block as it is sent from one member to another. */
 export type BlockRecords = Pick<HistoryBlock, 'slot' | 'part' | 'records'>;
 
-/** What a search asks for: all of these, and of each one of its terms. */
+/** A search query. A job must match every inner list, and matches a list if it has any term in it. */
 export type JobTerms = readonly (readonly number[])[];
 
-/** Some jobs of a search, newest first, and where it goes on; undefined at the end. */
+/** One page of search results, newest first. `next` is the cursor for the next page; undefined at the end. */
 export interface FoundJobs {
   readonly jobs: readonly JobPlace[];
   readonly next: number | undefined;
 }
 
-/** A job, and the newest block that has it. */
+/** A job and the newest block that contains it. */
 export interface ListedJob extends JobPlace {
   readonly block: BlockKey;
 }
 
-/** Blocks that other members have and this one lacks. */
+/** A range of blocks that other members have and this member lacks. */
 export interface MissingBlocks {
   readonly from: BlockKey;
   /** Inclusive. */
   readonly throughSlot: number;
-  /** Whom to ask first: the member whose snapshot left them out. */
+  /** The member to ask first: the one whose snapshot caused the gap. */
   readonly preferredId: string;
 }
 
-/** What a history holds: all blocks through a slot, but for those that are missing. */
+/** The blocks that a history holds: all through `throughSlot`, except the `missing` range. */
 export interface HistoryExtent {
   readonly throughSlot: number;
   readonly missing: MissingBlocks | undefined;
 }
 
 export interface HistoryBounds {
-  /** Jobs that stay, at the least. */
+  /** Pruning by count keeps at least this many jobs. */
   readonly maxJobs: number;
-  /** Unix time: what ended before it goes. */
+  /** Jobs that finished before this time (Unix milliseconds) are pruned. */
   readonly finishedBeforeMs: number;
-  /** Blocks of this slot and later ones stay, whatever the other bounds say; so may those of the write before. */
+  /**
+   * Blocks from this slot on are kept regardless of the other bounds. The blocks of the preceding write may be kept
+   * too.
+   */
   readonly keptFromSlot?: number;
 }
 
 /**
- * Finished jobs on a disk, in blocks, each found by the slots in which its jobs were submitted. The replicated log is the truth, and
- * this never is. What was written is there after a crash; a write that failed may be tried again.
+ * Stores finished jobs on disk in blocks, indexed by the slot in which each job was submitted. The replicated log is
+ * the source of truth, never this store. Completed writes survive a crash, and a failed write may be retried.
  */
 export interface HistoryStore {
-  /** As of the last write. */
+  /** The extent after the last write. */
   readonly extent: HistoryExtent;
-  /** Jobs in all blocks. */
+  /** The number of jobs in all blocks. */
   readonly jobCount: number;
   /**
-   * One durable step. The blocks are new and in the order of their keys, and no other lies between them. `change` is given the extent
-   * that the step before has left.
+   * Writes blocks in one durable transaction. They must be new and in key order, with no stored block between them.
+   * `change` receives the extent after the previous write and returns the new one.
    */
   write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void>;
-  /** Blocks that hold this job, newest first. */
+  /** Returns the blocks that contain this job, newest first. */
   blocksOf(job: JobPlace): Iterable<BlockKey>;
-  /** Newest first, from below the one given; undefined: from the newest. */
+  /** Lists jobs older than `below`, newest first. Without `below`, starts at the newest job. */
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[];
-  /** False until `index` is done, in a history that an earlier version wrote: `jobsWith` would miss jobs. */
+  /** False while a history written by an earlier version still needs `index`. Until then `jobsWith` would miss jobs. */
   readonly isIndexed: boolean;
   /**
-   * Jobs that have all of these terms, or had them when they ended before, some at a time: all of some slots side by side, which may be none. `from`:
-   * `next` of the call before; undefined: begins with the newest below this one.
+   * Returns one page of the jobs that match `terms`, or matched them when they finished an earlier time. A page covers
+   * a range of submission slots and may be empty. `from` is the previous page's `next`; if undefined, the search starts
+   * with the newest job older than `below`.
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
-  /** Notes the terms of blocks that were written without. It may take minutes, and others get between. Ends when the store is closed. */
+  /**
+   * Adds search terms for blocks that were written without them. It may take minutes, yields to other work, and stops
+   * when the store is closed.
+   */
   index(describe: (block: BlockRecords) => HistoryBlock): Promise<void>;
-  /** Undefined when there is no such block, or it is damaged. */
+  /** Returns a block's records, or undefined if the block is missing or damaged. */
   records(key: BlockKey): Uint8Array | undefined;
-  /** In the order of their keys, until they have `maxBytes`; one at least when there is any. Damaged ones are left out. */
+  /** Returns blocks in key order up to `maxBytes`, but at least one if any exists. Damaged blocks are skipped. */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[];
-  /** Drops the oldest, all that one write brought at a time, in bounded steps. Resolves with the number of jobs. */
+  /**
+   * Deletes the oldest blocks, whole writes at a time, in bounded transactions. Resolves with the number of jobs
+   * deleted.
+   */
   prune(bounds: HistoryBounds): Promise<number>;
-  /** Twice is fine. */
+  /** Closes the store. Safe to call more than once. */
   close(): Promise<void>;
 }

@@ -7,7 +7,7 @@ import { openEnvironment } from './lmdb-environment.js';
 import type { Tree } from './lmdb-environment.js';
 import { openHistoryStore } from './lmdb-history-store.js';
 
-/** Each in a write of its own: more than are indexed at once. */
+/** Each job gets its own write, so this is more writes than one indexing transaction handles. */
 const JOBS = 220;
 const describeBlock = (block: BlockRecords): HistoryBlock => {
   const number = Number(Buffer.from(block.records).toString());
@@ -50,7 +50,7 @@ describe('a history that a version without terms has written to', () => {
 
   afterAll(() => rmSync(written, { recursive: true }));
 
-  /** What such a version leaves: its own writes have no terms, and of the index it knows nothing. */
+  /** Makes the writes from `slot` on look as if an older version, without the term index, had written them. */
   const writtenWithoutFrom = async (slot: number): Promise<void> => {
     const environment = openEnvironment({ path, treeNames: ['writes', 'terms', 'head'], mapSizeBytes: 2 ** 30 });
     const { writes, terms, head } = environment.trees;

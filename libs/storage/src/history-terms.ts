@@ -3,22 +3,23 @@ import type { JobPlace } from './history-index.js';
 import type { HistoryBlock, JobTerms } from './history-store.js';
 import type { Tree } from './lmdb-environment.js';
 
-// Which finished jobs have a term. A row has the jobs of one write that have the term and were submitted in some slots side by side, a span: so a
-// write has few rows for each term, and a search of several terms looks only at spans in which all of them are.
+// The index from search terms to finished jobs. A span is a range of adjacent submission slots. One row holds the jobs
+// of one write that have one term and lie in one span. A write therefore needs few rows per term, and a search for
+// several terms reads only the spans that contain all of them.
 
 const SLOTS_PER_SPAN = 256;
-/** The index in a job id has no more. */
+/** The index part of a job id is always below this. */
 const INDEXES_PER_SLOT = 2 ** 20;
 const PLACE_BYTES = 4;
 const TERM_BYTES = 2;
 
-/** Terms of one span, with the jobs of one write that have them. */
+/** For one span and one write: each term, with the encoded positions of the jobs that have it. */
 export interface SpanTerms {
   readonly span: number;
   readonly places: ReadonlyMap<number, Buffer>;
 }
 
-/** The index of these blocks. */
+/** Builds the term index for these blocks. */
 export function termsOfBlocks(blocks: readonly HistoryBlock[]): readonly SpanTerms[] {
   const spans = new Map<number, Map<number, number[]>>();
   for (const { jobs, terms } of blocks) {
@@ -47,7 +48,7 @@ function encode(places: readonly number[]): Buffer {
   return row;
 }
 
-/** Sorts by term, then by span, then by the write: `first` is the key of its first block. */
+/** The key of a term row. Keys sort by term, span and write; `first` is the key of the write's first block. */
 export function termKey(term: number, span: number, first: Buffer): Buffer {
   const key = Buffer.allocUnsafe(TERM_BYTES);
   key.writeUInt16BE(term);
@@ -56,14 +57,14 @@ export function termKey(term: number, span: number, first: Buffer): Buffer {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Where spans of a search begin. */
+/** Returns the span in which a search for jobs older than `below` starts. */
 export function spanOf(below: JobPlace | undefined): number {
   return below === undefined ? 2 ** 45 : Math.floor(below.slot / SLOTS_PER_SPAN);
 }
 
 /**
- * Jobs that have all of these terms, of each of which one of several words is enough, in the highest span from `span` down that may have some.
- * Undefined when there is none. `unsealed` gives what a row holds.
+ * Finds the highest span, at or below `span`, that has a row for each list in `terms`, and returns the jobs there that
+ * match all lists. Returns undefined if there is no such span. `unsealed` verifies a row and returns its body.
  */
 export function jobsOfSpan(
   tree: Tree,
@@ -96,7 +97,7 @@ export function jobsOfSpan(
   return { span: common, jobs };
 }
 
-/** The highest span from this one down in which each term is. */
+/** Returns the highest span, at or below `from`, that contains a term from every list. */
 function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefined {
   let span = from;
   for (let agreed = 0; agreed < terms.length;) {
@@ -111,7 +112,7 @@ function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefin
   return span;
 }
 
-/** Of this term, from a span down; -1 when there is none. */
+/** Returns the highest span, at or below `from`, that contains `term`; -1 if there is none. */
 function highestSpan(tree: Tree, term: number, from: number): number {
   const range = { start: termKey(term, from + 1, NOTHING), end: termKey(term, 0, NOTHING), reverse: true, limit: 1 };
   for (const key of tree.getKeys(range)) return readUint64(key, TERM_BYTES) ?? -1;

@@ -5,18 +5,18 @@ import { termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
-/** Writes that one transaction of `index` looks at, and the records that it reads, about. */
+/** Limits for one transaction of `index`: the number of writes examined and, roughly, the record bytes read. */
 const INDEXED_AT_ONCE = 200;
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
 
-/** What one write brought. Its blocks are those from its key to that of the next write. */
+/** Describes one write to the history. Its blocks run from its own key up to the key of the next write. */
 export interface Written {
   readonly blocks: number;
   readonly jobs: number;
   readonly finishedAtMs: number;
-  /** Of the index. */
+  /** The numbers of the rows that the write added to the job index. */
   readonly rows: readonly number[];
-  /** Each span with its terms; absent where an earlier version wrote. */
+  /** The terms that the write added to each span. Absent if an earlier version wrote it. */
   readonly terms?: readonly (readonly [span: number, terms: readonly number[]])[];
 }
 
@@ -26,13 +26,13 @@ export function namesOf(spans: readonly SpanTerms[]): NonNullable<Written['terms
 
 export interface DescribedWrites {
   readonly writes: readonly { readonly key: Buffer; readonly written: Written; readonly terms: readonly SpanTerms[] }[];
-  /** The write behind them; undefined: they are the last. */
+  /** The key of the next write to examine; undefined if there is none. */
   readonly next: Buffer | undefined;
 }
 
 /**
- * Some writes from this key on that have no terms yet, with those that they should have. Others get between their blocks; undefined when the store
- * was closed meanwhile.
+ * Finds a batch of writes, starting at key `from`, that have no terms yet, and computes their terms. Yields to the
+ * event loop after each block. Returns undefined if the store was closed in the meantime.
  */
 export async function writesWithoutTerms(
   trees: { readonly writes: Tree; readonly blocks: Tree },
@@ -77,7 +77,7 @@ export function toJson(value: object): Buffer {
   return sealed(Buffer.from(JSON.stringify(value)));
 }
 
-/** Undefined when it isn't there, or damaged. */
+/** Parses a sealed JSON row. Returns undefined if the row is missing or damaged. */
 export function fromJson<T>(row: Buffer | undefined): T | undefined {
   const json = unseal(row);
   return json === undefined ? undefined : (JSON.parse(json.toString()) as T);

@@ -19,9 +19,9 @@ import { SnapshotReader } from './snapshot-reader.js';
 import { snapshotDamaged, snapshotFailed, StorageError } from './storage-error.js';
 
 /**
- * A snapshot on its way in. What has come survives a restart, of either side and of this one: the file is itself the record of it,
- * since each chunk in it has its checksum. Nothing is flushed before {@link complete}, so after a power failure some of the
- * last chunks may be wanted again.
+ * A snapshot being downloaded. The download can resume after either side restarts: every chunk in the file has a
+ * checksum, so the file itself records the progress. Nothing is flushed before {@link complete}, so after a power
+ * failure the last chunks may have to be fetched again.
  */
 export class IncomingSnapshot {
   #nextChunk = 0;
@@ -39,8 +39,8 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Goes on with what is in `partPath`, which is the caller's name for this one snapshot, or begins it. `complete` gives it
-   * `finalPath`. Rejects with `snapshotFailed`.
+   * Resumes or starts the download in `partPath`, a path that the caller reserves for this snapshot. `complete` renames
+   * it to `finalPath`. Rejects with `snapshotFailed`.
    */
   static async open(partPath: string, finalPath: string, offer: SnapshotOffer): Promise<IncomingSnapshot> {
     let file: FileHandle | undefined;
@@ -55,7 +55,7 @@ export class IncomingSnapshot {
     }
   }
 
-  /** The first chunk that isn't here; `offer.chunks` when all are. */
+  /** The index of the first missing chunk; `offer.chunks` once all have arrived. */
   get nextChunk(): number {
     return this.#nextChunk;
   }
@@ -65,8 +65,8 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Takes the next chunk; false: it's here already. Rejects with `chunkRefused`, and the same chunk is wanted still, or with
-   * `snapshotFailed`. One call at a time.
+   * Appends the next chunk. Returns false for a chunk that is already stored. Rejects with `chunkRefused`, in which
+   * case the expected chunk stays the same, or with `snapshotFailed`. Calls must not overlap.
    */
   async add(index: number, data: Uint8Array, expectedChecksum: number): Promise<boolean> {
     if (index < this.#nextChunk) return false;
@@ -90,9 +90,9 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Call when all chunks are here. Reads everything back, holds it against the digest of the snapshot's id and its number of
-   * records, and flushes it under its name. Rejects with `snapshotDamaged` when it isn't what was offered, or `snapshotFailed`:
-   * then all of it is gone.
+   * Finishes the download once all chunks have arrived. Reads the file back, checks its digest and record count against
+   * the offer, then flushes and renames it. Rejects with `snapshotDamaged` on a mismatch, or with `snapshotFailed`; in
+   * both cases the download is deleted.
    */
   async complete(): Promise<SnapshotReader> {
     assert(this.hasAll, 'a snapshot is complete when all chunks are here');
@@ -107,13 +107,13 @@ export class IncomingSnapshot {
       await renameDurably(this.partPath, this.finalPath);
       return await SnapshotReader.open(this.finalPath);
     } catch (error) {
-      // Also after a failed flush: the next could pass although pages of the first were lost (P16).
+      // Discard after a failed flush too: a retry could succeed although the first flush lost pages (P16).
       await this.discard();
       throw snapshotFailed(this.partPath, error);
     }
   }
 
-  /** Keeps what has come. Twice is fine. */
+  /** Closes the file and keeps the chunks received so far. Safe to call more than once. */
   async close(): Promise<void> {
     await this.file.close();
   }
@@ -123,7 +123,9 @@ export class IncomingSnapshot {
     await rm(this.partPath, { force: true });
   }
 
-  /** Finds how many chunks are here and whole, and drops the rest: of another snapshot, half written, or damaged. */
+  /**
+   * Counts the intact chunks in the file, and truncates the rest: half-written or damaged chunks, or another snapshot.
+   */
   async #resume(): Promise<void> {
     const found = await readAt(this.file, 0, this.header.length);
     if (found.equals(this.header)) {

@@ -3,10 +3,10 @@ import { StorageError } from './storage-error.js';
 
 const VERSION = 1;
 const MAX_KEY_BYTES = 511;
-/** Checksum 4, version 1, key length 2. */
+/** Field sizes in bytes: checksum 4, version 1, key length 2. */
 export const KEYED_HEAD_BYTES = 7;
 
-/** Throws `keyTooLong` for a key that LMDB couldn't take. */
+/** Throws `keyTooLong` if the key is empty or longer than LMDB allows. */
 export function checkKey(key: Buffer | string): void {
   const bytes = Buffer.byteLength(key);
   if (bytes > 0 && bytes <= MAX_KEY_BYTES) return;
@@ -17,8 +17,8 @@ export function checkKey(key: Buffer | string): void {
 }
 
 /**
- * A record with its own key in it, so that a damaged key can't give its value another name: spool and image. `keyBytes` is the
- * key in UTF-8. The result shares no memory with `value`. Throws `keyTooLong`.
+ * Encodes a spool or checkpoint record. The record contains its own key, so that a damaged LMDB key can't attach the
+ * value to another name. `keyBytes` is UTF-8. The result shares no memory with `value`. Throws `keyTooLong`.
  */
 export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
   checkKey(keyBytes);
@@ -30,7 +30,7 @@ export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
   return seal(record);
 }
 
-/** The value, copied; undefined when the record is damaged or that of another key. */
+/** Returns a copy of the value, or undefined if the record is damaged or belongs to another key. */
 export function decodeKeyedRecord(keyBytes: Buffer, record: Buffer): Uint8Array | undefined {
   if (record.length < KEYED_HEAD_BYTES || unseal(record)?.readUInt8(0) !== VERSION) return undefined;
   const valueAt = KEYED_HEAD_BYTES + record.readUInt16BE(5);

@@ -7,7 +7,7 @@ import { getBytes, openEnvironment } from './lmdb-environment.js';
 import type { Environment, Tree } from './lmdb-environment.js';
 import { hasMetaPages } from './snapshot-check.js';
 
-/** `head` the manifest · `records0` or `records1`, whichever it says, the records by key. */
+/** `head` holds the manifest. The records are in `records0` or `records1`, whichever the manifest names. */
 export type CheckpointTreeName = 'head' | 'records0' | 'records1';
 export type CheckpointEnvironment = Environment<CheckpointTreeName>;
 
@@ -17,18 +17,19 @@ export const CHECKPOINT_MANIFEST_KEY = Buffer.from('manifest');
 
 export interface OpenedCheckpoint {
   readonly environment: CheckpointEnvironment;
-  /** Undefined when there is no whole image. */
+  /** Undefined if there is no complete checkpoint. */
   readonly manifest: CheckpointManifest | undefined;
   readonly absence: CheckpointAbsence | undefined;
 }
 
 /**
- * Opens the environment in `path`, which the caller has locked. Nothing in an image is worth a refusal: where there
- * are peers or a whole log it can be made again. So a file that LMDB finds damaged is put aside, for whoever has neither, and
- * anything that isn't a whole image counts as none.
+ * Opens the checkpoint's environment in `path`, which the caller has locked. Damage never prevents a start, because a
+ * checkpoint can be rebuilt from peers or from an untrimmed log. A damaged file is renamed and kept in case neither
+ * exists, and anything other than a complete checkpoint counts as none.
  *
- * LMDB may open the older of its two snapshots in silence, when a bit of a meta page flipped (see snapshot-check.ts). Here that
- * is of no harm: it's an older image, and what it lacks is replayed; or, where the log is trimmed beyond it, as good as none.
+ * After a bit flip in a meta page, LMDB may silently open the older of its two snapshots (see snapshot-check.ts). That
+ * is harmless here: the result is an older checkpoint, and the rest is replayed from the log. If the log is already
+ * trimmed beyond it, the checkpoint counts as lost.
  */
 export async function openCheckpointEnvironment(
   path: string,
@@ -66,7 +67,7 @@ function absenceOf(manifest: CheckpointManifest | undefined, isNew: boolean, own
   return manifest.owner === owner ? 'discarded' : 'foreign';
 }
 
-/** The records of one side. */
+/** Returns the record tree for one side. */
 export function treeOf(environment: CheckpointEnvironment, side: CheckpointSide): Tree {
   return environment.trees[`records${side}`];
 }
@@ -75,7 +76,10 @@ function isEmpty(tree: Tree): boolean {
   return [...tree.getKeys({ limit: 1 })].length === 0;
 }
 
-/** LMDB's own codes lie below -30,000; those of the operating system, such as EIO and ENOSPC, say nothing of the image. */
+/**
+ * LMDB's own error codes are below -30,000. Operating system errors, such as EIO and ENOSPC, don't mean that the
+ * checkpoint is damaged.
+ */
 function isDamage(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return typeof code === 'number' ? code < -30_000 : !(error instanceof Error && 'syscall' in error);

@@ -8,11 +8,13 @@ import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import type { EnvironmentReading, TreeRecord } from './lmdb-environment.js';
 import { imageDamaged, readingTooLong, storeClosed, StorageError } from './storage-error.js';
 
-/** Read between two turns of the event loop: 2 ms of it, at some 8 us for each record with all that is done to it. */
+/**
+ * Records read per turn of the event loop: about 2 ms of work, at 8 us per record including the caller's processing.
+ */
 const RECORDS_PER_CHUNK = 250;
 const BYTES_PER_CHUNK = 2 ** 18;
 
-/** One read transaction over the whole image. */
+/** One read transaction over the whole checkpoint. */
 export class LmdbCheckpointReading implements CheckpointReading {
   readonly state: CheckpointState;
   #ended: StorageError | undefined;
@@ -29,11 +31,11 @@ export class LmdbCheckpointReading implements CheckpointReading {
     const { slot, stateHash, records } = manifest;
     this.state = { slot, stateHash, records };
     if (limitMs === Infinity) return;
-    // A timer, because whoever reads may be stuck in its own writes, and never ask again.
+    // Use a timer, because the reader may be stuck in its own writes and never ask for another chunk.
     this.#timer = setTimeout(() => this.#end(readingTooLong(limitMs)), limitMs).unref();
   }
 
-  /** Undefined when what is durable is no whole image. */
+  /** Opens a reading. Returns undefined if there is no complete checkpoint on disk. */
   static open(
     environment: CheckpointEnvironment,
     path: string,
@@ -42,7 +44,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
   ): LmdbCheckpointReading | undefined {
     const reading = environment.openReading();
     try {
-      // Read in the same transaction as the records: what the store knows of its last commit may be of another one.
+      // Read the manifest in the same transaction as the records: the store's cached copy may be from another commit.
       const manifest = decodeCheckpointManifest(reading.get(environment.trees.head, CHECKPOINT_MANIFEST_KEY));
       if (manifest?.phase === 'whole')
         return new LmdbCheckpointReading(environment, path, reading, manifest, limitMs, onEnd);
@@ -62,7 +64,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
       const found = this.#read(after);
       if (found.length === 0) break;
       count += found.length;
-      // A damaged tree may lead round in a circle.
+      // A damaged tree may contain a cycle.
       if (count > this.manifest.records) throw imageDamaged(this.path, 'more records than there should be');
       for (const { value } of found) sum = (sum + (value.length < 4 ? 0 : value.readUInt32BE(0))) >>> 0;
       after = found.at(-1)?.key;
@@ -105,7 +107,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
   }
 }
 
-/** What LMDB throws about its pages. */
+/** Converts an LMDB page error into `imageDamaged`. */
 function damageOf(error: unknown, path: string): StorageError {
   if (error instanceof StorageError) return error;
   return Object.assign(imageDamaged(path, error instanceof Error ? error.message : String(error)), { cause: error });

@@ -29,58 +29,63 @@ import type { Tree } from './lmdb-environment.js';
 import { imageDamaged, storeClosed } from './storage-error.js';
 
 export interface OpenCheckpointStoreOptions {
-  /** Data directory of the node. The image lives in its subdirectory `image`. */
+  /** The node's data directory. The checkpoint is stored in its subdirectory `image`. */
   readonly directory: string;
   /**
-   * Whose image this is, in at most 512 bytes: cluster, group and storage id. One that was written for another owner counts as
-   * none, so that a directory that was moved or formatted anew never serves the state of something else.
+   * Identifies the checkpoint's owner (cluster, group and storage id) in at most 512 bytes. A checkpoint written for
+   * another owner counts as absent, so a moved or reformatted directory never serves foreign state.
    */
   readonly owner: string;
-  /** Address space reserved at first; it grows by itself. Default 1 GiB. */
+  /** The initial size of LMDB's memory map, which grows automatically. Default 1 GiB. */
   readonly mapSizeBytes?: number;
-  /** What a failed commit does. Default: SIGKILL to this process. It must not return to business. */
+  /** Called when a commit fails; the process must not carry on. Default: sends SIGKILL to this process. */
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
 }
 
-/** Of one transaction of `replace`, at the most: longer ones would hold up the process. */
+/** Limits for one transaction of `replace`. Larger transactions would block the process. */
 const RECORDS_PER_COMMIT = 2_000;
 const BYTES_PER_COMMIT = 4 * 2 ** 20;
 
 const NOTHING: Totals = { records: 0, recordSum: 0 };
 
-/** Batches that may wait for a flush. A host has one under way, and gathers changes meanwhile. */
+/**
+ * The maximum number of batches waiting for a flush. A host normally has one in flight, and collects changes meanwhile.
+ */
 const MAX_QUEUED_BATCHES = 64;
 
 interface EncodedChange {
   readonly key: string;
   readonly keyBytes: Buffer;
-  /** Undefined: the record goes. */
+  /** Undefined deletes the record. */
   readonly record: Buffer | undefined;
-  /** The key is higher than every other in the tree, this step's earlier ones included. */
+  /** True if the key is higher than all keys in the tree, including those added earlier in this step. */
   readonly isHighest: boolean;
 }
 
-/** What the records are once a step is durable. */
+/** The manifest fields that describe the checkpoint once a step is durable. */
 type Outcome = Pick<CheckpointManifest, 'phase' | 'slot' | 'stateHash'>;
 
-/** What one transaction changes; several steps of one side may share one. */
+/** One atomic change to the checkpoint. Several steps for the same side may share a transaction. */
 interface Step {
   readonly side: CheckpointSide;
-  /** All records that are there go first. */
+  /** Delete all existing records first. */
   readonly clear: boolean;
   readonly changes: readonly EncodedChange[];
-  /** Undefined: the manifest stays, and with it the image. */
+  /** Undefined leaves the manifest, and thus the current checkpoint, unchanged. */
   readonly outcome: Outcome | undefined;
 }
 
-/** Of the records of one side, as they are durable. */
+/** The count and checksum sum of the durable records on one side. */
 interface Totals {
   readonly records: number;
   readonly recordSum: number;
 }
 
-/** Opens the image of `directory`, or makes an empty one. Rejects with `directoryLocked`. A damaged one is no error: no image. */
+/**
+ * Opens the checkpoint store in `directory`, or creates an empty one. A damaged checkpoint counts as absent. Rejects
+ * with `directoryLocked`.
+ */
 export async function openCheckpointStore(options: OpenCheckpointStoreOptions): Promise<CheckpointStore> {
   const path = join(options.directory, 'image');
   const lock = lockDirectory(path);
@@ -118,10 +123,10 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
   readonly #readings = new Set<LmdbCheckpointReading>();
-  /** What is durable; only `whole` ones are an image. */
+  /** The durable manifest; undefined unless its phase is `whole`. */
   #manifest: CheckpointManifest | undefined;
   #absence: CheckpointAbsence | undefined;
-  /** By side; of no meaning before a step that clears it, but for that of the image. */
+  /** Totals for each side. Those of the inactive side are meaningless until a step clears it. */
   readonly #totals: [Totals, Totals];
   /** Slot of the last batch, queued or durable. */
   #lastSlot: Slot;
@@ -187,7 +192,7 @@ class LmdbCheckpointStore implements CheckpointStore {
     if (this.#isClosed) return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
     assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
-    // A batch that were refused, and the next one not, would leave an image with changes missing.
+    // Assert instead of rejecting: if one batch were refused and the next written, the checkpoint would miss changes.
     assert(this.#commits.queued < MAX_QUEUED_BATCHES, 'the host waits for batches before it writes more');
     const changes = batch.changes.map(({ key, bytes }) => encodeChange(key, bytes, false));
     const clear = this.#manifest === undefined && this.#commits.queued === 0;
@@ -233,7 +238,7 @@ class LmdbCheckpointStore implements CheckpointStore {
       lastFlushDurationMs: this.#commits.lastFlushDurationMs,
       oldestOutstandingFlushMs: this.#commits.oldestOutstandingMs,
       queuedBatches: this.#commits.queued,
-      // Looked up when it is read, as in the log: a disk that hangs must not hang who asks for something else.
+      // A lazy getter, as in the log store, so that a hung disk doesn't block callers that want the other fields.
       get bytesOnDisk() {
         return statSync(join(path, 'data.mdb')).size;
       },
@@ -281,7 +286,7 @@ class LmdbCheckpointStore implements CheckpointStore {
   }
 }
 
-/** Count and sum follow from what each change takes the place of, so they need no look at the rest. */
+/** Updates the record count and checksum sum from the changed records alone, without scanning the tree. */
 function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readonly EncodedChange[]): Totals {
   let { records, recordSum } = before;
   for (const { keyBytes, record, isHighest } of changes) {
@@ -299,7 +304,7 @@ function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readon
   return { records, recordSum };
 }
 
-/** Of several changes of one key the last; nothing from before a step that clears. */
+/** Merges steps: keeps the last change of each key, and drops all changes before a step that clears. */
 function merge(steps: readonly Step[]): readonly EncodedChange[] {
   const latest = new Map<string, EncodedChange>();
   for (const step of steps) {
@@ -314,7 +319,7 @@ function encodeChange(key: string, bytes: Uint8Array | undefined, isHighest: boo
   return { key, keyBytes, record: bytes === undefined ? undefined : encodeKeyedRecord(keyBytes, bytes), isHighest };
 }
 
-/** Cuts the records into steps of bounded size, and finds which keys are in order. */
+/** Splits the records into steps of bounded size, and marks the keys that can be appended in order. */
 async function* inSteps(source: AsyncIterable<readonly CheckpointRecord[]>): AsyncGenerator<readonly EncodedChange[]> {
   let step: EncodedChange[] = [];
   let bytes = 0;

@@ -7,8 +7,8 @@ import { fillUp } from './snapshot-check.js';
 export type Tree = Database<Buffer, Buffer>;
 
 /**
- * The value of `key`, copied. Where pages are damaged LMDB may throw, and lmdb may give something that isn't bytes at all:
- * both become an exception here.
+ * Returns a copy of the value of `key`. With damaged pages, LMDB may throw or return something other than bytes; this
+ * function throws in both cases.
  */
 export function getBytes(tree: Tree, key: Buffer): Buffer | undefined {
   const found: unknown = tree.getBinary(key);
@@ -24,12 +24,18 @@ export function peekUint32(tree: Tree, key: Buffer): number | undefined {
   return found.readUInt32BE(0);
 }
 
-/** The trees as they were at one moment. While it is open LMDB uses no page again that it could need: the file grows. */
+/**
+ * A consistent view of the trees at one moment. While it is open, LMDB can't reuse the pages that it may need, so the
+ * file grows.
+ */
 export interface EnvironmentReading {
   get(tree: Tree, key: Buffer): Buffer | undefined;
-  /** Up to `limit` records above `after` in the order of their keys, fewer when they have `maxBytes`. Copies. */
+  /**
+   * Returns copies of up to `limit` records after the key `after`, in key order. Stops early once they reach
+   * `maxBytes`.
+   */
   range(tree: Tree, after: Buffer | undefined, limit: number, maxBytes: number): readonly TreeRecord[];
-  /** Twice is fine. */
+  /** Ends the read transaction. Safe to call more than once. */
   close(): void;
 }
 
@@ -49,23 +55,23 @@ export interface Environment<Name extends string> {
 /** Collects the writes of one transaction. */
 export interface WriteSink {
   put(tree: Tree, key: Buffer, value: Buffer): void;
-  /** The key is higher than every other of the tree: pages are filled, not split. */
+  /** Like `put`, for a key higher than all others in the tree. LMDB then fills pages instead of splitting them. */
   append(tree: Tree, key: Buffer, value: Buffer): void;
   remove(tree: Tree, key: Buffer): void;
   clear(tree: Tree): void;
 }
 
 export interface EnvironmentOptions<Name extends string> {
-  /** A directory of its own. */
+  /** A directory used by this environment alone. */
   readonly path: string;
   readonly treeNames: readonly Name[];
   readonly mapSizeBytes: number;
 }
 
 /**
- * Opens an LMDB environment with the only settings that we trust (see README.md): no overlapping sync, so that the promise
- * of a write resolves after the flush; no compression; nothing batched but what we batch; trees opened here, at start, since
- * opening one later commits half of a batch.
+ * Opens an LMDB environment with the only settings that we trust (see README.md). Overlapping sync is off, so a write
+ * resolves only after its flush. Compression and automatic batching are off too. All trees are opened here, because
+ * opening one later would commit half of a batch.
  */
 export function openEnvironment<Name extends string>(options: EnvironmentOptions<Name>): Environment<Name> {
   const file = join(options.path, 'data.mdb');
@@ -125,7 +131,7 @@ async function commit(root: RootDatabase<Buffer, Buffer>, write: (sink: WriteSin
   const appended: Promise<boolean>[] = [];
   const sink: WriteSink = {
     put: (tree, key, value) => void quiet(tree.put(key, value)),
-    // The declared type of `put` lacks the options that README documents; `append` gives MDB_APPEND.
+    // The declared type of `put` lacks the options that lmdb's README documents. `append` maps to MDB_APPEND.
     append: (tree, key, value) =>
       void appended.push(quiet((tree.put as unknown as PutWithOptions)(key, value, { append: true }))),
     remove: (tree, key) => void quiet(tree.remove(key)),
@@ -143,13 +149,18 @@ async function commit(root: RootDatabase<Buffer, Buffer>, write: (sink: WriteSin
 
 type PutWithOptions = (this: void, key: Buffer, value: Buffer, options: { append: true }) => Promise<boolean>;
 
-/** The transaction's own promise reports a failure; those of its parts must not become unhandled rejections too. */
+/**
+ * Keeps a single write's promise from becoming an unhandled rejection. The transaction's promise reports the failure.
+ */
 function quiet(promise: Promise<boolean>): Promise<boolean> {
   promise.catch((error: unknown) => causeOf(error));
   return promise;
 }
 
-/** lmdb puts the reason into a second promise, `commitError`, which is an unhandled rejection unless it is looked at. */
+/**
+ * Unwraps a commit error. lmdb puts the cause into a second promise, `commitError`, which must be awaited or it becomes
+ * an unhandled rejection.
+ */
 async function causeOf(error: unknown): Promise<unknown> {
   const reason = (error as { commitError?: Promise<unknown> }).commitError;
   if (reason === undefined) return error;

@@ -24,10 +24,13 @@ import { storeClosed, unsupportedFormat } from './storage-error.js';
 
 const FORMAT_VERSION = 1;
 const HEAD_KEY = Buffer.from('head');
-/** Rows that one transaction of `prune` removes, or somewhat more, so that others get between. */
+/** Roughly how many rows one transaction of `prune` removes, so that other writes can run in between. */
 const PRUNED_AT_ONCE = 1_000;
 
-/** `blocks` the records by key · `jobs` and `terms` the indexes · `writes` what each write brought, for who takes it away · `head` one row */
+/**
+ * `blocks` holds the records, `jobs` and `terms` the indexes, `writes` a summary of each write for pruning, and `head`
+ * a single row of totals.
+ */
 type TreeName = 'blocks' | 'jobs' | 'terms' | 'writes' | 'head';
 
 interface Head {
@@ -35,17 +38,17 @@ interface Head {
   readonly jobCount: number;
   readonly throughSlot: number;
   readonly missing?: MissingBlocks | undefined;
-  /** All blocks up to this slot have their terms in the index. Versions that know of none leave it as it was. */
+  /** All blocks up to this slot are in the term index. Older versions without that index leave the field unchanged. */
   readonly indexedThroughSlot?: number;
 }
 
-/** One transaction: what changes, and the head behind it. */
+/** One transaction: its changes, and the head that results from them. */
 interface Step {
   readonly head: Head;
   readonly change: (sink: WriteSink) => void;
 }
 
-/** Opens the history in `path`, or makes an empty one. One process at a time: the caller sees to that. */
+/** Opens the history in `path`, or creates an empty one. The caller must ensure that only one process uses it. */
 export function openHistoryStore(path: string): HistoryStore {
   mkdirSync(path, { recursive: true });
   const environment = openEnvironment<TreeName>({
@@ -62,7 +65,7 @@ export function openHistoryStore(path: string): HistoryStore {
 }
 
 class LmdbHistoryStore implements HistoryStore {
-  /** Steps take turns: each builds on the head that the one before has left. */
+  /** Steps run one at a time, because each builds on the head that the previous step wrote. */
   #lastStep: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   #isIndexed: boolean;
@@ -120,7 +123,7 @@ class LmdbHistoryStore implements HistoryStore {
     let jobs = new Map<number, BlockKey>();
     for (const found of this.#rows(below === undefined ? Infinity : rowOf(below.slot), 0)) {
       if (found.row !== row) {
-        // Not as arguments of one call: some slots may have submitted more jobs than a call takes.
+        // Push one by one: a row may have more jobs than a spread call can take as arguments.
         for (const job of newestFirst(row, jobs)) if (isBelow(job)) listed.push(job);
         if (listed.length >= limit) return listed.slice(0, limit);
         row = found.row;
@@ -145,7 +148,7 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
-    // From the slot through which all was indexed when a version that knows of no terms took over.
+    // Resume from the slot that was fully indexed before an older version, which writes no terms, used the store.
     let from = blockKey({ slot: Math.min(this.head.indexedThroughSlot ?? 0, this.head.throughSlot), part: 0 });
     const { trees } = this.environment;
     while (!this.#isIndexed && !this.#isClosed) {
@@ -154,7 +157,7 @@ class LmdbHistoryStore implements HistoryStore {
       await this.#step(() => {
         const end = some.next === undefined ? { indexedThroughSlot: wholeThroughSlot(this.head) } : {};
         const change = (sink: WriteSink): void => {
-          // One that was pruned meanwhile stays away.
+          // Skip writes that were pruned in the meantime.
           for (const { key, written, terms } of some.writes.filter((it) => trees.writes.doesExist(it.key))) {
             this.#putTerms(sink, terms, key);
             sink.put(trees.writes, key, toJson({ ...written, terms: namesOf(terms) }));
@@ -208,7 +211,10 @@ class LmdbHistoryStore implements HistoryStore {
     await this.environment.close();
   }
 
-  /** The oldest writes beyond the bounds, as many as one transaction removes, and the key of the first that stays. */
+  /**
+   * Returns the oldest writes that exceed the bounds, up to one transaction's worth, and the key of the first write to
+   * keep.
+   */
   #surplus({ maxJobs, finishedBeforeMs, keptFromSlot }: HistoryBounds): Surplus {
     const held = keptFromSlot === undefined ? undefined : this.#writeAt(keptFromSlot);
     const writes: Surplus['writes'][number][] = [];
@@ -227,7 +233,7 @@ class LmdbHistoryStore implements HistoryStore {
     return { writes, jobs, end: undefined };
   }
 
-  /** No write before this key has blocks of the slot, or of a later one. */
+  /** Returns the key of the earliest write that may contain blocks from `slot` on. */
   #writeAt(slot: number): Buffer {
     const start = blockKey({ slot, part: 0 });
     for (const key of this.environment.trees.writes.getKeys({ start, reverse: true, limit: 1 }))
@@ -245,7 +251,7 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
-  /** Rows of the index, the highest first, and of one number that of the newest write. */
+  /** Yields index rows in descending row number and, within one number, newest write first. */
   *#rows(highest: number, lowest: number): Generator<{ row: number; entries: Buffer }> {
     this.#assertOpen();
     const start = highest === Infinity ? {} : { start: uint64Key(highest + 1) };
@@ -256,7 +262,7 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
-  /** Takes a step when those before are done; `plan` gives undefined when there is nothing to do. */
+  /** Runs a step after all earlier steps. `plan` returns undefined if there is nothing to do. */
   #step(plan: () => Step | undefined): Promise<void> {
     if (this.#isClosed) return Promise.reject(storeClosed());
     const done = this.#lastStep.then(async () => {
@@ -287,11 +293,11 @@ class LmdbHistoryStore implements HistoryStore {
 interface Surplus {
   readonly writes: readonly ({ readonly key: Buffer } & Required<Pick<Written, 'rows' | 'terms'>>)[];
   readonly jobs: number;
-  /** Undefined: none stays. */
+  /** The key of the first write to keep; undefined if all are removed. */
   readonly end: Buffer | undefined;
 }
 
-/** Through which slot nothing is missing. */
+/** Returns the last slot up to which no block is missing. */
 function wholeThroughSlot({ throughSlot, missing }: Head): number {
   return missing === undefined ? throughSlot : Math.max(0, missing.from.slot - 1);
 }

@@ -36,8 +36,9 @@ import { promiseDamaged, StorageError, storeDamaged, unsupportedFormat } from '.
 import type { Ballot, NodeId } from '@synod/consensus';
 
 /**
- * `head` identity, promise, manifest · `peers` one record · `digests` by block · `entries` by slot. The record of peers is not
- * in `head`: it may be large, and `head` must stay a single leaf page (see snapshot-check.ts).
+ * `head` holds the identity, promise and manifest; `peers` the peers' storage ids and flush counts; `digests` is keyed
+ * by block and `entries` by slot. The peers record may be large, so it isn't in `head`, which must stay a single leaf
+ * page (see snapshot-check.ts).
  */
 export type LogTreeName = 'head' | 'peers' | 'digests' | 'entries';
 export const LOG_TREE_NAMES: readonly LogTreeName[] = ['head', 'peers', 'digests', 'entries'];
@@ -64,14 +65,15 @@ export function dataFileOf(directory: string): string {
   return join(directory, LOG_DIRECTORY, 'data.mdb');
 }
 
-/** Whether there is a log in this directory, or was one. */
+/** True if this directory has, or once had, a log. */
 export function isFormatted(directory: string): boolean {
   return existsSync(join(directory, IDENTITY_FILE));
 }
 
 /**
- * Opens the environment in `directory`, which the caller has locked, and formats it when it is new. The file `identity`
- * beside it is written last: where it exists, a log that is gone or blank was lost, and is not formatted again (P3).
+ * Opens the log's environment in `directory`, which the caller has locked, and formats it if it is new. The file
+ * `identity` is written last. If that file exists, a missing or blank log means data loss, and is not formatted again
+ * (P3).
  */
 export async function openLogEnvironment(
   directory: string,
@@ -98,7 +100,7 @@ export async function openLogEnvironment(
   }
 }
 
-/** Runs `read`; what LMDB throws about its pages becomes `storeDamaged`. */
+/** Runs `read`, and converts LMDB's errors into `storeDamaged`. */
 export function guarded<T>(directory: string, read: () => T): T {
   try {
     return read();
@@ -170,7 +172,10 @@ function readHead(environment: LogEnvironment, directory: string): LogHead {
   return { identity, promised, promiseChecksum, manifest, peers, heardFlushes };
 }
 
-/** Peers that were forgotten could be followed under another storage id (I10), so damage here is as bad as in the promise. */
+/**
+ * Reads the peers' storage ids. Damage is as fatal as in the promise: a forgotten peer could come back with another
+ * storage id (I10).
+ */
 function readPeers(environment: LogEnvironment, directory: string, manifest: Manifest): ReadonlyMap<NodeId, string> {
   const bytes = getBytes(environment.trees.peers, PEERS_KEY);
   if (bytes === undefined && manifest.peersChecksum === 0) return new Map();
@@ -182,7 +187,9 @@ function readPeers(environment: LogEnvironment, directory: string, manifest: Man
   return peers;
 }
 
-/** Written when it's missing or differs: after a crash during formatting, or when its own bytes are damaged. */
+/**
+ * Writes the `identity` file if it is missing or differs, as happens after a crash during formatting or after damage.
+ */
 function writeIdentityFile(directory: string, identity: LogIdentity): void {
   const file = join(directory, IDENTITY_FILE);
   const bytes = Buffer.from(`${JSON.stringify(identity, undefined, 2)}\n`);
@@ -194,7 +201,7 @@ function writeIdentityFile(directory: string, identity: LogIdentity): void {
       throw unsupportedFormat(directory, `the file ${IDENTITY_FILE} is of storage id ${other}, the log of another`);
     }
   }
-  // The names of new files are durable only once their directories are flushed; LMDB leaves that to us.
+  // A new file's name is durable only after its directory is flushed, and LMDB doesn't do that.
   for (const path of [join(directory, LOG_DIRECTORY), directory, dirname(directory)]) flushPath(path);
   const temporary = `${file}.new`;
   const descriptor = openSync(temporary, 'w', 0o644);

@@ -33,35 +33,35 @@ import { notePeer, recoverLog } from './recovery.js';
 import { StorageError, storeClosed } from './storage-error.js';
 
 export interface OpenLogStoreOptions {
-  /** Data directory of the node. The log lives in its subdirectory `log`, beside room for others. */
+  /** The node's data directory. The log is stored in its subdirectory `log`. */
   readonly directory: string;
-  /** Asked only when the directory is new. Its `formatVersion` is replaced by the one that is written. */
+  /** Called only if the directory is new. The returned `formatVersion` is replaced by the current one. */
   readonly identityIfNew: () => LogIdentity;
-  /** Address space reserved for the log at first; it grows by itself. Default 1 GiB. */
+  /** The initial size of LMDB's memory map, which grows automatically. Default 1 GiB. */
   readonly mapSizeBytes?: number;
-  /** Appends that may wait for a flush. Default 65,536; the core's own windows are far below. */
+  /** The maximum number of appends waiting for a flush. Default 65,536, far above the consensus core's own windows. */
   readonly maxQueuedAppends?: number;
-  /** What a failed commit does. Default: SIGKILL to this process. It must not return to business. */
+  /** Called when a commit fails; the process must not carry on. Default: sends SIGKILL to this process. */
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
   /**
-   * The incarnation is this at least. With the wall time in milliseconds, a node whose disk was replaced, or put back as it once was, still comes after
-   * all that the others know of it. Default 1.
+   * A lower bound for the incarnation. Passing the wall time in milliseconds keeps it above every incarnation that
+   * peers have seen, even after the disk was replaced or rolled back. Default 1.
    */
   readonly leastIncarnation?: number;
 }
 
-/** One call of `append`, encoded when it was made. */
+/** The writes of one `append` call, encoded at the time of the call. */
 interface PendingAppend {
   readonly entries: readonly (EncodedEntry & { readonly slot: Slot })[];
   readonly promised: Ballot | undefined;
   readonly trimmedThroughSlot: Slot;
-  /** All peers that are known with this append; undefined when it adds none. */
+  /** The encoded record of all known peers; undefined if this append adds no peer. */
   readonly peers: Buffer | undefined;
   readonly heard: Buffer | undefined;
 }
 
-/** Changes nothing but the manifest's sequence. */
+/** An append without writes. Committing it still rewrites the manifest. */
 const NOTHING: PendingAppend = {
   entries: [],
   promised: undefined,
@@ -71,8 +71,8 @@ const NOTHING: PendingAppend = {
 };
 
 /**
- * Opens the log of `directory`, formats a new one, and raises the incarnation, durably. Rejects with `directoryLocked`,
- * `unsupportedFormat`, `promiseDamaged` or `storeDamaged`.
+ * Opens the log in `directory`, formatting it if it is new, and durably raises the incarnation. Rejects with
+ * `directoryLocked`, `unsupportedFormat`, `promiseDamaged` or `storeDamaged`.
  */
 export async function openLogStore(options: OpenLogStoreOptions): Promise<LogStore> {
   const lock = lockDirectory(options.directory);
@@ -112,18 +112,20 @@ class LmdbLogStore implements LogStore {
   readonly #ledger: DigestLedger;
   readonly #reader: LogReader;
   readonly #garbage: LogGarbage;
-  /** After damage, LMDB's idea of the highest key isn't relied on. */
+  /**
+   * False if the scan found damage. LMDB's highest key is then unreliable, so entries are written without MDB_APPEND.
+   */
   readonly #mayAppend: boolean;
-  /** What the next commit starts from; equal to what is durable when no flush is under way. */
+  /** The manifest that the next commit builds on. It equals the durable manifest while no flush is running. */
   #manifest: Manifest;
-  /** Highest promise, hint and trim, and all peers, queued or durable. */
+  /** The latest promise, chosen-through hint, trim point and peers, including writes that are still queued. */
   #promised: Ballot;
   #chosenThroughSlot: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** As the log was found. */
+  /** The flush counts found when the log was opened. */
   readonly #found: { readonly flushes: number; readonly heardFlushes: ReadonlyMap<string, number> };
-  /** What `recover` found trimmed; becomes durable with the next commit. */
+  /** The trim point that `recover` derived. It becomes durable with the next commit. */
   #recoveredTrim: Slot = 0;
   #isClosed = false;
 
@@ -153,7 +155,10 @@ class LmdbLogStore implements LogStore {
     });
   }
 
-  /** The durable commit that precedes the first message: raises the incarnation, and writes down what the scan found. */
+  /**
+   * Makes the commit that must precede the node's first message. It persists the new incarnation and the damage that
+   * the scan found.
+   */
   async start(): Promise<void> {
     await this.#commits.submit(NOTHING);
   }
@@ -232,8 +237,8 @@ class LmdbLogStore implements LogStore {
       lastFlushDurationMs: this.#commits.lastFlushDurationMs,
       oldestOutstandingFlushMs: this.#commits.oldestOutstandingMs,
       queuedAppends: this.#commits.queued,
-      // Looked up when it is read: a coordinator asks for the age of a flush a hundred times a second, and a disk that hangs must
-      // not hang who asks for that.
+      // A lazy getter: a coordinator polls the flush age a hundred times per second, and a hung disk must not block
+      // that.
       get bytesOnDisk() {
         return statSync(dataFileOf(directory)).size;
       },
@@ -251,7 +256,9 @@ class LmdbLogStore implements LogStore {
     this.#lock.release();
   }
 
-  /** One transaction for all that was queued: entries, their digests, promise, peers, and the manifest that describes them. */
+  /**
+   * Writes all queued appends in one transaction: the entries, their digests, the promise, the peers and the manifest.
+   */
   async #commit(appends: readonly PendingAppend[]): Promise<void> {
     const before = this.#manifest;
     const latest = merge(appends, Math.max(before.trimmedThroughSlot, this.#recoveredTrim));
@@ -290,10 +297,11 @@ class LmdbLogStore implements LogStore {
     if (garbage.isMore) this.#collectMore();
   }
 
-  /** Another step of deleting, unless the store is closing. It shares its flush with whatever is appended meanwhile. */
+  /** Schedules another commit to delete more trimmed entries. It shares its flush with any concurrent appends. */
   #collectMore(): void {
     this.#commits.submit(NOTHING).catch((error: unknown) => {
-      // Closed, full, or failed: the first two go on with a later commit, and of the third onFatal has heard.
+      // If the store is closed or its queue is full, a later commit resumes deleting. A failed commit has already
+      // called `onFatal`.
       if (!(error instanceof StorageError)) throw error;
     });
   }
@@ -315,7 +323,7 @@ interface Merged {
   readonly heard: Buffer | undefined;
 }
 
-/** What is left to write of several appends: of two for the same thing the later, and nothing below the trim. */
+/** Merges appends into one: later writes replace earlier ones, and entries at or below the trim point are dropped. */
 function merge(appends: readonly PendingAppend[], trimmedBefore: Slot): Merged {
   const entries = new Map<Slot, EncodedEntry>();
   let { promised, trimmedThroughSlot, peers, heard } = { ...NOTHING, trimmedThroughSlot: trimmedBefore };

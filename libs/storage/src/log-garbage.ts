@@ -5,8 +5,8 @@ import type { LogEnvironment } from './lmdb-log-open.js';
 import { firstBlockAbove, firstSlotOf } from './slot-digest.js';
 
 /**
- * Entries deleted by one commit at the most. More makes the appends that share it wait longer; fewer needs more flushes for
- * the same trim.
+ * The most entries that one commit deletes. A higher value delays the appends that share the commit; a lower value
+ * needs more flushes per trim.
  */
 const ENTRIES_PER_COMMIT = 2_000;
 const DIGESTS_PER_COMMIT = 256;
@@ -15,23 +15,23 @@ const DIGESTS_PER_COMMIT = 256;
 export interface GarbageKeys {
   readonly entries: readonly Buffer[];
   readonly digests: readonly Buffer[];
-  /** There is, or may be, more to delete. */
+  /** True if more keys may be left to delete. */
   readonly isMore: boolean;
 }
 
 const NONE: GarbageKeys = { entries: [], digests: [], isMore: false };
 
 /**
- * What lies below the trim, block by block: entries and digests of blocks that are trimmed in full. The trees themselves say
- * what is left, since their keys are in order: so nothing has to be written down to go on after a restart.
+ * Finds the entries and digests of fully trimmed blocks, for deletion. Keys are sorted, so the trees themselves show
+ * what is left, and no progress has to be stored to resume after a restart.
  */
 export class LogGarbage {
-  /** Below this block nothing is left. Unknown at the start. */
+  /** All blocks below this one are deleted. Starts at 0, because progress isn't stored. */
   #cleanBelow = 0;
 
   constructor(private readonly environment: LogEnvironment) {}
 
-  /** What the next commit deletes. Call once for each commit, with no other under way. */
+  /** Returns the keys for the next commit to delete. Call it once per commit, while no other commit runs. */
   next(trimmedThroughSlot: Slot): GarbageKeys {
     const block = firstBlockAbove(trimmedThroughSlot);
     if (block <= this.#cleanBelow) return NONE;
@@ -45,6 +45,6 @@ export class LogGarbage {
 }
 
 function keysBelow(tree: Tree, end: number, limit: number): Buffer[] {
-  // The keys are copied, since LMDB's iterator may use its buffer again.
+  // Copy the keys, because LMDB's iterator may reuse its buffer.
   return [...tree.getKeys({ start: uint64Key(0), end: uint64Key(end), limit })].map((key) => Buffer.from(key));
 }

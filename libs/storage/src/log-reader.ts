@@ -9,7 +9,10 @@ import type { SlotState } from './recovery.js';
 import { blockOf, SLOT_HELD, SLOT_HOLE, SlotDigest } from './slot-digest.js';
 import { slotUnknown } from './storage-error.js';
 
-/** Reads slots as they are durable. `commitSequence` of the calls says which commit that is. */
+/**
+ * Reads durable slots. Each call passes the latest `commitSequence`, which invalidates the cached digest when it
+ * changes.
+ */
 export class LogReader {
   #last: { block: number; commitSequence: number; digest: SlotDigest | undefined } | undefined;
 
@@ -18,7 +21,7 @@ export class LogReader {
     private readonly environment: LogEnvironment,
   ) {}
 
-  /** Held entries of [fromSlot, throughSlot]; see `LogStore.read`. */
+  /** Returns the stored entries in [fromSlot, throughSlot]; see `LogStore.read`. */
   read(fromSlot: Slot, throughSlot: Slot, maxBytes: number, commitSequence: number): readonly AcceptedEntry[] {
     const found: AcceptedEntry[] = [];
     let bytes = 0;
@@ -34,16 +37,16 @@ export class LogReader {
     return found;
   }
 
-  /** The entry, 'unknown' when it's listed but can't be read, undefined when the slot is a hole. */
+  /** Returns the slot's entry, 'unknown' if its record or digest is damaged, or undefined if the slot is a hole. */
   slot(slot: Slot, commitSequence: number): AcceptedEntry | 'unknown' | undefined {
     const found = this.#trySlot(slot, commitSequence);
     if (found !== 'unknown') return found;
-    // A commit that is under way may show in the entry and not in the digest that was read before it: read both again.
+    // A concurrent commit may have changed the entry since the digest was read. Read both again.
     this.#last = undefined;
     return this.#trySlot(slot, commitSequence);
   }
 
-  /** What the slot's digest says, without a look at the entry. */
+  /** Returns the slot's state according to its digest, without reading the entry. */
   stateOf(slot: Slot, commitSequence: number): SlotState {
     const state = this.#digest(blockOf(slot), commitSequence)?.stateOf(slot);
     if (state === SLOT_HELD) return 'held';
@@ -59,7 +62,7 @@ export class LogReader {
     return decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown';
   }
 
-  /** As it is durable, which the ledger's, with a commit under way, need not be. */
+  /** Reads the durable digest. The ledger's copy can't be used, because it is ahead of the disk during a commit. */
   #digest(block: number, commitSequence: number): SlotDigest | undefined {
     if (this.#last?.block !== block || this.#last.commitSequence !== commitSequence) {
       const key = uint64Key(block);

@@ -16,11 +16,11 @@ import {
 } from './slot-digest.js';
 
 export interface LogScan {
-  /** Digests that have to be written again, because the scan found damage that they don't show. */
+  /** Digests that must be rewritten to record the damage that the scan found. */
   readonly repaired: ReadonlyMap<number, SlotDigest>;
   /** Whether any slot of (trimmedThroughSlot, lastSlot] is unknown. */
   readonly hasUnknown: boolean;
-  /** Sum of all digests once those in `repaired` are written. */
+  /** The sum of all digest checksums, after the `repaired` digests are written. */
   readonly digestSum: number;
 }
 
@@ -28,9 +28,9 @@ export interface LogScan {
 const BLOCKS_PER_TURN = 16;
 
 /**
- * Holds every record up against its digest, and the digests against the manifest. What doesn't fit is unknown: a digest that
- * is gone or damaged takes its whole block with it, and a sum that is wrong although every digest is valid (an old page came
- * back, so nothing says which) takes all.
+ * Checks every record against its digest, and the digests against the manifest, and marks mismatches as unknown. A
+ * missing or damaged digest makes its whole block unknown. If all digests are valid but their sum is wrong, an old page
+ * has reappeared somewhere, so all slots become unknown.
  */
 export async function scanLog(environment: LogEnvironment, manifest: Manifest): Promise<LogScan> {
   const digests: SlotDigest[] = [];
@@ -85,7 +85,10 @@ function allUnknown(block: number, manifest: Manifest): SlotDigest {
   return digest;
 }
 
-/** True: something changed. Holes become unknown too, since an old digest doesn't know what was accepted after it. */
+/**
+ * Marks all slots of the block as unknown, and returns true. That includes holes, because a stale digest misses later
+ * accepts.
+ */
 function forgetAll(digest: SlotDigest, manifest: Manifest): boolean {
   for (const slot of slotsOf(digest.block, manifest)) digest.markUnknown(slot);
   return true;
@@ -105,7 +108,7 @@ function forgetDamaged(digest: SlotDigest, environment: LogEnvironment, manifest
   return changed;
 }
 
-/** A page that LMDB itself finds damaged reads as nothing here; the digest then says that there should be something. */
+/** Treats a read error as a missing record. The digest then shows that the record should exist. */
 function readSafely(read: () => Buffer | undefined): Buffer | undefined {
   try {
     return read();

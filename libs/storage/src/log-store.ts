@@ -7,47 +7,53 @@ export interface LogIdentity {
   readonly clusterId: string;
   readonly groupId: number;
   readonly nodeId: string;
-  /** Minted when the directory is formatted: one per node id, ever (I10). */
+  /** Generated when the directory is formatted. A node id has only ever one storage id (I10). */
   readonly storageId: string;
   readonly initialMembers: readonly {
     readonly id: string;
     readonly address: string;
-    /** Absent in a group that was founded before these were agreed on. */
+    /** Absent in a group that was founded before founding members exchanged their storage ids. */
     readonly storageId?: string | undefined;
   }[];
-  /** The slots of the group count from here: its first entry is in the next one. Absent: 0. */
+  /** The slot from which the group counts; its first entry is in the next slot. Default 0. */
   readonly base?: Slot | undefined;
-  /** Groups that this one has replaced after a recovery or a restore, the latest first. The members that they had then must not go on. */
+  /** The clusters that this one replaced through a recovery or restore, newest first. Their old members must stop. */
   readonly formerClusterIds?: readonly string[] | undefined;
-  /** The members that it was told when it joined a group that was there already, in place of `initialMembers`. */
+  /** The member set that this node received when it joined an existing group. Replaces `initialMembers`. */
   readonly joined?: MemberSet | undefined;
-  /** Whether callers needed tokens when it came into the group. Counts only until its state says it. */
+  /**
+   * Whether callers needed tokens when this node entered the group. Used only until the replicated state has the
+   * setting.
+   */
   readonly needsTokens?: boolean | undefined;
 }
 
 /**
- * What a log holds when it is opened, beside an image of applied state at `imageSlot`. Where a record is damaged the slot is
- * `unknown` or `damaged`, never empty (P14).
+ * The contents of a log at opening, reconciled with a checkpoint at `imageSlot`. A slot with a damaged record is
+ * reported as unknown or damaged, never as empty (P14).
  */
 export interface RecoveredLog extends DurableState {
-  /** The slot that `recover` was told; 0 when there is no image. */
+  /** The checkpoint slot passed to `recover`; 0 if there is no checkpoint. */
   readonly imageSlot: Slot;
   /**
-   * At least `imageSlot`, whatever is damaged below it. Above it, as far as the log knows slots chosen and holds them: the host
-   * replays (imageSlot, chosenThroughSlot], all of which can be read. Below `trimmedThroughSlot` only without a fitting image,
-   * and then it is `imageSlot`.
+   * At least `imageSlot`, even if records below it are damaged. It extends as far as the log knows slots to be chosen
+   * and can read them, and the host replays (imageSlot, chosenThroughSlot]. It is below `trimmedThroughSlot` only if
+   * the checkpoint is missing or too old, and then it equals `imageSlot`.
    */
   readonly chosenThroughSlot: Slot;
   /** Highest slot that was ever accepted or trimmed here; 0 when none. Slots up to it are trimmed, held, holes, or unknown. */
   readonly lastSlot: Slot;
   /**
-   * Slots above `chosenThroughSlot` that were accepted here and can't be read, in order. An acceptor isn't counted for them.
-   * Appending to such a slot repairs it.
+   * Unreadable slots above `chosenThroughSlot`, in order. The acceptor isn't counted for them in phase 1. Appending to
+   * such a slot repairs it.
    */
   readonly unknownSlots: readonly Slot[];
-  /** Slots of (trimmedThroughSlot, chosenThroughSlot] that can't be read, in order; they are covered by the image. */
+  /** Unreadable slots in (trimmedThroughSlot, chosenThroughSlot], in order. The checkpoint covers them. */
   readonly damagedSlots: readonly Slot[];
-  /** What was trimmed, or lies below a hole that the image covers: a snapshot was installed, and its trim didn't get here. */
+  /**
+   * The trim point. It is raised to the highest hole that the checkpoint covers, which is left by a crash between a
+   * snapshot install and its trim.
+   */
   readonly trimmedThroughSlot: Slot;
   readonly peers: ReadonlyMap<NodeId, string>;
   readonly flushes: number;
@@ -58,7 +64,7 @@ export interface LogStoreStats {
   /** Commits made durable since opening. */
   readonly flushes: number;
   readonly lastFlushDurationMs: number;
-  /** Age of the oldest append that isn't durable yet; 0 when none. A hung disk shows here (P17). */
+  /** The age of the oldest append that isn't durable yet; 0 if there is none. Reveals a hung disk (P17). */
   readonly oldestOutstandingFlushMs: number;
   readonly queuedAppends: number;
   readonly bytesOnDisk: number;
@@ -74,30 +80,33 @@ export interface LogStore {
   readonly identity: LogIdentity;
   /** Counts the openings of this directory, from 1. Raised and flushed before `open` resolves. */
   readonly incarnation: number;
-  /** How often this log was flushed, ever: what is on the disk says at least this. Never falls, unless an older copy is opened. */
+  /**
+   * The log's lifetime flush count; the count on disk is at least this. It decreases only if an older copy of the disk
+   * is opened.
+   */
   readonly flushesEver: number;
   /**
-   * What was durable when the store was opened, for a host whose durable image of applied state is of `imageSlot` (0: it has
-   * none). Called once, before the first append.
+   * Returns the state that was durable at opening, reconciled with the host's checkpoint at `imageSlot` (0 if there is
+   * none). Call it once, before the first append.
    */
   recover(imageSlot?: Slot): RecoveredLog;
   /**
-   * Resolves after the flush. Calls made while a flush is under way share the next one. A rejection means that the process
-   * is about to be killed: nothing may be said that depends on these writes. A call that holds nothing but `chosenThrough`
-   * hints resolves at once; the hints ride along with the next flush.
+   * Resolves after the flush. Calls made during a flush share the next one. A rejection means that the process is about
+   * to be killed, and must send nothing that depends on these writes. A call with only `chosenThrough` hints (without
+   * `isAwaited`) resolves at once, and the hints are written with the next flush.
    *
-   * After a call with `trimmed`, slots through it are not read, and not accepted again; they are deleted in bounded steps
-   * that follow by themselves, also after a restart. A trim below an earlier one changes nothing.
+   * After a `trimmed` write, the trimmed slots are never read or accepted again. They are deleted in the background in
+   * bounded steps, which resume after a restart. A trim below an earlier one has no effect.
    */
   append(writes: readonly LogWrite[]): Promise<void>;
   /**
-   * Durable entries of [fromSlot, throughSlot] above the trim, in order; holes are left out. Stops after `maxBytes` of
-   * commands, but gives one entry at least. Stops before a slot whose record is damaged, and throws `slotUnknown` with that
-   * slot when nothing comes before it: who reads on from the last entry learns of it.
+   * Returns the durable, untrimmed entries in [fromSlot, throughSlot], in order and without holes. Stops at `maxBytes`
+   * of commands, but returns at least one entry. Stops before a damaged slot, and throws `slotUnknown` if no entry
+   * precedes that slot, so a caller that keeps reading finds the damage.
    */
   read(fromSlot: Slot, throughSlot: Slot, maxBytes: number): readonly AcceptedEntry[];
   stats(): LogStoreStats;
-  /** Flushes what is queued, then releases the directory. Twice is fine. */
+  /** Flushes queued appends, then releases the directory. Safe to call more than once. */
   close(): Promise<void>;
 }
 
@@ -111,6 +120,6 @@ export function isLowerBallot(a: Ballot, b: Ballot): boolean {
   return a.nodeId < b.nodeId;
 }
 
-/** Peers whose storage ids a log keeps, and bytes of a node id or storage id, at the most. */
+/** The maximum number of peers whose storage ids a log keeps, and the maximum size of a node id or storage id. */
 export const MAX_PEERS = 256;
 export const MAX_ID_BYTES = 255;

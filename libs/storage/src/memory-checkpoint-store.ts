@@ -15,7 +15,10 @@ import type {
 import { checkKey } from './keyed-record.js';
 import { directoryLocked, imageDamaged, readingTooLong, StorageError, storeClosed } from './storage-error.js';
 
-/** What survives a crash of {@link MemoryCheckpointStore}. Give the same one to `openMemoryCheckpointStore` again. */
+/**
+ * The state that survives a crash of {@link MemoryCheckpointStore}. Pass it to `openMemoryCheckpointStore` again to
+ * restart.
+ */
 export interface MemoryCheckpointDisk {
   state: CheckpointState | undefined;
   absence: CheckpointAbsence | undefined;
@@ -31,7 +34,7 @@ export function newMemoryCheckpointDisk(): MemoryCheckpointDisk {
 
 export interface MemoryCheckpointStoreOptions {
   readonly disk: MemoryCheckpointDisk;
-  /** How long a flush takes, and whether it fails: resolves when it is done. Default: at once. */
+  /** Simulates a flush, which may be slow or fail. Default: succeeds at once. */
   readonly flush?: () => Promise<void>;
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
@@ -52,7 +55,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
   readonly #flush: () => Promise<void>;
   readonly #onFatal: (error: Error) => void;
   readonly #monotonicMs: () => number;
-  /** Resolves when every step so far is done; steps run one after the other. */
+  /** Resolves when all steps so far are done. Steps run one at a time. */
   #tail: Promise<void> = Promise.resolve();
   #queued = 0;
   #flushes = 0;
@@ -214,7 +217,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
   }
 }
 
-/** In the order of the keys' bytes, which for most keys is that of their characters, but not for all. */
+/** Sorts records by the UTF-8 bytes of their keys, as LMDB does. For some keys that differs from string order. */
 function sorted(records: ReadonlyMap<string, Uint8Array>): readonly CheckpointRecord[] {
   const byKey = [...records].map(([key, bytes]) => ({ sort: Buffer.from(key), record: { key, bytes: bytes.slice() } }));
   return byKey.sort((a, b) => Buffer.compare(a.sort, b.sort)).map(({ record }) => record);

@@ -11,18 +11,21 @@ import type {
   ListedJob,
 } from './history-store.js';
 
-/** The reference adapter of {@link HistoryStore}, without a disk. It survives what a disk would: closing it does nothing. */
+/**
+ * The in-memory reference adapter of {@link HistoryStore}. Closing it does nothing, so its contents survive like a
+ * disk's.
+ */
 export class MemoryHistoryStore implements HistoryStore {
   extent: HistoryExtent = { throughSlot: 0, missing: undefined };
   jobCount = 0;
   private readonly writes: (readonly HistoryBlock[])[] = [];
   private readonly byKey = new Map<string, HistoryBlock>();
-  /** The blocks that hold a job, by its place, in no order. */
+  /** For each job, the blocks that contain it, in no particular order. */
   private readonly byJob = new Map<string, readonly HistoryBlock[]>();
-  /** All jobs; undefined: to be listed again. */
+  /** A cached list of all jobs; undefined after a change. */
   private newestFirst: readonly ListedJob[] | undefined;
 
-  /** `flush`: how long a write takes, and whether it fails. Default: it is done at once. */
+  /** `flush` simulates the disk write, which may be slow or fail. Default: succeeds at once. */
   constructor(private readonly flush: () => Promise<void> = () => Promise.resolve()) {}
 
   async write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void> {

@@ -14,7 +14,7 @@ import {
   storeDamaged,
 } from './storage-error.js';
 
-/** What survives a crash of {@link MemoryLogStore}: a disk without a disk. Give the same one to `openMemoryLogStore` again. */
+/** The state that survives a crash of {@link MemoryLogStore}. Pass it to `openMemoryLogStore` again to restart. */
 export interface MemoryDisk {
   identity: LogIdentity | undefined;
   incarnation: number;
@@ -29,9 +29,9 @@ export interface MemoryDisk {
   readonly entries: Map<Slot, AcceptedEntry>;
   /** Slots whose record is damaged; see {@link damageSlot}. */
   readonly unknownSlots: Set<Slot>;
-  /** A record whose damage makes the next opening fail, as with files. Tests set it. */
+  /** Tests set this to make the next opening fail, as a damaged record on a real disk would. */
   damagedRecord: 'promise' | 'peers' | undefined;
-  /** The store that has it open. */
+  /** The store that currently has this disk open. */
   holder: LogStore | undefined;
 }
 
@@ -62,7 +62,7 @@ export function damageSlot(disk: MemoryDisk, slot: Slot): void {
 export interface MemoryLogStoreOptions {
   readonly disk: MemoryDisk;
   readonly identityIfNew: () => LogIdentity;
-  /** How long a flush takes, and whether it fails: resolves when it is done. Default: at once. */
+  /** Simulates a flush, which may be slow or fail. Default: succeeds at once. */
   readonly flush?: () => Promise<void>;
   readonly onFatal?: (error: Error) => void;
 }
@@ -88,7 +88,7 @@ function format(disk: MemoryDisk, identity: LogIdentity): LogIdentity {
   return identity;
 }
 
-/** The caller may use its buffers again once `append` has returned. */
+/** Copies a write's commands, because the caller may reuse its buffers once `append` returns. */
 function copyOf(write: LogWrite): LogWrite {
   if (write.kind !== 'accepted' || write.accepted.entry.kind !== 'commands') return write;
   const commands = write.accepted.entry.commands.map((command) => command.slice());
@@ -109,11 +109,11 @@ export class MemoryLogStore implements LogStore {
   #running: Pending[] = [];
   #isRunning = false;
   #promised: Ballot;
-  /** Highest hint and trim, and all peers, queued or durable. */
+  /** The latest chosen-through hint, trim point and peers, including writes that are still queued. */
   #hint: Slot;
   #trimmedThroughSlot: Slot;
   readonly #peers: Map<NodeId, string>;
-  /** What `recover` found trimmed; becomes durable with the next flush. */
+  /** The trim point that `recover` derived. It becomes durable with the next flush. */
   #recoveredTrim: Slot = 0;
   #state: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
   #closed: Promise<void> | undefined;
@@ -244,7 +244,7 @@ export class MemoryLogStore implements LogStore {
     for (const pending of lost) pending.reject(error);
   }
 
-  /** Takes note of a write that is about to be queued; false: there is nothing to queue. */
+  /** Updates the in-memory state for a write. Returns false if the write needs no flush of its own. */
   #note(write: LogWrite): boolean {
     switch (write.kind) {
       case 'chosenThrough':

@@ -5,10 +5,10 @@ import type { RecoveredLog } from './log-store.js';
 
 export type SlotState = 'held' | 'hole' | 'unknown';
 
-/** What an adapter knows of its log, for {@link recoverLog}. */
+/** The view of a log that an adapter passes to {@link recoverLog}. */
 export interface LogView {
   readonly promised: Ballot;
-  /** As the last hint said; it may lie above a slot that is missing by now. */
+  /** The last chosen-through hint. Slots below it may have been damaged or lost since. */
   readonly chosenThroughHint: Slot;
   readonly lastSlot: Slot;
   readonly trimmedThroughSlot: Slot;
@@ -18,11 +18,11 @@ export interface LogView {
 }
 
 /**
- * Fits the log to an image of applied state at `imageSlot`.
+ * Reconciles the log with a checkpoint at `imageSlot`.
  *
- * What the image covers is chosen, however the log's records look; a damaged one is of no harm here. But a hole below the image
- * is no damage: a snapshot was installed, and the process ended before the trim that follows it was durable. No peer can be
- * served across that hole, so all through it counts as trimmed, which the image allows (I7).
+ * Slots that the checkpoint covers are chosen, so a damaged record among them is harmless here. A hole among them is
+ * not damage: a snapshot was installed, and the process died before the following trim was durable. Peers can't be
+ * served across that hole, so all slots through it count as trimmed, which the checkpoint allows (I7).
  */
 export function recoverLog(view: LogView, imageSlot: Slot): Omit<RecoveredLog, 'flushes' | 'heardFlushes'> {
   const trimmedThroughSlot = trimBelowImage(view, imageSlot);
@@ -54,7 +54,10 @@ function trimBelowImage(view: LogView, imageSlot: Slot): Slot {
   return view.trimmedThroughSlot;
 }
 
-/** Slots known chosen that can be replayed on top of the image: below the first that is unknown or a hole. */
+/**
+ * Returns the last chosen slot that can be replayed on top of the checkpoint, stopping before the first unknown slot or
+ * hole.
+ */
 function replayable(view: LogView, imageSlot: Slot): Slot {
   const bound = Math.min(view.chosenThroughHint, view.lastSlot);
   let slot = imageSlot;
@@ -62,7 +65,7 @@ function replayable(view: LogView, imageSlot: Slot): Slot {
   return slot;
 }
 
-/** Adds a peer to `known` and says whether that changes anything. Another storage id for a known node id breaks I10. */
+/** Adds a peer to `known`, and returns true if it is new. A different storage id for a known node id violates I10. */
 export function notePeer(known: Map<NodeId, string>, nodeId: NodeId, storageId: string): boolean {
   const before = known.get(nodeId);
   assert(before === undefined || before === storageId, 'I10 one storage id per node id', () => nodeId);

@@ -1,7 +1,10 @@
 import type { Slot } from '@synod/consensus';
 import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
 
-/** Slots whose digests share one record. More makes each append copy more; fewer makes more records. */
+/**
+ * How many slots share one digest record. A higher value makes each append write more; a lower value needs more
+ * records.
+ */
 export const SLOTS_PER_BLOCK = 128;
 
 export const SLOT_HOLE = 0;
@@ -32,9 +35,9 @@ export function lastBlockThrough(slot: Slot): number {
 }
 
 /**
- * What the log says about 128 consecutive slots, kept in another tree than the entries themselves: whether each is held, a
- * hole or unknown, and the checksum of the record that is held. It makes a record that vanished, or that an old page brought
- * back, show as unknown.
+ * The summary of 128 consecutive slots, stored in a different tree from the entries: whether each slot is held, a hole
+ * or unknown, and the checksum of each held record. It exposes a record that has vanished or has reverted to an old
+ * page, so that its slot becomes unknown.
  */
 export class SlotDigest {
   readonly #states = new Uint8Array(SLOTS_PER_BLOCK);

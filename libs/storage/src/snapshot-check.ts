@@ -1,14 +1,15 @@
 /**
- * Which of LMDB's two snapshots is the newest? LMDB believes the transaction id in each of its two meta pages, and no
- * checksum covers them. One flipped bit there makes it open the older snapshot, in silence: the last commit, which was
- * acknowledged and may be a promise, is gone (P2, P3). LMDB's own interface can't show the other snapshot without rolling
- * back to it, so this reads the few pages itself, before LMDB opens the file: from each meta page to the manifest that the
- * snapshot holds. Every commit of ours raises the manifest's commit sequence by one, so the snapshots must differ by one in
- * both numbers, in the same order. Anything else is damage.
+ * Checks that LMDB will open the newer of its two snapshots. LMDB trusts the transaction id in each of its two meta
+ * pages, which have no checksum. One flipped bit there makes it silently open the older snapshot and lose the last
+ * commit, which was acknowledged and may be a promise (P2, P3). LMDB's API can't show the other snapshot without
+ * rolling back to it. So this module reads the few relevant pages itself, before LMDB opens the file, following each
+ * meta page to its manifest. Every commit raises the manifest's commit sequence by one, so the two snapshots must
+ * differ by one in both transaction id and commit sequence, in the same direction. Anything else is damage.
  *
- * The layout is that of the LMDB inside package lmdb 3.5.6 (data version 2), little-endian. The manifest's tree has three
- * records and the main tree four names, so that both are a single leaf, always: of the three only the identity can be large,
- * and above half a page LMDB puts it into pages of its own. The record of peers may be large too, so it's in another tree.
+ * The page layout is that of the LMDB in package lmdb 3.5.6 (data version 2), little-endian. The manifest's tree has
+ * three records and the main tree has four names, so each is always a single leaf page. Only the identity record can be
+ * large, and LMDB moves values above half a page to overflow pages. The peers record can be large too, so it is in
+ * another tree.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs';
 import { decodeManifest, MANIFEST_KEY } from './head-records.js';
@@ -21,7 +22,7 @@ const NODE_IS_TREE = 0x02;
 const NODE_IS_BIG = 0x01;
 const PAGE_SIZES = [4096, 8192, 16384, 32768, 65536];
 const NO_PAGE = 0xffff_ffff_ffff_ffffn;
-/** No file of ours is as long: a length above it is damage. */
+/** A meta page that implies a larger file than this is damaged. */
 const MAX_FILE_BYTES = 2 ** 44;
 
 export type SnapshotCheck =
@@ -71,7 +72,7 @@ export function checkSnapshots(file: string, treeName: string): SnapshotCheck {
   }
 }
 
-/** Whether LMDB can open `file` without crashing on its first two pages: they are whole, or the file is empty. */
+/** True if both meta pages are intact or the file is empty, so that LMDB won't crash on them. */
 export function hasMetaPages(file: string): boolean {
   const descriptor = openSync(file, 'r');
   try {
@@ -87,8 +88,9 @@ export function hasMetaPages(file: string): boolean {
 }
 
 /**
- * Gives a file that was cut short its length again. LMDB maps it into memory, and who reads a page behind the end is killed by SIGBUS; a page of zeros
- * is damage that is found. LMDB itself may leave the last pages unwritten when nothing is in them.
+ * Extends a truncated file with zeros to the length that its meta pages imply. LMDB maps the file into memory, and
+ * reading past its end raises SIGBUS, whereas a page of zeros is detectable damage. LMDB itself may leave unused pages
+ * at the end unwritten.
  */
 export function fillUp(file: string): void {
   const descriptor = openSync(file, 'r+');

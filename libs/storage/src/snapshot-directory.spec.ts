@@ -28,7 +28,7 @@ interface Node {
   reopen(more?: Partial<SnapshotDirectoryOptions>): Promise<SnapshotDirectory>;
 }
 
-/** A node with an image of `slot`, or with none. */
+/** Creates a node with a checkpoint at `slot`, or without a checkpoint. */
 async function nodeAt(slot: number, records = 200): Promise<Node> {
   const directory = newDirectory();
   const image = await openCheckpoint(directory);

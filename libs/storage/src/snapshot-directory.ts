@@ -10,27 +10,27 @@ import { writeSnapshot } from './snapshot-writer.js';
 import { snapshotDamaged, snapshotFailed, StorageError, storeClosed } from './storage-error.js';
 
 export interface SnapshotDirectoryOptions {
-  /** Data directory of the node. Snapshots lie in its subdirectory `snapshots`. */
+  /** The node's data directory. Snapshots are stored in its subdirectory `snapshots`. */
   readonly directory: string;
   readonly clusterId: string;
   readonly groupId: number;
   readonly image: CheckpointStore;
   /**
-   * How old a snapshot may be to be handed out again. Longer saves work when several peers lag; but the log has to go back to its
-   * slot, or who gets it needs another. Default 5 minutes.
+   * How long a snapshot may be served again. A longer time saves work when several peers lag, but the log must still
+   * reach back to the snapshot's slot, or the receiver needs another snapshot. Default 5 minutes.
    */
   readonly reuseForMs?: number;
   /** See {@link writeSnapshot}. */
   readonly chunkBytes?: number;
   readonly maxDurationMs?: number;
-  /** For the age of files. Default `Date.now`. */
+  /** The clock for the age of snapshot files. Default `Date.now`. */
   readonly wallMs?: () => number;
 }
 
 export interface WantedSnapshot {
-  /** Only a snapshot of a higher slot is of use. */
+  /** The snapshot's slot must be above this slot. */
   readonly aboveSlot: Slot;
-  /** The snapshot of which the receiver has some chunks: it gets that one as long as it's here, however old it is. */
+  /** The snapshot that the receiver has partly downloaded. It is served regardless of its age, if it still exists. */
   readonly resumeId?: string | undefined;
 }
 
@@ -38,8 +38,8 @@ const OUTGOING = 'outgoing.snapshot';
 const RECEIVED = 'received.snapshot';
 
 /**
- * The snapshots of one node: at most one to hand out, and at most one on its way in or received. A reader that is open stays
- * good when its file goes; but one thing at a time is made.
+ * Manages a node's snapshot files: at most one outgoing, and at most one incoming or fully received. An open reader
+ * keeps working after its file is replaced. Only one snapshot is created at a time.
  */
 export class SnapshotDirectory {
   #outgoing: { readonly info: SnapshotInfo; readonly createdMs: number } | undefined;
@@ -52,7 +52,10 @@ export class SnapshotDirectory {
     private readonly options: SnapshotDirectoryOptions,
   ) {}
 
-  /** Removes what a crash left half done, what is damaged, and what was received and lies below the image. */
+  /**
+   * Opens the directory. Removes leftovers of a crash, damaged files, and a received snapshot that the checkpoint
+   * already covers.
+   */
   static async open(options: SnapshotDirectoryOptions): Promise<SnapshotDirectory> {
     const path = join(options.directory, 'snapshots');
     const directory = new SnapshotDirectory(path, options);
@@ -74,11 +77,12 @@ export class SnapshotDirectory {
   }
 
   /**
-   * A snapshot to hand out, made now when there is none that will do; the caller closes it. Undefined when the image is not
-   * above `aboveSlot`. Rejects as {@link writeSnapshot} does.
+   * Returns a snapshot to serve, creating one if none is suitable. The caller must close it. Returns undefined if the
+   * checkpoint is not above `aboveSlot`. Rejects like {@link writeSnapshot}.
    */
   async latest({ aboveSlot, resumeId }: WantedSnapshot): Promise<SnapshotReader | undefined> {
-    // A caller that waited for another's may find that it won't do; the second time it's as new as the image can be.
+    // A snapshot that another caller started may be too old for this one. The second attempt uses the latest
+    // checkpoint.
     for (let attempt = 0; attempt < 2; attempt++) {
       if (this.#isClosed) throw storeClosed();
       const found = this.#isReusable(aboveSlot, resumeId) ? await this.#openOutgoing() : undefined;
@@ -89,7 +93,7 @@ export class SnapshotDirectory {
     return (this.#outgoing?.info.slot ?? 0) > aboveSlot ? this.#openOutgoing() : undefined;
   }
 
-  /** Drops the snapshot to hand out: a chunk of it turned out to be damaged. */
+  /** Deletes the outgoing snapshot, after one of its chunks turned out to be damaged. */
   async forgetOutgoing(snapshotId: string): Promise<void> {
     if (this.#outgoing?.info.snapshotId !== snapshotId) return;
     this.#outgoing = undefined;
@@ -97,9 +101,9 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Begins to receive `offer`, or goes on where that one broke off, also before a restart; one that is here in full has all
-   * its chunks. Another that was on its way in, or received, goes. Rejects with `snapshotDamaged` for an offer that makes no
-   * sense or is of another cluster or group.
+   * Starts downloading `offer`, or resumes an earlier download of it, even from before a restart. If it was fully
+   * received already, all its chunks are reused. Any other incoming or received snapshot is deleted. Rejects with
+   * `snapshotDamaged` if the offer is invalid or from another cluster or group.
    */
   async receive(offer: SnapshotOffer): Promise<IncomingSnapshot> {
     if (this.#isClosed) throw storeClosed();
@@ -115,12 +119,12 @@ export class SnapshotDirectory {
     return this.#incoming;
   }
 
-  /** The snapshot that was received in full, if there is one; the caller closes it. */
+  /** Opens the fully received snapshot, if there is one. The caller must close it. */
   async received(): Promise<SnapshotReader | undefined> {
     return this.#tryOpen(RECEIVED);
   }
 
-  /** Removes what is on its way in or received: it was installed, or is of no use. */
+  /** Deletes the incoming or received snapshot, once it is installed or no longer needed. */
   async discardIncoming(): Promise<void> {
     await this.#incoming?.close();
     this.#incoming = undefined;
@@ -129,7 +133,7 @@ export class SnapshotDirectory {
     }
   }
 
-  /** Waits for what is being made. What is on its way in stays for the next time. */
+  /** Waits for a snapshot that is being created. A partial download is kept, so that it can be resumed. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#creating?.catch(() => undefined);
@@ -139,7 +143,7 @@ export class SnapshotDirectory {
   #isReusable(aboveSlot: Slot, resumeId: string | undefined): boolean {
     if (this.#outgoing === undefined || this.#outgoing.info.slot <= aboveSlot) return false;
     const { info, createdMs } = this.#outgoing;
-    // A file from the future is no younger than one from as long ago: the clock was set.
+    // Use the absolute age: a file dated in the future means that the clock was changed, not that the file is new.
     const ageMs = Math.abs(this.#wallMs() - createdMs);
     const isYoung = ageMs <= (this.options.reuseForMs ?? 300_000);
     return isYoung || info.snapshotId === resumeId || info.slot >= (this.options.image.state?.slot ?? 0);
@@ -165,7 +169,10 @@ export class SnapshotDirectory {
     return reader;
   }
 
-  /** One that was received before can be completed again, which checks it once more. */
+  /**
+   * Turns a received snapshot with this id back into a download, so that completing it verifies it again. Deletes any
+   * other.
+   */
   async #reuseReceived(snapshotId: string, part: string): Promise<void> {
     const received = await this.#tryOpen(RECEIVED);
     if (received === undefined) return;
@@ -174,7 +181,7 @@ export class SnapshotDirectory {
     await rename(join(this.path, RECEIVED), join(this.path, part));
   }
 
-  /** Undefined when there is no such file; one that is damaged is removed. */
+  /** Opens a snapshot file. Returns undefined if it is missing or unusable, and deletes it in the latter case. */
   async #tryOpen(name: string): Promise<SnapshotReader | undefined> {
     try {
       return await SnapshotReader.open(join(this.path, name));
@@ -196,7 +203,7 @@ export class SnapshotDirectory {
   }
 }
 
-/** Of a snapshot on its way in; its name is its id. */
+/** True for the file name of a partial download: the snapshot id plus `.part`. */
 function isPartialDownload(name: string): boolean {
   return /^[0-9]+-[0-9a-f]{64}\.part$/.test(name);
 }

@@ -4,7 +4,7 @@ import type { Slot } from '@synod/consensus';
 import { checksum, readUint64, seal, unseal, writeUint64 } from './bytes.js';
 import type { CheckpointRecord } from './checkpoint-store.js';
 
-/** What a snapshot is of. Equal for every replica that makes one at the same slot. */
+/** Describes the state in a snapshot. It is the same on every replica that takes a snapshot at this slot. */
 export interface SnapshotState {
   readonly clusterId: string;
   readonly groupId: number;
@@ -13,32 +13,38 @@ export interface SnapshotState {
   readonly records: number;
 }
 
-/** All that a receiver has to know before it asks for chunks, whose indexes run from 0. */
+/** What a receiver needs to know before it requests chunks. Chunk indexes start at 0. */
 export interface SnapshotOffer extends SnapshotState {
-  /** Slot and digest: two snapshots of one id are the same bytes, whoever made them, and a transfer can go on with either. */
+  /**
+   * The slot and digest. Snapshots with the same id are byte-identical, so a transfer can resume from any peer that has
+   * it.
+   */
   readonly snapshotId: string;
   readonly chunks: number;
 }
 
 export interface SnapshotInfo extends SnapshotOffer {
-  /** Of all chunks together. */
+  /** The total size of all chunks. */
   readonly bytes: number;
 }
 
 export const SNAPSHOT_FORMAT_VERSION = 1;
-/** Aimed at; a chunk ends with the record that reaches it. Below gRPC's 4 MiB with room for a large record. */
+/**
+ * The target chunk size; a chunk ends with the record that reaches it. Leaves room for a large record below gRPC's 4
+ * MiB limit.
+ */
 export const DEFAULT_CHUNK_BYTES = 2 ** 20;
 /** A frame that claims to be longer is damaged. */
 export const MAX_CHUNK_BYTES = 2 ** 30;
 
 const HEADER_MAGIC = Buffer.from('synodSH1');
 const TRAILER_MAGIC = Buffer.from('synodST1');
-/** Magic 8, length 4. */
+/** Field sizes in bytes: magic 8, length 4. */
 export const HEADER_PREFIX_BYTES = 12;
 const MAX_HEADER_BYTES = 4096;
-/** Index 4, length 4, checksum 4. */
+/** Field sizes in bytes: chunk index 4, length 4, checksum 4. */
 export const FRAME_HEAD_BYTES = 12;
-/** Checksum 4, version 1, chunks 4, bytes 8, digest 32. */
+/** Field sizes in bytes: checksum 4, version 1, chunk count 4, total size 8, digest 32. */
 const TRAILER_BODY_BYTES = 49;
 export const TRAILER_BYTES = TRAILER_BODY_BYTES + TRAILER_MAGIC.length;
 
@@ -47,7 +53,9 @@ export function snapshotIdOf(slot: Slot, digest: string): string {
   return `${String(slot)}-${digest}`;
 }
 
-/** What a peer says is not to be trusted with names of files: an id has one form, and is that of its slot. */
+/**
+ * Validates a peer's offer. The id becomes a file name, so it must have exactly the expected form and match the slot.
+ */
 export function isSoundOffer({ snapshotId, slot, chunks, records }: SnapshotOffer): boolean {
   const isForm = /^[0-9]{1,16}-[0-9a-f]{64}$/.test(snapshotId) && snapshotId.startsWith(`${String(slot)}-`);
   const isCounted = [slot, chunks, records].every((count) => Number.isSafeInteger(count) && count >= 0);
@@ -68,14 +76,14 @@ export function encodeHeader(state: SnapshotState): Buffer {
   return Buffer.concat([HEADER_MAGIC, length, body]);
 }
 
-/** Length of the whole header, from its first 12 bytes; undefined when they are none. */
+/** Returns the header's total length from its first 12 bytes; undefined if they don't start a valid header. */
 export function headerLength(prefix: Buffer): number | undefined {
   if (prefix.length < HEADER_PREFIX_BYTES || !prefix.subarray(0, 8).equals(HEADER_MAGIC)) return undefined;
   const length = prefix.readUInt32BE(8);
   return length <= MAX_HEADER_BYTES ? HEADER_PREFIX_BYTES + length : undefined;
 }
 
-/** Undefined when it is damaged; of another version when `formatVersion` says so. */
+/** Returns undefined if the header is damaged. The caller must check `formatVersion`. */
 export function decodeHeader(header: Buffer): (SnapshotState & { readonly formatVersion: number }) | undefined {
   const body = unseal(header.subarray(HEADER_PREFIX_BYTES));
   if (body === undefined) return undefined;
@@ -128,7 +136,10 @@ export function decodeTrailer(trailer: Buffer): Trailer | undefined {
   return { chunks: body.readUInt32BE(5), bytes, digest: body.toString('hex', 17, 49) };
 }
 
-/** The digest of a snapshot, fed with its header and then with each chunk's frame head and bytes: so their sizes count too. */
+/**
+ * Starts a snapshot's digest with its header. The caller adds each frame head and chunk, so chunk sizes affect the
+ * digest.
+ */
 export function startDigest(header: Buffer): Hash {
   return createHash('sha256').update(header);
 }
@@ -140,7 +151,7 @@ export class ChunkBuilder {
 
   constructor(private readonly chunkBytes: number) {}
 
-  /** The chunk that is full with this record, if it is. */
+  /** Adds a record, and returns the chunk if that filled it. */
   add({ key, bytes }: CheckpointRecord): Buffer | undefined {
     const keyBytes = Buffer.from(key);
     const head = Buffer.alloc(6 + keyBytes.length);
@@ -152,7 +163,7 @@ export class ChunkBuilder {
     return this.#bytes >= this.chunkBytes ? this.take() : undefined;
   }
 
-  /** What was gathered; undefined when that is nothing. */
+  /** Returns the records collected so far as a chunk, or undefined if there are none. */
   take(): Buffer | undefined {
     if (this.#bytes === 0) return undefined;
     const chunk = Buffer.concat(this.#parts, this.#bytes);
@@ -162,7 +173,7 @@ export class ChunkBuilder {
   }
 }
 
-/** The records of a chunk, whose bytes are views into it; undefined when it doesn't come out even. */
+/** Decodes a chunk into records whose bytes are views into it. Returns undefined if the lengths don't add up. */
 export function decodeChunk(chunk: Buffer): CheckpointRecord[] | undefined {
   const records: CheckpointRecord[] = [];
   let offset = 0;

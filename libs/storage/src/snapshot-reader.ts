@@ -32,7 +32,7 @@ interface Frame extends FrameHead {
   readonly position: number;
 }
 
-/** Reads a snapshot file, also after another has taken its name. */
+/** Reads a snapshot file. It keeps working after the file is replaced or deleted. */
 export class SnapshotReader {
   private constructor(
     readonly path: string,
@@ -43,8 +43,8 @@ export class SnapshotReader {
   ) {}
 
   /**
-   * Checks header, trailer and that the chunks between them come out even; not what is in the chunks, which is checked when they
-   * are read. Rejects with `snapshotDamaged`, `unsupportedFormat` or `snapshotFailed`.
+   * Opens a snapshot and checks its header, its trailer, and that the chunk lengths add up. Chunk contents are checked
+   * only when they are read. Rejects with `snapshotDamaged`, `unsupportedFormat` or `snapshotFailed`.
    */
   static async open(path: string): Promise<SnapshotReader> {
     let file: FileHandle | undefined;
@@ -73,7 +73,7 @@ export class SnapshotReader {
     }
   }
 
-  /** What the image is of once these records are in it. */
+  /** The state of the checkpoint that results from installing this snapshot. */
   get state(): CheckpointState {
     const { slot, stateHash, records } = this.info;
     return { slot, stateHash, records };
@@ -96,7 +96,7 @@ export class SnapshotReader {
     }
   }
 
-  /** Reads everything: resolves when digest and number of records are right, else rejects with `snapshotDamaged`. */
+  /** Reads the whole snapshot, and rejects with `snapshotDamaged` unless its digest and record count are right. */
   async verify(): Promise<void> {
     const hash = startDigest(this.header);
     let records = 0;
@@ -109,7 +109,7 @@ export class SnapshotReader {
     if (records !== this.info.records) throw snapshotDamaged(this.path, `it has ${String(records)} records`);
   }
 
-  /** Twice is fine. */
+  /** Closes the file. Safe to call more than once. */
   async close(): Promise<void> {
     await this.file.close();
   }

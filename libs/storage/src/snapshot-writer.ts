@@ -18,26 +18,31 @@ import { snapshotFailed } from './storage-error.js';
 export interface WriteSnapshotOptions {
   readonly clusterId: string;
   readonly groupId: number;
-  /** Default 1 MiB; a chunk ends with the record that reaches it. Replicas that differ in it make snapshots of other ids. */
+  /**
+   * The target chunk size; a chunk ends with the record that reaches it. Different sizes give different snapshot ids.
+   * Default 1 MiB.
+   */
   readonly chunkBytes?: number;
   /**
-   * How long it may take. While it lasts LMDB uses no page of the image again, so its file grows with every batch. Default 180 s,
-   * enough for some four million records; then it rejects with `readingTooLong`, and nothing is left.
+   * The time limit, after which the call rejects with `readingTooLong` and leaves no file. While the snapshot is
+   * written, LMDB can't reuse the checkpoint's pages, so its file grows with every batch. Default 180 s, enough for
+   * about four million records.
    */
   readonly maxDurationMs?: number;
 }
 
 /**
- * Of one processor, at the most. Who serves a snapshot may lead, and has to answer everybody else meanwhile; who waits for it has
- * waited for long already.
+ * The share of one CPU core that writing a snapshot may use. The node may be the leader and must keep serving, whereas
+ * the receiver is already far behind and can wait.
  */
 const SHARE_OF_TIME = 0.25;
-/** Not all of the time between two rests is ours. */
+/** Caps the time counted as work between two pauses, because other tasks run during that time too. */
 const LONGEST_TURN_MS = 5;
 
 /**
- * Writes the image as it is now to `path`, which it replaces as a whole and durably, while batches go on being written.
- * Undefined when there is no image. Rejects with `imageDamaged`, `readingTooLong` or `snapshotFailed`; then `path` is as before.
+ * Writes the current checkpoint to `path` as a snapshot, atomically and durably, while batches continue to be written.
+ * Returns undefined if there is no checkpoint. Rejects with `imageDamaged`, `readingTooLong` or `snapshotFailed`, and
+ * then leaves `path` unchanged.
  */
 export async function writeSnapshot(
   checkpoint: CheckpointStore,

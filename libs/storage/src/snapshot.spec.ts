@@ -128,7 +128,7 @@ test('a file system error is reported with its code', async () => {
   await expect(SnapshotReader.open(there)).rejects.toMatchObject(refused);
 });
 
-/** `opens`, `chunk` or `digest`: where damage shows; `never` must not happen. */
+/** Returns the check that detects the file's damage: `opens`, `chunk` or `digest`. `never` means that none did. */
 async function whereItShows(file: string): Promise<string> {
   let reader: SnapshotReader;
   try {

@@ -13,11 +13,11 @@ import { StorageError, storeClosed } from './storage-error.js';
 export interface SpoolOptions {
   /** Data directory of the agent. The spool lives in its subdirectory `spool`. */
   readonly directory: string;
-  /** A lock on `directory` that the caller holds already, and releases itself. Default: the spool takes one. */
+  /** A lock on `directory` that the caller already holds and will release. By default the spool takes its own lock. */
   readonly lock?: DirectoryLock;
-  /** Default 100,000. Above it puts are refused: the agent stops taking work. */
+  /** The maximum number of records. Further puts are refused, and the agent stops taking work. Default 100,000. */
   readonly maxCount?: number;
-  /** Keys and values together. Default 256 MiB. */
+  /** The maximum total size of keys and values. Default 256 MiB. */
   readonly maxBytes?: number;
   readonly onFatal?: (error: Error) => void;
   readonly monotonicMs?: () => number;
@@ -25,27 +25,27 @@ export interface SpoolOptions {
 
 export interface SpoolEntry {
   readonly key: string;
-  /** Undefined when the record is damaged: it was there, but what it said is lost. */
+  /** Undefined if the record is damaged: the key exists, but its value is lost. */
   readonly value: Uint8Array | undefined;
 }
 
-/** A small durable map for an agent: what runs, and results that nobody has acknowledged yet. */
+/** A small durable map in which an agent stores its running attempts and unacknowledged results. */
 export interface Spool {
-  /** Each of these resolves after the flush; calls of one tick share it, and one call is atomic. */
+  /** Puts and deletes resolve after the flush. Each call is atomic, and calls in the same tick share a flush. */
   put(key: string, value: Uint8Array): Promise<void>;
   putMany(entries: readonly (readonly [key: string, value: Uint8Array])[]): Promise<void>;
   delete(key: string): Promise<void>;
   deleteMany(keys: readonly string[]): Promise<void>;
-  /** All that is durable, in the order of the keys' bytes. */
+  /** Returns all durable entries, in byte order of their keys. */
   entries(): readonly SpoolEntry[];
-  /** Count and bytes include what is queued. */
+  /** `count` and `bytes` include writes that are still queued. */
   stats(): { readonly count: number; readonly bytes: number; readonly oldestOutstandingFlushMs: number };
   close(): Promise<void>;
 }
 
 type Change = readonly [key: string, record: Buffer | undefined];
 
-/** Rejects with `directoryLocked` or `storeDamaged`. */
+/** Opens or creates the spool. Rejects with `directoryLocked` or `storeDamaged`. */
 export async function openSpool(options: SpoolOptions): Promise<Spool> {
   const lock = options.lock ?? lockDirectory(options.directory);
   try {

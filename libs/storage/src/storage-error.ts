@@ -5,24 +5,24 @@ export type StorageFacts =
   | { readonly code: 'directoryLocked'; readonly directory: string; readonly pid: number | undefined }
   /** The directory holds something that this version can't read, or a store of another kind. */
   | { readonly code: 'unsupportedFormat'; readonly directory: string; readonly found: string }
-  /** The record of the highest promise is damaged or gone: this node must not speak again under its identity. */
+  /** The promise record is damaged or missing. This node must never run again under its identity. */
   | { readonly code: 'promiseDamaged'; readonly directory: string; readonly detail: string }
-  /** The store's own bookkeeping is damaged, so what it held can't be told any more. */
+  /** The store's metadata is damaged, so its contents can't be determined. */
   | { readonly code: 'storeDamaged'; readonly directory: string; readonly detail: string }
   /** A slot that the log holds, but whose record is damaged. It is unknown, never empty. */
   | { readonly code: 'slotUnknown'; readonly slot: number }
-  /** The image of applied state is damaged, or not what its manifest says: get it from the log or from a peer. */
+  /** The checkpoint is damaged or doesn't match its manifest. Rebuild it from the log or from a peer. */
   | { readonly code: 'imageDamaged'; readonly directory: string; readonly detail: string }
-  /** A consistent reading of the image took longer than it may: it would keep LMDB from using pages again. */
+  /** A read of the checkpoint exceeded its time limit. An open read keeps LMDB from reusing pages. */
   | { readonly code: 'readingTooLong'; readonly limitMs: number }
-  /** A snapshot file is damaged, or not what it was said to be. */
+  /** A snapshot file is damaged, or doesn't match its offer. */
   | { readonly code: 'snapshotDamaged'; readonly path: string; readonly detail: string }
-  /** A chunk was not taken: damaged on the way, or not the one that comes next. */
+  /** A snapshot chunk was refused because it was damaged in transit or out of order. */
   | { readonly code: 'chunkRefused'; readonly index: number; readonly reason: 'checksum' | 'order' | 'content' }
   /** The operating system refused to read or write a snapshot; `reason` is its code. */
   | { readonly code: 'snapshotFailed'; readonly path: string; readonly reason: string }
   | { readonly code: 'storeClosed' }
-  /** A commit failed earlier; the process must not go on with this store. */
+  /** A commit failed. The process must not keep using this store. */
   | { readonly code: 'commitFailed'; readonly directory: string }
   | { readonly code: 'queueFull'; readonly limit: number }
   | { readonly code: 'spoolFull'; readonly limit: 'count' | 'bytes'; readonly maximum: number }
@@ -91,7 +91,7 @@ export function snapshotDamaged(path: string, detail: string): StorageError {
   );
 }
 
-/** Wraps what a file operation threw; a {@link StorageError} is left as it is. */
+/** Wraps a file operation's error. A {@link StorageError} is returned unchanged. */
 export function snapshotFailed(path: string, cause: unknown): StorageError {
   if (cause instanceof StorageError) return cause;
   const reason = (cause as NodeJS.ErrnoException | undefined)?.code ?? String(cause);

@@ -41,7 +41,7 @@ export function accept(slot: number, text: string, round = 1): LogWrite {
   return { kind: 'accepted', accepted: entryOf(slot, text, round) };
 }
 
-/** What an entry holds, as text, so that tests compare plain values. */
+/** Renders an entry's commands as text, so that tests can compare plain values. */
 export function textOf(accepted: AcceptedEntry): string {
   if (accepted.entry.kind === 'noop') return '(noop)';
   return commandsOf(accepted.entry)
@@ -49,7 +49,7 @@ export function textOf(accepted: AcceptedEntry): string {
     .join(',');
 }
 
-/** The facts of what `call` throws; what it returns, when it doesn't. */
+/** Returns the facts of the error that `call` throws, or its result if it doesn't throw. */
 export function factsOf(call: () => unknown): unknown {
   try {
     return call();

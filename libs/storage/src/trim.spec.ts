@@ -15,7 +15,7 @@ async function openLog(): Promise<LogStore> {
   return log;
 }
 
-/** How many entries and digests the file holds, trimmed or not. Only while no store has it open. */
+/** Counts the entries and digests in the file, including trimmed ones. The store must be closed. */
 async function countOnDisk(): Promise<{ entries: number; digests: number }> {
   const environment = openEnvironment<LogTreeName>({
     path: join(directory, 'log'),
@@ -57,7 +57,7 @@ test('a commit deletes at most 2,000 entries; the rest of a large trim follows i
   while (log.stats().queuedAppends > 0) await log.append([accept(9_001, 'again')]);
   expect(log.stats().flushes - before).toBeGreaterThan(1);
   await log.close();
-  // The block of the trim stays whole until it is trimmed in full: slots 8,705 to 8,800 are read no more, but are there.
+  // A block is deleted only once it is fully trimmed, so slots 8,705 to 8,800 are still on disk, though never read.
   expect(await countOnDisk()).toEqual({ entries: 9_001 - 8_704, digests: 3 });
   await openLog();
   expect(log.recover(8_800)).toMatchObject({ unknownSlots: [], damagedSlots: [], lastSlot: 9_001 });

@@ -3,21 +3,24 @@ import { checkRange, chunkKey, readUint64, seal, uint64, unseal } from './encodi
 import { damaged, TaskStoreError } from './task-store-error.js';
 import type { BlobRange, BlobSource } from './task-store.js';
 
-/** Bytes of a stored piece. A range read copies whole pieces. */
+/** The size of a stored blob chunk. A range read copies whole chunks. */
 export const CHUNK_BYTES = 64 * 1024;
 
 export interface BlobTrees {
-  /** name -> sealed {bytes 8}. */
+  /** Maps a blob's name to its size (8 bytes, with a checksum). */
   readonly blobs: Database<Buffer, Buffer>;
-  /** {name, 0, index 4} -> sealed piece of CHUNK_BYTES, the last one shorter. */
+  /**
+   * Maps name, a zero byte and a 4-byte index to one checksummed chunk. Only the last chunk is shorter than
+   * CHUNK_BYTES.
+   */
   readonly chunks: Database<Buffer, Buffer>;
-  /** `blobBytes` -> sealed {bytes 8}: what all blobs have together. */
+  /** Has one key, `blobBytes`: the total size of all blobs (8 bytes, with a checksum). */
   readonly totals: Database<Buffer, Buffer>;
 }
 
 const BLOB_BYTES = Buffer.from('blobBytes');
 
-/** What all blobs have together. Counted anew where it is missing or damaged, as after the first start of this release. */
+/** Returns the total size of all blobs. Recounts it if the stored total is missing or damaged. */
 export function blobBytes(trees: BlobTrees): number {
   const kept = unseal(BLOB_BYTES, trees.totals.getBinary(BLOB_BYTES));
   if (kept !== undefined) return readUint64(kept);
@@ -31,7 +34,9 @@ function sizeOf(trees: BlobTrees, name: Buffer): number {
   return head === undefined ? 0 : readUint64(head);
 }
 
-/** The source as pieces of {@link CHUNK_BYTES}, copied; rejects with `blobTooLarge` as soon as it is. */
+/**
+ * Copies the source into chunks of {@link CHUNK_BYTES}. Rejects with `blobTooLarge` as soon as it exceeds `maxBytes`.
+ */
 export async function gather(name: string, source: BlobSource, maxBytes: number): Promise<Buffer[]> {
   const given: Buffer[] = [];
   let bytes = 0;
@@ -50,8 +55,8 @@ export async function gather(name: string, source: BlobSource, maxBytes: number)
 }
 
 /**
- * Within a transaction, once for each name: replaces the blob, or removes it when there are no pieces given. Returns by how much the
- * bytes of all blobs change.
+ * Replaces a blob, or removes it if `pieces` is undefined. Call it inside a transaction, at most once per name. Returns
+ * the change in the total size of all blobs.
  */
 export function writeBlob(trees: BlobTrees, name: Buffer, pieces: readonly Buffer[] | undefined): number {
   const quiet = (promise: Promise<boolean>): void => void promise.catch(() => undefined);
@@ -74,7 +79,7 @@ export function writeBlob(trees: BlobTrees, name: Buffer, pieces: readonly Buffe
   return bytes - before;
 }
 
-/** Within the transaction that changes the blobs: what they have together behind it. */
+/** Stores the new total size of all blobs. Call it in the transaction that changes them. */
 export function writeBlobBytes(trees: BlobTrees, bytes: number): void {
   trees.totals.put(BLOB_BYTES, seal(BLOB_BYTES, uint64(bytes))).catch(() => undefined);
 }

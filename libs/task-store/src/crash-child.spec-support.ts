@@ -1,4 +1,4 @@
-/** Puts records and blobs, and prunes, until it's killed. Says which record is there. */
+/** A child program that puts records and blobs and prunes until it is killed. It prints each acknowledged record. */
 import { openEmbeddedTaskStore } from './embedded-task-store.js';
 
 export function jobIdOf(number: number): string {

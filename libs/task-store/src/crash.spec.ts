@@ -18,7 +18,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Lets the child put until record `last` is acknowledged, kills it, and gives the last that was. */
+/** Runs the child until record `last` is acknowledged, and kills it. Returns the last acknowledged record. */
 async function putAndKill(data: string, from: number, last: number): Promise<number> {
   const child = spawn(process.execPath, [program, data, String(from)], {
     env: { ...process.env, NODE_PATH: modules },
@@ -46,7 +46,7 @@ test('kill -9 in the midst of puts and prunes: what was acknowledged is there, a
       const blob = await store.getBlob(`${jobId}/log`);
       if (finishedAtMs <= acknowledged || blob !== undefined) {
         const expected = Buffer.alloc((finishedAtMs % 5) * 50_000, finishedAtMs);
-        // Not toEqual: it takes a second for each of these.
+        // Avoid toEqual, which takes a second for each blob.
         expect(blob !== undefined && expected.equals(blob)).toBe(true);
       }
     }

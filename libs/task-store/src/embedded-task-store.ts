@@ -30,33 +30,34 @@ import type {
 } from './task-store.js';
 
 export interface EmbeddedTaskStoreOptions {
-  /** A directory of its own, made if missing. One process at a time: the caller sees to that. */
+  /** A directory for this store alone, created if missing. The caller must ensure that only one process uses it. */
   readonly directory: string;
   /** Default 64 MiB. A blob is gathered in memory before it's written. */
   readonly maxBlobBytes?: number;
   /** Default 1 MiB. */
   readonly maxRecordBytes?: number;
-  /** Bytes handed over and not yet written, at the most. Default 128 MiB; must exceed `maxBlobBytes`. */
+  /** The maximum size of the writes waiting for the disk. Default 128 MiB; must exceed `maxBlobBytes`. */
   readonly maxQueuedBytes?: number;
 }
 
 type Tree = Database<Buffer, Buffer>;
 
 interface Trees extends BlobTrees {
-  /** jobId -> sealed {finishedAtMs 8, bytes}. */
+  /** Maps a job id to its finish time (8 bytes) and record, with a checksum. */
   readonly records: Tree;
-  /** {finishedAtMs 8, jobId} -> nothing. Says what to prune first. */
+  /** An index for pruning, oldest first. Keys are the finish time (8 bytes) and job id; values are empty. */
   readonly byFinish: Tree;
 }
 
 const NOTHING = Buffer.alloc(0);
-/** Records that one transaction of `prune` drops, so that others get between. */
+/** How many records one transaction of `prune` deletes, so that other writes can run in between. */
 const PRUNED_AT_ONCE = 500;
 
 /**
- * The task store in a directory. Each write is one durable commit. LMDB could resolve it before the flush (overlapping sync),
- * but measured here that saves nothing, since the next commit waits for that flush, and it would open the traps that README of
- * `libs/storage` names. Put many records in one call: it's one flush, and the log flushes the same disk.
+ * Opens a task store in a local directory. Each write is one durable commit. LMDB's overlapping sync could resolve a
+ * write before its flush, but that gains nothing, because the next commit waits for the flush, and it has the pitfalls
+ * listed in the README of `libs/storage`. Batch records into one call: each call is a flush on the disk that the log
+ * uses too.
  */
 export function openEmbeddedTaskStore(options: EmbeddedTaskStoreOptions): Promise<TaskStore> {
   mkdirSync(options.directory, { recursive: true });
@@ -82,10 +83,13 @@ class EmbeddedTaskStore implements TaskStore {
   readonly #maxRecordBytes: number;
   readonly #maxQueuedBytes: number;
   #queuedBytes = 0;
-  /** With what the transaction under way changes, which it can't read itself. Undefined: to be read again. */
+  /**
+   * The total blob size, including the running transaction's changes, which it can't read back. Undefined if it must be
+   * reloaded.
+   */
   #blobBytes: number | undefined;
   #isClosed = false;
-  /** Writes read before they write, so they take turns. */
+  /** Writes run one at a time, because each reads before it writes. */
   #lastWrite: Promise<void> = Promise.resolve();
 
   constructor(
@@ -215,7 +219,7 @@ class EmbeddedTaskStore implements TaskStore {
     writeBlobBytes(this.trees, this.#blobBytes);
   }
 
-  /** Runs `write` as one transaction, after those before it. */
+  /** Runs `write` as one transaction, after all earlier writes. */
   #write(bytes: number, write: () => unknown): Promise<void> {
     if (this.#isClosed) return Promise.reject(closed());
     if (this.#queuedBytes + bytes > this.#maxQueuedBytes) return Promise.reject(this.#overloaded());
@@ -245,7 +249,9 @@ class EmbeddedTaskStore implements TaskStore {
   }
 }
 
-/** Errors reach the caller by the transaction's promise; that of each part must not be an unhandled rejection too. */
+/**
+ * Keeps a single write's promise from becoming an unhandled rejection. The transaction's promise reports the failure.
+ */
 function put(promise: Promise<boolean>): void {
   promise.catch(() => undefined);
 }

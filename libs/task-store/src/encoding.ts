@@ -4,7 +4,7 @@ import type { BlobRange, TaskRecord } from './task-store.js';
 
 const VERSION = 1;
 const TWO_TO_32 = 0x1_0000_0000;
-/** Checksum 4, version 1. */
+/** Field sizes in bytes: checksum 4, version 1. */
 const HEAD_BYTES = 5;
 const NOTHING = new Uint8Array(0);
 export const MAX_NAME_BYTES = 400;
@@ -12,7 +12,9 @@ export const MAX_JOB_ID_BYTES = 200;
 export const MAX_LISTED = 10_000;
 export const DEFAULT_MAX_RECORD_BYTES = 2 ** 20;
 
-/** A value, in one or two parts, with a checksum over itself and its key, so that it can't turn up under another one. */
+/**
+ * Joins `value` and `rest` behind a checksum that also covers the key, so that a value can't be read under another key.
+ */
 export function seal(key: Buffer, value: Uint8Array, rest: Uint8Array = NOTHING): Buffer {
   const sealed = Buffer.allocUnsafe(HEAD_BYTES + value.length + rest.length);
   sealed.writeUInt8(VERSION, 4);
@@ -39,7 +41,7 @@ export function readUint64(bytes: Buffer, offset = 0): number {
   return bytes.readUInt32BE(offset) * TWO_TO_32 + bytes.readUInt32BE(offset + 4);
 }
 
-/** A name as a key: its UTF-8 bytes, without a zero byte, since that ends the name in longer keys. */
+/** Encodes a name as a UTF-8 key. Zero bytes are refused, because they terminate the name in chunk keys. */
 export function nameKey(name: string, argument: string, maxBytes: number): Buffer {
   const bytes = Buffer.from(name);
   if (bytes.length === 0 || bytes.length > maxBytes || bytes.includes(0)) {
@@ -48,26 +50,26 @@ export function nameKey(name: string, argument: string, maxBytes: number): Buffe
   return bytes;
 }
 
-/** Chunk `index` of the blob `name`: sorts behind the chunks before it and ahead of every other name. */
+/** The key of a blob's chunk. A blob's chunks sort together, in index order. */
 export function chunkKey(name: Buffer, index: number): Buffer {
   const number = Buffer.allocUnsafe(4);
   number.writeUInt32BE(index);
   return Buffer.concat([name, Buffer.from([0]), number]);
 }
 
-/** Order of finishing: time, then id. */
+/** The key in the `byFinish` index, which sorts by finish time and then by job id. */
 export function finishKey(finishedAtMs: number, jobId: Buffer): Buffer {
   return Buffer.concat([uint64(finishedAtMs), jobId]);
 }
 
-/** The end of the range of keys that begin with `prefix`, which does not end in 0xff. */
+/** Returns the exclusive end of the key range that starts with `prefix`. The prefix must not end in 0xff. */
 export function endOfPrefix(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix);
   end[end.length - 1] = (end.at(-1) ?? 0) + 1;
   return end;
 }
 
-/** The key of a record that a store can hold. */
+/** Validates a record and returns its key. Throws `invalidArgument` or `recordTooLarge`. */
 export function checkRecord(record: TaskRecord, maxBytes = DEFAULT_MAX_RECORD_BYTES): Buffer {
   const { jobId, finishedAtMs, bytes } = record;
   const key = nameKey(jobId, 'jobId', MAX_JOB_ID_BYTES);

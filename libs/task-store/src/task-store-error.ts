@@ -4,11 +4,11 @@ export type TaskStoreFacts =
   | { readonly code: 'blobTooLarge'; readonly name: string; readonly maxBytes: number }
   | { readonly code: 'recordTooLarge'; readonly jobId: string; readonly bytes: number; readonly maxBytes: number }
   | { readonly code: 'invalidArgument'; readonly argument: string; readonly requirement: string }
-  /** What is stored under this name can't be read; put it again or delete it. */
+  /** The value stored under this name can't be read. Put it again or delete it. */
   | { readonly code: 'damaged'; readonly name: string }
-  /** Too much waits to be written. */
+  /** Too many bytes are waiting to be written. */
   | { readonly code: 'overloaded'; readonly maxQueuedBytes: number }
-  /** `reason`: of a store elsewhere, without where that is. */
+  /** The store failed or is unreachable. For a remote store, `reason` gives the cause without the store's address. */
   | { readonly code: 'unavailable'; readonly reason?: string }
   | { readonly code: 'closed' };
 

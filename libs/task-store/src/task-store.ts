@@ -1,8 +1,8 @@
-/** A finished job as it goes to history. The bytes are the caller's own encoding. */
+/** The record of a finished job. `bytes` is in the caller's own encoding. */
 export interface TaskRecord {
-  /** Sorts by creation, as code units of ASCII. 1 to 200 bytes. */
+  /** 1 to 200 bytes. Ids sort in order of creation when compared as ASCII. */
   readonly jobId: string;
-  /** Unix time, from the log's stamps: a store has no clock. */
+  /** Unix milliseconds, taken from the log's timestamps because a store has no clock. */
   readonly finishedAtMs: number;
   readonly bytes: Uint8Array;
 }
@@ -15,7 +15,7 @@ export interface ListedRecord {
 }
 
 export interface ListRecordsOptions {
-  /** Gives jobs created before this one only: the last id of the page before. */
+  /** Lists only jobs created before this job. Pass the last id of the previous page. */
   readonly beforeJobId?: string;
   /** 1 to 10,000. */
   readonly limit: number;
@@ -23,72 +23,74 @@ export interface ListRecordsOptions {
 
 export interface BlobRange {
   readonly offset: number;
-  /** Fewer bytes come back at the end of the blob. */
+  /** The result is shorter if the range extends past the end of the blob. */
   readonly length: number;
 }
 
 export interface PruneOptions {
-  /** Records to keep at the most; those that finished first go first. */
+  /** The maximum number of records to keep. The jobs that finished first are deleted first. */
   readonly maxRecords?: number;
-  /** Unix time: records that finished before it go. */
+  /** Deletes the records of jobs that finished before this time (Unix milliseconds). */
   readonly finishedBeforeMs?: number;
-  /** What all blobs may have together; while they have more, records go, with their blobs. */
+  /** The maximum total size of all blobs. While it is exceeded, the oldest records are deleted with their blobs. */
   readonly maxBlobBytes?: number;
 }
 
 export interface TaskStoreStats {
   readonly records: number;
   readonly blobs: number;
-  /** What all blobs have together. */
+  /** The total size of all blobs. */
   readonly blobBytes: number;
 }
 
-/** Bytes at once, or piece by piece. */
+/** A blob's content, as one buffer or as a sequence of buffers. */
 export type BlobSource = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /**
- * Records of finished jobs, large results, and logs that outlive a worker. The replicated log is the truth, a store never is:
- * what a crash takes from it is put again or missed, and nothing is decided by it.
+ * Stores records of finished jobs, large results, and logs that outlive a worker. The replicated log is the source of
+ * truth. No decision depends on this store, and data that it loses in a crash is written again or stays missing.
  *
- * Ordering: a resolved write is seen by every later read of this store and survives a crash of the process; a crash of the
- * machine may take the last ones in some adapters, but leaves the store consistent. Every write can be repeated, with the same
- * effect as once.
+ * A resolved write is visible to every later read and survives a process crash. With some adapters a machine crash may
+ * lose the latest writes, but leaves the store consistent. All writes are idempotent.
  */
 export interface TaskStore {
-  /** All or none. A record that is there already is replaced. */
+  /** Stores all the records or none. Existing records are replaced. */
   putRecords(records: readonly TaskRecord[]): Promise<void>;
-  /** Undefined when there is none. Rejects with `damaged` when it can't be read. */
+  /** Returns a job's record, or undefined if there is none. Rejects with `damaged` if it can't be read. */
   getRecord(jobId: string): Promise<Uint8Array | undefined>;
-  /** Newest job first. */
+  /** Lists records, newest job first. */
   listRecords(options: ListRecordsOptions): Promise<readonly ListedRecord[]>;
   /**
-   * Replaces the blob of that name, all or nothing. Blobs that belong to a job are called `<jobId>/<what>`: they go when its
-   * record is pruned.
+   * Creates or replaces a blob atomically. A blob named `<jobId>/<what>` belongs to that job, and is deleted when the
+   * job's record is pruned.
    */
   putBlob(name: string, source: BlobSource): Promise<void>;
   /** The whole blob or a range of it; undefined when there is none. Rejects with `damaged`. */
   getBlob(name: string, range?: BlobRange): Promise<Uint8Array | undefined>;
-  /** Deleting what isn't there is fine. */
+  /** Deletes a blob. A missing blob is not an error. */
   deleteBlob(name: string): Promise<void>;
   /** Drops old records and their blobs, in bounded transactions; resolves with the number of records. */
   prune(options: PruneOptions): Promise<number>;
   stats(): Promise<TaskStoreStats>;
-  /** Twice is fine. */
+  /** Closes the store. Safe to call more than once. */
   close(): Promise<void>;
 }
 
 /**
- * A store outside this process that whoever leads fills from the log. It keeps how far that has come beside the records, so that the
- * next one goes on there, also after the store itself went back to an earlier state.
+ * An external store that the leader fills from the log. The feed position is stored with the records, so the next
+ * leader resumes at the right point, even if the store itself was rolled back.
  */
 export interface FedTaskStore extends TaskStore {
-  /** Behind the last records that it was fed; empty when there are none. */
+  /** Returns the position after the last records fed; empty if there were none. */
   position(): Promise<string>;
   /**
-   * Puts records that follow `from`, and `to` as the position, all or nothing. Resolves with the position that the store has then: where it
-   * isn't `to`, the store stood elsewhere than at `from`, and nothing was written.
+   * Atomically stores records and moves the position from `from` to `to`. If the store isn't at `from`, nothing is
+   * written. Resolves with the store's position afterwards.
    */
   feed(records: readonly TaskRecord[], from: string, to: string): Promise<string>;
-  /** Whether the store drops what it has when it is full, and how much it has dropped since it started, of all that is in it. */
+  /**
+   * Returns the server's eviction policy, and how many keys it has evicted since it started, including keys of other
+   * users.
+   */
   evictions(): Promise<{ readonly policy: string; readonly evictedKeys: number }>;
 }

@@ -6,13 +6,13 @@ interface Sent {
   readonly sizeBytes: number;
 }
 
-/** How far the leader's stream of accepts to one follower is, and what of it is unanswered: its window. */
+/** The leader's stream of accepts to one follower: its position, and its window of unacknowledged slots. */
 export class FollowerProgress {
   /** Next slot to send. */
   nextSlot: Slot;
-  /** The highest `chosenThroughSlot` that this follower was told. */
+  /** The highest `chosenThroughSlot` sent to this follower. */
   sentChosenThroughSlot: Slot = 0;
-  /** Stalled: it acknowledged nothing for a while, so nothing is streamed to it until it gives a sign of life. */
+  /** True if the follower timed out or disconnected. Nothing is streamed to it until it sends a message again. */
   stalled = false;
   resentAtMs: number;
   private readonly unanswered = new Queue<Sent>();
@@ -20,7 +20,7 @@ export class FollowerProgress {
   private progressedAtMs: number;
   private answeredThrough: Slot = 0;
 
-  /** `bit` marks what it acknowledged in `OpenSlot.answered`; `index` is undefined for a learner, whose word never counts. */
+  /** `bit` is the follower's bit in `OpenSlot.answered`. `index` is undefined for a learner, which has no vote. */
   constructor(
     readonly nodeId: NodeId,
     readonly index: number | undefined,
@@ -37,7 +37,7 @@ export class FollowerProgress {
     return this.unanswered.length;
   }
 
-  /** The highest slot that it acknowledged at this leader's ballot. */
+  /** The highest slot that the follower has acknowledged at this leader's ballot. */
   get answeredThroughSlot(): Slot {
     return this.answeredThrough;
   }
@@ -52,7 +52,7 @@ export class FollowerProgress {
     this.unansweredBytes += sizeBytes;
   }
 
-  /** An acknowledgement frees its slot and all before it: flow control only, votes are counted elsewhere. */
+  /** Frees the window through the acknowledged slot. This is flow control only; `Phase2` counts the votes. */
   noteAnswered(slot: Slot, nowMs: number): void {
     this.progressedAtMs = nowMs;
     this.answeredThrough = Math.max(this.answeredThrough, slot);

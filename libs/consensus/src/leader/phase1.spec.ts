@@ -7,7 +7,7 @@ const b = (round: number) => ballot(round, 'c9');
 const held = (slot: number, at: Ballot, value: string): AcceptedEntry => ({ slot, ballot: at, entry: commands(value) });
 const disk = (change: Partial<DurableState>): DurableState => ({ ...emptyDisk(), ...change });
 
-/** What the new leader proposes to c2, as `slot:value`. */
+/** Returns the entries that the new leader has sent to c2, as `slot:value`. */
 function proposed(solo: Solo): string[] {
   return solo
     .sent('accept')

@@ -6,7 +6,7 @@ import type { Environment } from '../environment.js';
 import type { PromisedBody } from '../messages.js';
 import type { AcceptedEntry, Ballot, NodeId, Slot, SlotEntry } from '../types.js';
 
-/** One acceptor's promise, complete when all its chunks are here. */
+/** One acceptor's promise. It is complete when all its chunks have arrived. */
 interface Report {
   readonly chosenThroughSlot: Slot;
   readonly trimmedThroughSlot: Slot;
@@ -15,10 +15,10 @@ interface Report {
   readonly unknownSlots: Set<Slot>;
 }
 
-/** What stands between a candidate and leadership, or what it has to propose first as a leader. */
+/** The result of phase 1 so far: why the candidate can't lead yet, or the entries that it must propose first. */
 export type Phase1Outcome =
   | { readonly kind: 'waiting' }
-  /** Slots up to here are chosen and have to be fetched before anything is proposed. */
+  /** Slots through `chosenThroughSlot` are chosen, and must be fetched before anything is proposed. */
   | { readonly kind: 'behind'; readonly chosenThroughSlot: Slot }
   | { readonly kind: 'recovered'; readonly entries: readonly SlotEntry[] };
 
@@ -27,10 +27,11 @@ const WAITING: Phase1Outcome = Object.freeze({ kind: 'waiting' });
 /**
  * Phase 1 over the suffix of the log ("Paxos Made Simple", section 3), at one ballot of this node.
  *
- * The naive rule "take the highest ballot that was reported, fill the rest" loses values twice over. An acceptor that knows a
- * slot chosen no longer reports it: so the candidate first fetches through the highest `chosenThroughSlot` of its quorum, and
- * recovers only slots above it, for which each of them reported. And an acceptor whose record is damaged would look empty: so
- * it isn't counted for that slot, and a slot without a counted quorum blocks phase 1 until another acceptor answers (P4, P14).
+ * The naive rule, "take the value of the highest reported ballot and fill the rest with no-ops", loses values in two
+ * ways. First, an acceptor doesn't report slots that it knows to be chosen. So the candidate fetches through the
+ * highest `chosenThroughSlot` of its quorum, and recovers only the slots above it, which all of them reported. Second,
+ * a damaged record would look like an empty slot. So that acceptor isn't counted for the slot, and a slot without a
+ * counted quorum blocks phase 1 until another acceptor answers (P4, P14).
  */
 export class Phase1 {
   private readonly reports = new Map<NodeId, Report>();
@@ -38,7 +39,7 @@ export class Phase1 {
   private preparedAtMs: number;
   private readonly startedAtMs: number;
   private passedTrim = false;
-  /** Of the set of members that were asked last. */
+  /** The version of the member set that the prepares were last sent to. */
   private askedVersion = -1;
 
   constructor(
@@ -51,7 +52,7 @@ export class Phase1 {
     this.preparedAtMs = env.nowMs;
   }
 
-  /** When phase 1 last came closer to its end. */
+  /** When phase 1 last made progress. */
   get lastProgressMs(): number {
     return this.progressedAtMs;
   }
@@ -60,13 +61,13 @@ export class Phase1 {
     this.progressedAtMs = this.env.nowMs;
   }
 
-  /** Phase 1a. Leaves once the own promise is flushed: else a restart could use this ballot twice (P2). */
+  /** Phase 1a. The prepares wait until this node's own promise is flushed, or a restart could reuse the ballot (P2). */
   start(): void {
     this.askedVersion = this.env.membership.version;
     for (const peer of this.env.membership.peers) if (!this.isComplete(peer)) this.prepare(peer);
   }
 
-  /** Asks those again that have not answered completely. */
+  /** Resends the prepare to peers whose promise is missing or incomplete. */
   onTick(): void {
     if (this.env.nowMs - this.preparedAtMs < this.env.options.resendAfterMs) return;
     this.preparedAtMs = this.env.nowMs;
@@ -77,7 +78,10 @@ export class Phase1 {
     }
   }
 
-  /** Collects one chunk. A promise sent again may be cut otherwise, if its acceptor learned of chosen slots in between. */
+  /**
+   * Collects one chunk of a promise. A resent promise may be split differently, if its acceptor has since learned of
+   * more chosen slots; the earlier chunks are then discarded.
+   */
   onPromised(from: NodeId, body: PromisedBody): void {
     if (!equalBallots(body.ballot, this.ballot) || this.isComplete(from)) return;
     const { chosenThroughSlot, trimmedThroughSlot, chunkCount } = body;
@@ -93,7 +97,7 @@ export class Phase1 {
 
   evaluate(): Phase1Outcome {
     if (!this.acceptor.promiseIsDurable) return WAITING;
-    // What was fetched meanwhile may have changed the members.
+    // Entries fetched in the meantime may have changed the member set.
     if (this.askedVersion !== this.env.membership.version) this.start();
     const counted = this.countedReports();
     if (counted.length < this.env.membership.phase1Quorum) return WAITING;
@@ -111,9 +115,10 @@ export class Phase1 {
   }
 
   /**
-   * The way out for a candidate that can't get what acceptors ahead of it know chosen, say because the only one that knew lost
-   * its image: recovery from a quorum of those that are not ahead, as if the others were silent. Each of them reported every slot
-   * above this node's `chosenThroughSlot`, and that is all that phase 1 asks for.
+   * The fallback for a candidate that can't fetch what other acceptors know to be chosen, for example because the only
+   * such acceptor lost its checkpoint. Recovers from a quorum of the acceptors that are not ahead, as if the others
+   * were silent. This is safe because each of them reported every slot above this node's chosen slots, which is all
+   * that phase 1 requires.
    */
   recoverWithoutThoseAhead(): readonly SlotEntry[] | undefined {
     const chosenThroughSlot = this.acceptor.knownChosenSlot;
@@ -124,7 +129,7 @@ export class Phase1 {
     return entries;
   }
 
-  /** Somebody hasn't promised yet, and may do so any moment: less than an election round has passed. */
+  /** True while a peer's promise is missing and may still arrive, because less than one election round has passed. */
   get awaitsPromises(): boolean {
     if (this.env.nowMs - this.startedAtMs >= this.env.options.electionRoundMs) return false;
     return this.env.membership.peers.some((peer) => !this.isComplete(peer));
@@ -140,7 +145,7 @@ export class Phase1 {
     return report !== undefined && report.chunks.size === report.chunkCount;
   }
 
-  /** Complete promises of voters, this node's own among them. */
+  /** The complete promises of voters, including this node's own. */
   private countedReports(): Report[] {
     const { membership } = this.env;
     const complete = [...this.reports]
@@ -162,8 +167,9 @@ export class Phase1 {
   }
 
   /**
-   * The value of each slot from `fromSlot` to the last that anybody reported, or undefined while one of them is undecidable. It ends with a
-   * set of members: what lies above it is for a quorum of those to say, once it is chosen.
+   * Returns the value for each slot from `fromSlot` to the last reported slot, or undefined while any of them lacks a
+   * quorum of readable records. The result stops at the first membership entry: once that is chosen, a quorum of the
+   * new members must decide the slots above it.
    */
   private recover(counted: readonly Report[], fromSlot: Slot): SlotEntry[] | undefined {
     const best = new Map<Slot, { readonly accepted: AcceptedEntry; readonly reporters: number }>();
@@ -197,7 +203,7 @@ export class Phase1 {
   }
 }
 
-/** The report of the higher ballot; reports of one ballot must agree. */
+/** Returns the report with the higher ballot. Two reports with the same ballot must have the same value (I3). */
 function higher(
   known: { readonly accepted: AcceptedEntry; readonly reporters: number },
   accepted: AcceptedEntry,

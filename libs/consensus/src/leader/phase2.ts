@@ -15,15 +15,15 @@ interface OpenSlot {
   readonly entry: Entry;
   readonly sizeBytes: number;
   readonly proposalIds: readonly number[] | undefined;
-  /** Bits of the members and learners that flushed it at this ballot. */
+  /** Bit mask of the voters and learners that have flushed the entry at this ballot. */
   answered: number;
-  /** How many of them are voters: only those choose. */
+  /** How many voters have flushed the entry. Learners don't count towards a quorum. */
   voters: number;
   chosen: boolean;
   sentAtMs: number;
 }
 
-/** Own accepts that wait for one flush. */
+/** A range of the leader's own accepts that waits for one flush. */
 interface OwnFlush {
   readonly token: number;
   readonly fromSlot: Slot;
@@ -31,14 +31,18 @@ interface OwnFlush {
 }
 
 /**
- * Phase 2 as a pipeline, at one ballot. Proposes what phase 1 recovered and then what is queued; streams accepts to each
- * follower within its window; counts votes, its own only after its own flush (P1); finds what is chosen.
+ * Runs phase 2 as a pipeline, at one ballot. Proposes the entries recovered in phase 1, then the queued proposals.
+ * Streams accepts to each follower within its window, and counts votes to find the chosen slots. The leader's own vote
+ * counts only after its own flush (P1).
  *
- * Group commit: while `maxFlushesInFlight` own flushes run, proposals gather; the next entry is what gathered.
+ * Group commit: while `maxFlushesInFlight` local flushes are running, proposals queue up and become the next entry.
  */
 export class Phase2 {
   followers: readonly FollowerProgress[] = [];
-  /** Through here phase 1 reached: once applied, this leader has seen all that was ever acknowledged before it. */
+  /**
+   * The last slot recovered in phase 1. Once it is applied, this leader has every write that earlier leaders
+   * acknowledged.
+   */
   recoveredThroughSlot: Slot = 0;
   private recovered: readonly SlotEntry[] = [];
   private recoveredIndex = 0;
@@ -46,7 +50,10 @@ export class Phase2 {
   private readonly ownFlushes = new Queue<OwnFlush>();
   private nextSlot: Slot;
   private unchosenBytes = 0;
-  /** Another set of members is proposed: nothing comes above it at this ballot before those members have promised. */
+  /**
+   * True once a new member set is proposed. Nothing is proposed above it at this ballot until the new members have
+   * promised.
+   */
   private isEnding = false;
 
   constructor(
@@ -59,11 +66,14 @@ export class Phase2 {
     this.begin(recovered);
   }
 
-  /** The members that are in force have promised: proposes to them what they reported, and then what is new. Nothing is open. */
+  /**
+   * Starts proposing after phase 1 with the members in force: first the recovered entries, then new ones. No slot may
+   * be open.
+   */
   begin(recovered: readonly SlotEntry[]): void {
     const firstSlot = this.acceptor.chosenThroughSlot + 1;
     assert(firstSlot === this.nextSlot, 'members change between two slots', () => `${firstSlot} of ${this.nextSlot}`);
-    // A slot of the own ballot at once: reads and `serving` would wait for the next client otherwise.
+    // Propose at least a no-op at this ballot. Otherwise reads and `serving` would wait for the next client write.
     this.recovered = recovered.length > 0 ? recovered : [{ slot: firstSlot, entry: NOOP }];
     this.recoveredIndex = 0;
     this.recoveredThroughSlot = firstSlot + this.recovered.length - 1;
@@ -74,12 +84,15 @@ export class Phase2 {
     );
   }
 
-  /** Another set of members is chosen. */
+  /** True once the proposed member set is chosen. */
   get hasEnded(): boolean {
     return this.isEnding && this.openSlots === 0;
   }
 
-  /** Proposes another set of members; false while one is proposed, or what phase 1 recovered isn't. */
+  /**
+   * Proposes a new member set. Returns false if one is already proposed, recovered entries are still waiting to be
+   * proposed, or the window is full.
+   */
   proposeMembers(set: MemberSet): boolean {
     if (this.isEnding || this.recoveredIndex < this.recovered.length) return false;
     const entry = { kind: 'members', set } as const;
@@ -104,7 +117,7 @@ export class Phase2 {
     return this.unchosenBytes;
   }
 
-  /** Proposes what the windows allow, then streams. */
+  /** Proposes as much as the window allows, then streams accepts to the followers. */
   pump(queue: ProposalQueue): void {
     const firstSlot = this.nextSlot;
     while (this.recoveredIndex < this.recovered.length) {
@@ -123,7 +136,7 @@ export class Phase2 {
     for (const follower of this.followers) this.stream(follower);
   }
 
-  /** Counts the own votes whose flush is done. */
+  /** Counts the leader's own votes for the slots that it has flushed. */
   onFlushed(): void {
     for (;;) {
       const flush = this.ownFlushes.peek();
@@ -148,8 +161,8 @@ export class Phase2 {
   }
 
   /**
-   * Any reply of a stalled follower starts its stream anew; what it already voted for isn't sent again. One that is so far
-   * behind that it would drop what comes (P19: it fetches first) gets nothing until it is nearer.
+   * Resumes the stream to a stalled follower that has sent a status report. Open slots that it already voted for aren't
+   * resent. A follower so far behind that it would drop the accepts stays stalled until it has fetched more (P19).
    */
   onSignOfLife(from: NodeId, followerChosenThroughSlot: Slot): void {
     const follower = this.followerOf(from);
@@ -158,7 +171,10 @@ export class Phase2 {
     if (follower?.stalled === true && firstSlot <= horizon) follower.resume(firstSlot);
   }
 
-  /** Everything proposed is chosen, and this follower has flushed it and was told so. `itsChosenThroughSlot` is its own word. */
+  /**
+   * True if every proposed slot is chosen, and the follower has flushed them all and was sent that they are chosen.
+   * `itsChosenThroughSlot` is the value that the follower last reported.
+   */
   hasEverything(nodeId: NodeId, followerChosenThroughSlot: Slot): boolean {
     const follower = this.followerOf(nodeId);
     const lastSlot = this.nextSlot - 1;
@@ -171,7 +187,7 @@ export class Phase2 {
     this.followerOf(peer)?.stall();
   }
 
-  /** Moves `chosenThroughSlot` over what a quorum flushed, in order. */
+  /** Advances `chosenThroughSlot`, in order, over the slots that a quorum has flushed. */
   advance(): void {
     for (;;) {
       const next = this.open.get(this.acceptor.chosenThroughSlot + 1);
@@ -181,7 +197,7 @@ export class Phase2 {
     }
   }
 
-  /** Tells followers what is chosen when no accept is going to: an idle pipeline, or a follower's full window. */
+  /** Sends `chosen` to up-to-date followers when the pipeline is idle, because no accept will carry the news. */
   announceChosen(): void {
     if (this.openSlots > 0) return;
     const chosenThroughSlot = this.acceptor.chosenThroughSlot;
@@ -193,7 +209,7 @@ export class Phase2 {
     }
   }
 
-  /** Sends again what was lost, and stops streaming to those that don't answer. */
+  /** Resends lost accepts, and stalls followers that don't answer. */
   onTick(): void {
     const { nowMs, options, counters } = this.env;
     for (const follower of this.followers) {
@@ -207,14 +223,14 @@ export class Phase2 {
     }
   }
 
-  /** The proposals of a slot that is about to be applied; forgets the slot. */
+  /** Returns the proposal ids of a slot that is about to be applied, and forgets the slot. */
   takeApplied(slot: Slot): readonly number[] | undefined {
     const applied = this.open.get(slot);
     this.open.delete(slot);
     return applied?.proposalIds;
   }
 
-  /** Proposals whose outcome this replica can't tell once it no longer leads. */
+  /** The proposals in unapplied slots. Their outcome is unknown if this replica loses leadership. */
   unappliedProposalIds(): number[] {
     return [...this.open.values()].flatMap(({ proposalIds }) => proposalIds ?? []);
   }
@@ -270,7 +286,7 @@ export class Phase2 {
         if (held !== undefined && bytes > 0 && bytes + held.sizeBytes > maxTransferBytes) break;
         const slot = follower.nextSlot;
         follower.nextSlot += 1;
-        // Evicted: this follower lags so much that it has to fetch. Voted for: it has it, and this is a stream begun anew.
+        // Skip evicted slots, which the follower has to fetch, and slots that it voted for before the stream restarted.
         if (held === undefined || this.hasAnswered(slot, follower)) continue;
         entries.push({ slot, entry: held.entry });
         bytes += held.sizeBytes;
@@ -281,7 +297,9 @@ export class Phase2 {
     }
   }
 
-  /** One message with the oldest unchosen slots that this follower was sent long ago and hasn't voted for. */
+  /**
+   * Resends, in one message, the oldest unchosen slots that this follower hasn't acknowledged within `resendAfterMs`.
+   */
   private resend(follower: FollowerProgress): void {
     const { nowMs, options, counters } = this.env;
     const entries: SlotEntry[] = [];
@@ -301,8 +319,8 @@ export class Phase2 {
   }
 
   /**
-   * What the follower is told chosen ends before its cursor: it would fetch at once what is already on its way to it. A
-   * follower that lost messages learns the rest by poll replies.
+   * Sends an accept. Its `chosenThroughSlot` stays below the follower's cursor, or the follower would fetch entries
+   * that are about to be streamed to it. A follower that lost messages learns the rest from poll replies.
    */
   private sendAccept(follower: FollowerProgress, entries: readonly SlotEntry[]): void {
     const chosenThroughSlot = Math.min(this.acceptor.chosenThroughSlot, follower.nextSlot - 1);

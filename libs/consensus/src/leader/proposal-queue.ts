@@ -7,7 +7,7 @@ import type { Entry } from '../types.js';
 export interface Batch {
   readonly entry: Entry;
   readonly proposalIds: readonly number[];
-  /** As `entrySizeBytes` would say. */
+  /** Equal to `entrySizeBytes(entry)`. */
   readonly sizeBytes: number;
 }
 
@@ -22,12 +22,12 @@ export class ProposalQueue {
     return this.waiting.length;
   }
 
-  /** Payload bytes that wait. */
+  /** Total payload bytes of the queued proposals. */
   get sizeBytes(): number {
     return this.waitingBytes;
   }
 
-  /** Takes what fits and gives back the ids of the rest: once one is refused, so are those behind it. */
+  /** Queues proposals until one doesn't fit. Returns the ids of that proposal and of all later ones. */
   push(proposals: readonly Proposal[]): number[] {
     const { maxQueuedProposals, maxQueuedBytes } = this.options;
     for (const [index, proposal] of proposals.entries()) {
@@ -40,13 +40,13 @@ export class ProposalQueue {
     return [];
   }
 
-  /** How large the next batch is going to be at the most, as windows count. */
+  /** An upper bound on the size of the next batch, as the window counts it. */
   nextBatchSizeBytes(): number {
     const payload = Math.min(this.waitingBytes, this.options.maxEntryBytes);
     return payload + ENTRY_OVERHEAD_BYTES + this.nextBatchLimit() * COMMAND_OVERHEAD_BYTES;
   }
 
-  /** The next entry: as many proposals as fit, at least one. */
+  /** Removes as many proposals as fit into one entry, and at least one. */
   takeBatch(): Batch | undefined {
     const commands: Uint8Array[] = [];
     const proposalIds: number[] = [];
@@ -67,7 +67,7 @@ export class ProposalQueue {
     return { entry: { kind: 'commands', commands }, proposalIds, sizeBytes };
   }
 
-  /** Empties the queue and gives the ids: none of them was proposed. */
+  /** Empties the queue and returns the ids of the proposals, none of which was proposed. */
   drain(): number[] {
     this.waitingBytes = 0;
     return this.waiting.drain().map(({ proposalId }) => proposalId);

@@ -125,7 +125,7 @@ describe('reads by read-index', () => {
     ask(2, { ballot: ballot(own.round - 1, 'c3') });
     expect(solo.take('readReady').map(({ readIds }) => readIds)).toEqual([[1], [2]]);
     expect(solo.sent('confirm')).toEqual([]);
-    // One that follows another by now, that lost its disk, that has no vote, or that is this node itself.
+    // None of these confirms the read: a peer with a higher promise, a replaced disk, a non-voter, or this node itself.
     ask(3, { ballot: ballot(own.round + 1, 'c3') });
     ask(4, { storageId: 'another disk' });
     ask(5, { nodeId: 'c9' });

@@ -18,18 +18,20 @@ interface ConfirmedReads {
 /**
  * Linearizable reads by read-index (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4, for ballots).
  *
- * A read waits for three things. First, this leader knows every slot chosen before it led: all that phase 1 recovered is
- * chosen at its ballot. The first slot of its ballot isn't enough, as values acknowledged by the leader before may sit above
- * it. Second, a phase-2 quorum says, in a round sent after the read arrived, that it has promised no higher ballot: so no later
- * leader had finished phase 1 when the read arrived, and nothing is chosen that this leader couldn't know (P7). Third, what
- * was chosen at the start of that round is applied here.
+ * A read waits for three conditions:
  *
- * Rounds are numbered by position and never reused; one runs at a time and carries all reads that gathered meanwhile. A read that
- * comes with the word of a quorum needs none.
+ * 1. Every entry recovered in phase 1 is chosen at this ballot, so this leader knows all slots chosen before it led.
+ * The ballot's first slot isn't enough, because values acknowledged by the previous leader may lie above it.
+ * 2. A phase-2 quorum confirms, in a round sent after the read arrived, that it has promised no higher ballot. Then no
+ * later leader had finished phase 1 when the read arrived, and this leader has missed no chosen slot (P7).
+ * 3. Every slot that was chosen at the start of that round is applied locally.
+ *
+ * Round numbers are never reused. One round runs at a time, and covers all reads that queued up before it. A read that
+ * arrives already confirmed by a quorum needs no round.
  */
 export class Reads {
   private waiting: number[] = [];
-  /** A quorum confirmed this leader after they arrived; what is chosen isn't known in full yet. */
+  /** Reads that a quorum has already confirmed, but that still wait for the recovered entries to be chosen. */
   private waitingConfirmed: number[] = [];
   private round: ConfirmRound | undefined;
   private readonly confirmed: ConfirmedReads[] = [];
@@ -46,7 +48,10 @@ export class Reads {
     return waiting.length + waitingConfirmed.length + (round?.readIds.length ?? 0) + confirmedCount;
   }
 
-  /** Takes a read; false when too many wait already. `isConfirmed`: a phase-2 quorum has confirmed this leader since it arrived. */
+  /**
+   * Queues a read, or returns false if the queue is full. `isConfirmed` means that a phase-2 quorum has confirmed this
+   * leader since the read arrived.
+   */
   push(readId: number, isConfirmed = false): boolean {
     if (this.length >= this.env.options.maxQueuedReads) return false;
     if (isConfirmed) this.waitingConfirmed.push(readId);
@@ -59,7 +64,7 @@ export class Reads {
     if (index !== undefined && this.round?.number === confirmRound) this.vote(this.round, index);
   }
 
-  /** Starts the next round if one may start, and releases what is applied. */
+  /** Starts the next confirmation round if possible, and releases the reads whose read index is applied. */
   settle(everythingRecoveredIsChosen: boolean, chosenThroughSlot: Slot, appliedSlot: Slot): void {
     if (everythingRecoveredIsChosen) {
       if (this.waitingConfirmed.length > 0) this.confirm(this.waitingConfirmed, chosenThroughSlot);
@@ -82,13 +87,13 @@ export class Reads {
     this.ask(this.round);
   }
 
-  /** Other members are to confirm this leader: whoever was asked before is asked no more. */
+  /** Abandons the running round after a membership change. Its reads wait for a new round with the new members. */
   restart(): void {
     this.waiting = [...(this.round?.readIds ?? []), ...this.waiting];
     this.round = undefined;
   }
 
-  /** Every read not answered; this node no longer leads. */
+  /** Removes and returns all unanswered reads. Called when this node loses leadership. */
   drain(): number[] {
     const confirmed = this.confirmed.flatMap(({ readIds }) => readIds);
     const rest = [...confirmed, ...this.waitingConfirmed, ...(this.round?.readIds ?? []), ...this.waiting];
@@ -108,7 +113,7 @@ export class Reads {
     const sentAtMs = this.env.nowMs;
     this.round = { number: this.rounds, readIds, readIndex: chosenThroughSlot, votes: 0, voters: 0, sentAtMs };
     this.ask(this.round);
-    // Its own acceptor has promised nothing higher, or this node would have given way.
+    // The leader votes for itself: had its acceptor promised a higher ballot, it would have stepped down.
     this.vote(this.round, this.env.membership.selfIndex);
   }
 

@@ -6,7 +6,7 @@ import type { SoloOptions } from '../solo.spec-support.js';
 
 const transfer = (to?: NodeId, transferId = 1) => ({ type: 'transferLeadership' as const, transferId, to });
 
-/** c1 leads and serves; its peers said lately that they follow it and are well. */
+/** Creates a serving leader c1 whose peers recently reported that they follow it and are healthy. */
 function leading(options: SoloOptions = {}): Solo {
   const solo = new Solo(options);
   const own = solo.lead();
@@ -40,7 +40,7 @@ describe('transfer, the leader', () => {
     expect(solo.status.queuedProposals).toBe(0);
     solo.flush();
     solo.receive('c2', { type: 'accepted', ballot: own, slots: [3] });
-    // All is chosen, by c2; c3 hasn't flushed it.
+    // All slots are chosen with the vote of c2, but c3 hasn't flushed them.
     expect(solo.status.openSlots).toBe(0);
     expect(solo.sent('handOver')).toEqual([]);
     solo.receive('c3', { type: 'accepted', ballot: own, slots: [2, 3] });

@@ -16,13 +16,14 @@ interface Transfer {
 }
 
 /**
- * Leadership transfer (Ongaro's thesis, section 3.10, for ballots). The leader takes no more proposals, proposes what it took
- * before, waits until all of it is chosen and the other one has it, and tells it to stand at once.
+ * Leadership transfer (Ongaro's thesis, section 3.10, adapted to ballots). The leader stops taking proposals, proposes
+ * the queued ones, waits until they are all chosen and the target has them, and then asks the target to become a
+ * candidate at once.
  *
- * New proposals are refused as `transferring`, as nothing is known yet of who is going to take them. Those in the queue are still
- * proposed: they were taken, their number is bounded, and so each caller gets its answer instead of an errand.
+ * New proposals are refused as `transferring`, because the next leader isn't known yet. Queued proposals are still
+ * proposed: their number is bounded, and their callers get an answer instead of having to retry.
  *
- * Nothing here is needed for safety: who stands, stands with a ballot and a phase 1 of its own.
+ * Safety doesn't depend on this class, because the target uses a new ballot and runs its own phase 1.
  */
 export class LeadershipTransfer {
   private current: Transfer | undefined;
@@ -46,7 +47,7 @@ export class LeadershipTransfer {
     this.current = { transferId, to: target, ballot: phase2.ballot, startedMs: nowMs, handedOverAtMs: undefined };
   }
 
-  /** The fit voter that knows the most slots chosen; the first by name of several. */
+  /** Returns the fit voter with the highest chosen slot. Ties go to the lowest node id. */
   furthest(): NodeId | undefined {
     let best: NodeId | undefined;
     for (const peer of this.env.membership.peers) {
@@ -56,13 +57,13 @@ export class LeadershipTransfer {
     return best;
   }
 
-  /** Hands over as soon as the other one has everything, and again if it doesn't stand. */
+  /** Sends `handOver` once the target has every entry, and resends it until the target takes over. */
   settle(phase2: Phase2, queue: ProposalQueue): void {
     const { current } = this;
     if (current === undefined) return;
-    // Deposed and back with a new ballot: it goes on leading.
+    // This node was deposed and re-elected with a new ballot, so it abandons the transfer.
     if (!equalBallots(phase2.ballot, current.ballot)) return this.end('timedOut');
-    // Whoever stands is neither well nor happy for a moment; before that it had better be.
+    // Check the target's fitness only before the hand-over, because a candidate briefly reports being unhappy.
     if (current.handedOverAtMs === undefined && !this.mayLead(current.to)) return this.end('unfitTarget');
     const { nowMs, options, counters, outbox } = this.env;
     const repeats = current.handedOverAtMs !== undefined;
@@ -80,7 +81,7 @@ export class LeadershipTransfer {
     this.end('timedOut');
   }
 
-  /** Somebody proposes or tells what is chosen at `ballot`: it leads. */
+  /** Called for each `accept` or `chosen` from a leader. A higher ballot completes the transfer. */
   onLeader(ballot: Ballot): void {
     const { current } = this;
     if (current === undefined || compareBallots(ballot, current.ballot) <= 0) return;
@@ -88,7 +89,7 @@ export class LeadershipTransfer {
     this.end('transferred');
   }
 
-  /** The connection to `peer` broke: there is nobody to wait for. */
+  /** Ends the transfer if the connection to the target breaks before the hand-over. */
   onDisconnected(peer: NodeId): void {
     if (this.current?.to === peer && this.current.handedOverAtMs === undefined) this.end('unfitTarget');
   }

@@ -4,14 +4,14 @@ import { crc32 } from 'node:zlib';
 import { flushDirectory } from '../durable-file.js';
 import { openEnvironment } from '../lmdb-environment.js';
 
-// Finished jobs as version 0.1 kept them: each a record of its own, in an environment that lies in `history/` itself.
+// Reads finished jobs in the format of version 0.1: one record per job, in an environment directly in `history/`.
 
-/** Checksum of the key and the rest 4, version 1, time of finish 8. */
+/** Field sizes in bytes: checksum (of the key and the rest) 4, version 1, finish time 8. */
 const HEAD_BYTES = 13;
 const TIME_BYTES = 8;
 const MAX_PORTION_BYTES = 4 * 2 ** 20;
 
-/** The encoded records of these jobs, those that ended first before others, some at a time. Damaged ones are left out. */
+/** Yields the encoded job records in batches, in the order in which the jobs finished. Damaged records are skipped. */
 export async function* readFinishedRecords(path: string, atOnce: number): AsyncGenerator<readonly Uint8Array[]> {
   const treeNames = ['records', 'byFinish'] as const;
   const environment = openEnvironment({ path, treeNames, mapSizeBytes: 2 ** 30 });
@@ -42,7 +42,7 @@ export async function* readFinishedRecords(path: string, atOnce: number): AsyncG
   }
 }
 
-/** Resolves when they are gone for good. */
+/** Deletes the version 0.1 files, and resolves once the deletion is durable. */
 export async function deleteFinishedRecords(path: string): Promise<void> {
   for (const name of ['data.mdb', 'lock.mdb']) rmSync(join(path, name), { force: true });
   await flushDirectory(path);

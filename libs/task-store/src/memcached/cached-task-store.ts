@@ -16,15 +16,15 @@ export interface RecordCacheOptions {
 
 export const MEMCACHED_URL_FORM = 'memcached://host[:port][,host[:port]…]';
 
-/** A record that a cut-off server keeps although it has changed is there for so long at the most. */
+/** Bounds how long a record stays stale on a server that was unreachable when the record changed. */
 const EXPIRES_IN_SECONDS = 600;
-/** memcached takes none above 1 MiB, unless told to. */
+/** By default, memcached refuses values above 1 MiB. */
 const MAX_VALUE_BYTES = 1_000_000;
 
 export interface CachedTaskStore extends FedTaskStore {
-  /** Of the cache, for people. */
+  /** A human-readable description of the cache's address. */
   readonly place: string;
-  /** What is wrong with the servers of the cache, for people; empty when all is well. */
+  /** A human-readable description of the cache servers' problems; empty if all are healthy. */
   cacheProblem(): string;
 }
 
@@ -39,8 +39,8 @@ export function parseMemcachedUrl(url: string): readonly HostAndPort[] {
 }
 
 /**
- * Keeps records that were read from a store in memcached, for whoever reads them next. Who lacks an answer there asks the store; a server that is
- * away costs the keys that it had, and no others.
+ * Wraps a store with a read-through cache of records in memcached. A miss falls back to the store. An unreachable
+ * server affects only its own keys.
  */
 export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: RecordCacheOptions): CachedTaskStore {
   const servers = parseMemcachedUrl(url);
@@ -57,7 +57,7 @@ export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: Rec
     place: `memcached at ${servers.map(formatAddress).join(',')}`,
     getRecord: async (jobId) => {
       const key = keyOf(jobId);
-      // memcached takes no other keys.
+      // memcached keys must be 1 to 250 printable ASCII characters. Other keys bypass the cache.
       const cache = /^[!-~]{1,250}$/.test(key) ? serverOf(key) : undefined;
       const known = await cache?.get(key);
       if (known !== undefined) return new Uint8Array(known);

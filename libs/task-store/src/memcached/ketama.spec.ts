@@ -12,7 +12,7 @@ describe('the ring of memcached servers', () => {
   });
 
   it('has each key where libmemcached finds it', () => {
-    // Of pylibmc, with its behaviour `ketama_weighted`, on three servers of 127.0.0.1.
+    // Recorded from pylibmc with `ketama_weighted`, using three servers on 127.0.0.1.
     const found = '011102121210022011120122022221020001121011000222122222122102';
     const ring = new KetamaRing([28_111, 28_112, 28_113].map((port) => ({ host: '127.0.0.1', port })));
     expect(

@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto';
 import type { HostAndPort } from '@synod/base';
 
 export const DEFAULT_PORT = 11_211;
-/** Digests of each server on the ring; each gives four points. */
+/** The number of MD5 digests per server. Each digest gives four points on the ring. */
 const DIGESTS = 40;
 
 /**
- * Which server has which key, by the ring that libmemcached and others call ketama: when a server is added or goes, only its share of the keys
- * moves. `MD5(host:port-i)`, without the usual port, gives the points of a server, and `MD5(key)` that of a key.
+ * Maps keys to servers with ketama, the consistent hash ring of libmemcached. Adding or removing a server moves only
+ * its share of the keys. A server's points come from `MD5(host:port-i)`, omitting the default port, and a key's from
+ * `MD5(key)`.
  */
 export class KetamaRing {
   private readonly points: readonly { readonly at: number; readonly server: number }[];
@@ -22,7 +23,7 @@ export class KetamaRing {
     this.points = points.sort((left, right) => left.at - right.at);
   }
 
-  /** The index of its server. */
+  /** Returns the index of the server that owns `key`. */
   serverOf(key: string): number {
     const at = md5(key).readUInt32LE(0);
     let low = 0;

@@ -4,26 +4,26 @@ import type { HostAndPort } from '@synod/base';
 
 type Waiter = (value: Buffer | undefined) => void;
 
-/** Whoever waits for longer is better served by the store behind the cache. */
+/** The default read timeout. Beyond it, asking the store behind the cache is faster. */
 const PATIENCE_MS = 100;
-/** A server that failed is left alone this long, then asked whether it is back. */
+/** How long a failed server is skipped before it is probed again. */
 const RETRY_PAUSE_MS = 1_000;
-/** What a slow server may leave in memory. */
+/** The most unsent data to buffer for a slow server. Further commands are dropped. */
 const MAX_UNSENT_BYTES = 16 * 2 ** 20;
 const LINE_END = '\r\n';
 
 /**
- * One memcached, by the three commands of its text protocol that a cache takes. Nothing here rejects: a server that is away, slow or strange has
- * nothing to say, and takes nothing.
+ * A connection to one memcached server, using `get`, `set` and `delete` of the text protocol. No method rejects: if the
+ * server is unreachable, slow or misbehaving, reads miss and writes are dropped.
  */
 export class MemcachedConnection {
   private socket: Socket | undefined;
-  /** Set while the server is left alone, and after `close`. */
+  /** The timer of the pause after a failure. While it is set, and after `close`, nothing is sent. */
   private retryTimer: NodeJS.Timeout | undefined;
   private received: Buffer = Buffer.alloc(0);
-  /** In the order of their questions, which is that of the answers. */
+  /** Callbacks of pending reads, in request order, which is also the order of the replies. */
   private waiters: Waiter[] = [];
-  /** Why it is left alone; empty when it isn't. */
+  /** Why the server last failed; empty once it answers again. */
   problem = '';
 
   constructor(
@@ -56,7 +56,7 @@ export class MemcachedConnection {
     clearTimeout(this.retryTimer);
   }
 
-  /** False when nobody would answer. */
+  /** Sends data. Returns false if the server is being skipped or its send buffer is full. */
   private write(data: string | Buffer): boolean {
     if (this.retryTimer !== undefined) return false;
     this.socket ??= this.open();
@@ -85,13 +85,13 @@ export class MemcachedConnection {
       if (lineEnd < 0) return;
       const line = this.received.toString('latin1', 0, lineEnd);
       const [, length] = /^VALUE \S+ \d+ (\d+)$/.exec(line) ?? [];
-      // Without `noreply` there is nothing else that it says, unless it refused something.
+      // Writes use `noreply`, so any line other than a reply to `get` is an error.
       if (length === undefined && line !== 'END') return this.drop(`it answers: ${line.slice(0, 200)}`);
       const from = lineEnd + 2;
       const to = from + Number(length ?? 0);
       const end = length === undefined ? from : to + LINE_END.length + 'END'.length + LINE_END.length;
       if (this.received.length < end) return;
-      // A copy, as the rest may be large.
+      // Copy the value, so that it doesn't keep the large receive buffer alive.
       const value = length === undefined ? undefined : Buffer.from(this.received.subarray(from, to));
       this.received = this.received.subarray(end);
       this.problem = '';
@@ -104,7 +104,7 @@ export class MemcachedConnection {
     this.socket = undefined;
     this.problem = problem;
     clearTimeout(this.retryTimer);
-    // Without a question of its own, a coordinator that has no use for the cache would call it away for ever.
+    // Probe after the pause. Otherwise a coordinator that never reads the cache would report it unreachable forever.
     this.retryTimer = setTimeout(() => {
       this.retryTimer = undefined;
       void this.get('synod:probe');

@@ -3,8 +3,9 @@ import type { TaskRecord } from '../task-store.js';
 const LENGTH_BYTES = 4;
 
 /**
- * Records as one argument of a script: four arguments for each cost the client library more than twice as much. Each has its id, its end and
- * its expiry as texts that end in a zero, then the length of its bytes, then those.
+ * Packs records into one script argument, because four arguments per record cost the client library more than twice as
+ * much. Each record is its id, finish time and expiry time as zero-terminated strings, then a 4-byte length and its
+ * bytes.
  */
 export function packRecords(records: readonly TaskRecord[], keptForMs: number): Buffer {
   const parts = records.map(({ jobId, finishedAtMs, bytes }) => ({

@@ -2,17 +2,17 @@ import { formatAddress, readHostAndPort } from '@synod/base';
 import type { HostAndPort } from '@synod/base';
 import { invalidArgument } from '../task-store-error.js';
 
-/** Where a Redis is, as its URL says. */
+/** A parsed Redis URL. */
 export interface RedisAddress {
   readonly nodes: readonly HostAndPort[];
   readonly username: string | undefined;
   readonly password: string | undefined;
   readonly database: number;
-  /** The nodes are Sentinels, which know the master of this name. */
+  /** The master's name, if the nodes are Sentinels. */
   readonly sentinel: string | undefined;
-  /** The nodes belong to a Redis Cluster. */
+  /** True if the nodes belong to a Redis Cluster. */
   readonly isCluster: boolean;
-  /** With TLS; the files are PEM. */
+  /** Set if TLS is used. The values are paths of PEM files. */
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string } | undefined;
 }
 
@@ -25,7 +25,7 @@ const DEFAULT_PORT = 6379;
 const SENTINEL_PORT = 26_379;
 const PARAMETERS = new Set(['sentinel', 'cluster', 'ca', 'cert', 'key']);
 
-/** Throws `invalidArgument`, without a password in its text. */
+/** Parses a Redis URL. Throws `invalidArgument`, whose message never contains the password. */
 export function parseRedisUrl(url: string): RedisAddress {
   const [, scheme, credentials, hosts = '', database, query] = FORM.exec(url) ?? refuse();
   const parameters = new URLSearchParams(query);
@@ -50,13 +50,13 @@ export function parseRedisUrl(url: string): RedisAddress {
   };
 }
 
-/** Where it is, for people: no password in it. */
+/** Describes the address for people, without the password. */
 export function describeRedis({ nodes, sentinel }: RedisAddress): string {
   const where = nodes.map(formatAddress).join(',');
   return sentinel === undefined ? `Redis at ${where}` : `Redis ${sentinel} of the Sentinels at ${where}`;
 }
 
-/** `user:password`, `:password`, or as some write it `password`. */
+/** Splits credentials of the form `user:password`, `:password` or just `password`. */
 function credentialsIn(text: string | undefined): [string | undefined, string | undefined] {
   if (text === undefined || text === '') return [undefined, undefined];
   const colon = text.indexOf(':');

@@ -6,25 +6,25 @@ import type { RedisAddress } from './redis-address.js';
 
 export type RedisArgument = string | number | Buffer;
 
-/** A command that has no answer by then has failed. */
+/** A command fails if it has no reply within this time. */
 const COMMAND_TIMEOUT_MS = 3_000;
 const NO_ANSWER = `no answer within ${String(COMMAND_TIMEOUT_MS)} ms`;
 const CONNECT_TIMEOUT_MS = 2_000;
 const MAX_RECONNECT_PAUSE_MS = 1_000;
 
 /**
- * One connection to a Redis, its Sentinels or its Cluster, made when it is used first, and again after each break. The client library is
- * loaded then too.
+ * A connection to a Redis server, Sentinel group or Cluster. It loads the client library and connects on first use, and
+ * reconnects after each failure.
  */
 export class RedisConnection {
   private client: Promise<Redis | Cluster> | undefined;
   private isClosed = false;
-  /** Why the connection broke last, or can't be made. */
+  /** The last connection error. */
   private lastError: Error | undefined;
 
   constructor(private readonly address: RedisAddress) {}
 
-  /** Rejects with `unavailable` or `closed`. Bytes come as a Buffer. */
+  /** Runs a command; string replies are Buffers. Rejects with `unavailable` or `closed`. */
   async call(command: string, ...args: readonly RedisArgument[]): Promise<unknown> {
     if (this.isClosed)
       throw new TaskStoreError({ code: 'closed' }, 'The task store is closed. Open it again before using it.');
@@ -32,7 +32,7 @@ export class RedisConnection {
       const client = await (this.client ??= this.connect());
       return await inTime(client.callBuffer(command, [...args]));
     } catch (error) {
-      // The library says only that it has tried.
+      // ioredis reports only that it ran out of retries, so use the last connection error instead.
       const hasGivenUp = (error as Error).name === 'MaxRetriesPerRequestError';
       const reason = reasonOf(hasGivenUp ? (this.lastError ?? error) : error);
       throw new TaskStoreError({ code: 'unavailable', reason }, `${describeRedis(this.address)}: ${reason}`, {
@@ -46,7 +46,7 @@ export class RedisConnection {
     (await this.client?.catch(() => undefined))?.disconnect();
   }
 
-  /** A file that is missing may be there at the next call. */
+  /** Connects. A failure isn't cached, because a missing TLS file may exist by the next call. */
   private connect(): Promise<Redis | Cluster> {
     const onError = (error: Error): void => void (this.lastError = error);
     return connect(this.address, onError).catch((error: unknown) => {
@@ -58,7 +58,7 @@ export class RedisConnection {
 
 async function connect(address: RedisAddress, onError: (error: Error) => void): Promise<Redis | Cluster> {
   const { nodes, sentinel, isCluster, username, password, database, tls } = address;
-  // Imported here, so that who has no Redis doesn't pay for it.
+  // Import lazily, so that deployments without Redis don't load the library.
   const ioredis = await import('ioredis');
   const options = {
     ...(username === undefined ? {} : { username }),
@@ -66,10 +66,10 @@ async function connect(address: RedisAddress, onError: (error: Error) => void): 
     ...(tls === undefined ? {} : { tls: readFiles(tls) }),
     connectTimeout: CONNECT_TIMEOUT_MS,
     commandTimeout: COMMAND_TIMEOUT_MS,
-    // Who asked is told soon, and knows whether to ask again.
+    // Fail fast, and let the caller decide whether to retry.
     maxRetriesPerRequest: 1,
     autoResendUnfulfilledCommands: false,
-    // A master that has become a replica since: the new one is looked for.
+    // READONLY means that the master has become a replica. Reconnect to find the new master.
     reconnectOnError: (error: Error) => error.message.startsWith('READONLY'),
     connectionName: 'synod',
   } satisfies RedisOptions;
@@ -95,7 +95,7 @@ async function connect(address: RedisAddress, onError: (error: Error) => void): 
   }
 }
 
-/** The library's own time-out leaves out commands that wait for a connection to a Cluster. */
+/** Adds a timeout. The timeout of ioredis doesn't cover commands that wait for a connection to a Cluster. */
 function inTime<Value>(answer: Promise<Value>): Promise<Value> {
   return new Promise((resolve, reject) => {
     const tooLong = (): void => reject(new Error(NO_ANSWER));
@@ -108,7 +108,7 @@ function readFiles(files: Readonly<Record<string, string>>): Record<string, Buff
   return Object.fromEntries(Object.entries(files).map(([name, file]) => [name, readFileSync(file)]));
 }
 
-/** What a person can do something about. */
+/** Turns a Redis error into a message that tells the operator what to do. */
 function reasonOf(error: unknown): string {
   const { message, cause } = error as Error;
   const text = message.replace(/^ERR /, '');

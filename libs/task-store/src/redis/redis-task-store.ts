@@ -20,9 +20,9 @@ import { FEED, LIST_RECORDS, PRUNE, PUT_BLOB, PUT_RECORDS } from './scripts.js';
 export interface RedisTaskStoreOptions {
   /** See `REDIS_URL_FORM`. */
   readonly url: string;
-  /** Whose records these are: stores of different names share a Redis. The keys begin with `synod:{name}:`. */
+  /** The store's name, which lets several stores share one Redis. Keys start with `synod:{name}:`. */
   readonly name: string;
-  /** Redis itself removes records that finished longer ago. */
+  /** How long after a job finishes Redis expires its record. */
   readonly keptForMs: number;
   /** Default 64 MiB. */
   readonly maxBlobBytes?: number;
@@ -30,13 +30,13 @@ export interface RedisTaskStoreOptions {
   readonly maxRecordBytes?: number;
 }
 
-/** Records that one script drops: Redis serves nobody else meanwhile. */
+/** How many records one prune script deletes. Redis blocks all other clients while a script runs. */
 const PRUNED_AT_ONCE = 500;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 /**
- * The task store in a Redis or Valkey. Opening waits for nothing: each call says itself whether Redis answers. Throws `invalidArgument` for
- * a URL of another form.
+ * Opens a task store in Redis or Valkey. It doesn't connect yet; each call reports whether Redis is reachable. Throws
+ * `invalidArgument` for a malformed URL.
  */
 export function openRedisTaskStore(options: RedisTaskStoreOptions): FedTaskStore {
   return new RedisTaskStore(options, new RedisConnection(parseRedisUrl(options.url)));
@@ -95,7 +95,7 @@ class RedisTaskStore implements FedTaskStore {
     if (range === undefined) return bytesOf(await this.redis.call('GET', key));
     const { offset, length } = range;
     const part = length === 0 ? Buffer.alloc(0) : await this.redis.call('GETRANGE', key, offset, offset + length - 1);
-    // Nothing there, and nothing in this range, are the same to GETRANGE.
+    // GETRANGE returns an empty string both for a missing key and for an empty range.
     if ((part as Buffer).length === 0 && Number(await this.redis.call('EXISTS', key)) === 0) return undefined;
     return bytesOf(part);
   }

@@ -1,6 +1,9 @@
-// What must happen as one, as scripts that run in Redis. All keys of a store have one hash tag, so that a Redis Cluster has them in one place.
+// Lua scripts for the operations that must be atomic. All keys of a store share one hash tag, so that a Redis Cluster
+// keeps them on one node.
 
-/** Puts the records that `packRecords` has made one argument of, and adds them to both lists. */
+/**
+ * Stores the records packed by `packRecords`, and adds them to the sorted sets `jobs` (by id) and `finished` (by time).
+ */
 const PUT = `
 local function put(prefix, packed)
   local byId, byFinish, count, at = {}, {}, 0, 1
@@ -26,8 +29,8 @@ put(ARGV[1], ARGV[2])
 `;
 
 /**
- * KEYS: the position. ARGV: prefix, the position that the records follow, the position behind them, then the records. Returns the position behind
- * it: where it was another one than expected, nothing is written.
+ * KEYS: the position. ARGV: prefix, expected position, new position, packed records. Writes only if the stored position
+ * is the expected one. Returns the stored position afterwards.
  */
 export const FEED = `${PUT}
 local position = redis.call('GET', KEYS[1]) or ''
@@ -37,7 +40,10 @@ redis.call('SET', KEYS[1], ARGV[3])
 return ARGV[3]
 `;
 
-/** KEYS: the job list. ARGV: prefix, the upper end of the range, the number. Returns id, finishedAtMs and bytes of each. */
+/**
+ * KEYS: the job list. ARGV: prefix, upper end of the id range, limit. Returns id, finishedAtMs and bytes for each
+ * record.
+ */
 export const LIST_RECORDS = `
 local found = {}
 for _, id in ipairs(redis.call('ZREVRANGEBYLEX', KEYS[1], ARGV[2], '-', 'LIMIT', 0, ARGV[3])) do
@@ -48,7 +54,7 @@ end
 return found
 `;
 
-/** Writes or, without bytes, deletes a blob, and counts its bytes. */
+/** Writes a blob, or deletes it if `bytes` is nil, and updates the total size of all blobs. */
 const PUT_BLOB_FUNCTION = `
 local function putBlob(prefix, name, bytes)
   local key = prefix .. 'blob:' .. name
@@ -63,12 +69,15 @@ local function putBlob(prefix, name, bytes)
 end
 `;
 
-/** KEYS: the blob list. ARGV: prefix, name, and its bytes unless it is to go. */
+/** KEYS: the blob list. ARGV: prefix, name, and the blob's bytes (omitted to delete it). */
 export const PUT_BLOB = `${PUT_BLOB_FUNCTION}
 putBlob(ARGV[1], ARGV[2], ARGV[3])
 `;
 
-/** KEYS: the list by finish. ARGV: prefix, records at once, maxRecords, finishedBeforeMs, maxBlobBytes. Returns how many went. */
+/**
+ * KEYS: the list by finish time. ARGV: prefix, batch size, maxRecords, finishedBeforeMs, maxBlobBytes. Returns the
+ * number of records deleted.
+ */
 export const PRUNE = `${PUT_BLOB_FUNCTION}
 local prefix = ARGV[1]
 local surplus = redis.call('ZCARD', KEYS[1]) - ARGV[3]
