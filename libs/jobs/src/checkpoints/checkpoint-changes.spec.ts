@@ -1,4 +1,4 @@
-import { checkpointOf, ImagedReplica, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
+import { checkpointOf, CheckpointedReplica, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { aNode, anEnd, aSpec, aWorker, Driver, START_MS } from '../testing/machine.spec-support.js';
 import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
 import type { JobsOptions } from '../state-machine/options.js';
@@ -14,7 +14,7 @@ function taken(machine: CheckedJobsStateMachine): Map<string, unknown> {
   return new Map(machine.takeChanges().map(({ key, value }) => [key, value]));
 }
 
-/** A machine from the image of this one. */
+/** A machine from the checkpoint of this one. */
 function restored(machine: CheckedJobsStateMachine, options: Partial<JobsOptions> = {}): CheckedJobsStateMachine {
   const records = recordsOf(checkpointOf(machine.records()));
   const other = restoreJobsStateMachine(options, machine.appliedSlot, records, machine.stateHash());
@@ -56,7 +56,7 @@ describe('changes of the state', () => {
     expect(readAt(true)).toBe(readAt(false));
   });
 
-  it('say nothing of a job that came and went, and that a page is gone whose last job went', () => {
+  it('omit a job that was added and removed, and delete a page whose last job was removed', () => {
     const driver = new Driver({ maxFinishedJobs: 0 });
     driver.open(aWorker('w1'));
     const early = driver.submitOne();
@@ -69,7 +69,7 @@ describe('changes of the state', () => {
     expect(taken(driver.machine).has(checkpointKey('j', 1))).toBe(false);
   });
 
-  it('say that a worker and a node that were dropped and came back are there', () => {
+  it('include a worker and a node that were dropped and came back', () => {
     const driver = new Driver({ maxOfflineWorkers: 0, maxNodes: 1 });
     const close = { type: 'closeWorker', workerId: 'w1', incarnation: 9, cause: 'left' } as const;
     driver.open(aWorker('w1'));
@@ -92,7 +92,7 @@ describe('changes of the state', () => {
     restored(driver.machine, driver.options);
   });
 
-  it('tell the slot of an entry that changed nothing', () => {
+  it('include the slot of an entry that changed nothing', () => {
     const driver = new Driver();
     driver.submitOne();
     driver.machine.takeChanges();
@@ -167,7 +167,7 @@ describe('a restored state', () => {
     const all = Array.from({ length: MAX_CLIENT_SESSIONS }, (_, at) => from((at * 7) % MAX_CLIENT_SESSIONS));
     for (let at = 0; at < all.length; at += 256) driver.apply(...all.slice(at, at + 256));
     driver.apply(from(0, 2));
-    const replica = new ImagedReplica(driver.machine);
+    const replica = new CheckpointedReplica(driver.machine);
     replica.flush();
     const other = replica.restored({}, (records) => records.reverse());
     for (const envelope of [from(5_000), from(0, 2), from(1, 2), from(7), from(6_000)]) {

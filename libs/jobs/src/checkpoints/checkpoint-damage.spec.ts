@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
-import { CommandMaker, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
+import { CommandGenerator, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
 import type { StateRecord } from './state-record.js';
 import type { AttemptRecord, ExecTask } from '../features/jobs/job.js';
 import { JobsError } from '../state-machine/jobs-error.js';
@@ -44,10 +44,10 @@ function richState(): Driver {
   driver.command({ type: 'registerNode', node: aNode('n1', { labels }) });
   driver.command({ type: 'registerNode', node: aNode('n2', { kind: 'registry' }) });
   // A window in which some replies of each kind are left.
-  const maker = new CommandMaker(driver.machine, ['c8', 'c9']);
+  const generator = new CommandGenerator(driver.machine, ['c8', 'c9']);
   const kinds = ['cancel', 'assign', 'report', 'lose', 'level', 'deregister', 'close', 'open', 'register'] as const;
   for (const [at, kind] of [...kinds, ...kinds].entries()) {
-    driver.apply(maker.envelope({ kind, a: 4 * at + 1, b: 7 * at + 1, c: 3 * at + 2, d: 10 * at + 1 }));
+    driver.apply(generator.envelope({ kind, a: 4 * at + 1, b: 7 * at + 1, c: 3 * at + 2, d: 10 * at + 1 }));
   }
   driver.open(aWorker('w1', { incarnation: 50 }));
   driver.open(aWorker('w5', { runsHttp: true }));
@@ -80,8 +80,8 @@ const driver = richState();
 const { machine } = driver;
 const slot = machine.appliedSlot;
 const stateHash = machine.stateHash();
-const image = checkpointOf(machine.records());
-const records = () => recordsOf(image);
+const checkpoint = checkpointOf(machine.records());
+const records = () => recordsOf(checkpoint);
 
 /** The code of the error that restoring from these records ends with; undefined when it succeeds. */
 function errorOf(damaged: readonly StateRecord[], hash: string | null = stateHash, atSlot = slot) {
@@ -147,7 +147,7 @@ const strangeValues: readonly unknown[] = [
   { zone: 1 },
 ];
 
-describe('a damaged image', () => {
+describe('a damaged checkpoint', () => {
   it('is whole before it is damaged', () => {
     expect(errorOf(records())).toBeUndefined();
     const kinds = new Set(records().map(({ key }) => key.slice(0, 2)));
@@ -159,7 +159,7 @@ describe('a damaged image', () => {
     expect(types.size).toBeGreaterThan(7);
   });
 
-  it('is found, whichever value of it is another, and never crashes anything', () => {
+  it('is detected whichever value changed, and never crashes anything', () => {
     let found = 0;
     let passed = 0;
     let turn = 0;
@@ -195,14 +195,14 @@ describe('a damaged image', () => {
     }
   });
 
-  it('is found when records of an older image are among it', () => {
+  it('is found when records of an older checkpoint are among it', () => {
     const younger = richState();
     younger.complete('w1');
     younger.start('w1', younger.attemptOf(younger.machine.activeAttempts('w1').at(-1)?.jobId as string));
     const hash = younger.machine.stateHash();
     const mixed = checkpointOf(younger.machine.records());
     let differences = 0;
-    for (const [key, text] of image) {
+    for (const [key, text] of checkpoint) {
       if (mixed.get(key) === text) continue;
       differences += 1;
       const records = recordsOf(new Map([...mixed, [key, text]]));
@@ -246,7 +246,10 @@ describe('a damaged image', () => {
   });
 
   it('is damage or nothing, whatever the records are', () => {
-    const key = fc.oneof(fc.constantFrom(...image.keys()), fc.constantFrom('c', 'j/', 'k/', 'n/', 'q/', 's/', 'w/'));
+    const key = fc.oneof(
+      fc.constantFrom(...checkpoint.keys()),
+      fc.constantFrom('c', 'j/', 'k/', 'n/', 'q/', 's/', 'w/'),
+    );
     const value = fc.oneof(fc.jsonValue(), fc.array(fc.jsonValue(), { minLength: 7, maxLength: 16 }));
     fc.assert(
       fc.property(fc.array(fc.record({ key, value }), { maxLength: 4 }), (strange) => {

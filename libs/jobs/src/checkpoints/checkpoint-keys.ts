@@ -5,7 +5,7 @@ const ORDER_DIGITS = 11;
 /** What of the state belongs to no row. */
 export const COUNTERS_KEY = 'c';
 
-/** The key of one page of an image: a letter for the kind of its rows, and a number that sorts as the number does. */
+/** The key of one page of a checkpoint: a letter for the kind of its rows, and a number that sorts as the number does. */
 export function checkpointKey(letter: string, number: number): string {
   return `${letter}/${number.toString(ORDER_RADIX).padStart(ORDER_DIGITS, '0')}`;
 }

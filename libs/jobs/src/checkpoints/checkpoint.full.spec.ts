@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { applyToAll, ImagedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
+import { applyToAll, CheckpointedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import {
   COMMAND_KINDS,
-  CommandMaker,
+  CommandGenerator,
   NODES,
   QUEUES,
   SCHEDULES,
@@ -19,7 +19,7 @@ import { createJobsStateMachine } from '../state-machine/state-machine.js';
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }
   | { readonly do: 'flush'; readonly replica: number }
-  /** A new replica from the image of another: at the slot of the image, then the log above it. */
+  /** A new replica from the checkpoint of another: at the slot of the checkpoint, then the log above it. */
   | { readonly do: 'restart'; readonly replica: number; readonly flushed: boolean; readonly order: number };
 
 const nat = fc.nat({ max: 0xffff });
@@ -68,24 +68,24 @@ const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
 /** Numbers by which a command is the next one of its session, and comes once. */
 const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
-/** The original, and up to two that were restored from images on the way; all apply the same log. */
+/** The original, and up to two that were restored from checkpoints on the way; all apply the same log. */
 class World {
-  replicas: readonly ImagedReplica[];
+  replicas: readonly CheckpointedReplica[];
   readonly seen = new Set<string>();
-  private readonly maker: CommandMaker;
+  private readonly generator: CommandGenerator;
   private readonly log: (readonly CommandEnvelope[])[] = [];
   private readonly retired: JobRecord[] = [];
 
   constructor(level: number) {
-    const original = new ImagedReplica(createJobsStateMachine(TIGHT_OPTIONS));
+    const original = new CheckpointedReplica(createJobsStateMachine(TIGHT_OPTIONS));
     this.replicas = [original];
-    this.maker = new CommandMaker(original.machine, undefined, this.retired);
+    this.generator = new CommandGenerator(original.machine, undefined, this.retired);
     this.command({ type: 'setFeatureLevel', level });
   }
 
   run(all: readonly Step[]): void {
     for (const it of all) {
-      if (it.do === 'apply') this.apply(it.entry.map((drawn) => this.maker.envelope(drawn)));
+      if (it.do === 'apply') this.apply(it.entry.map((drawn) => this.generator.envelope(drawn)));
       else if (it.do === 'flush') this.replica(it.replica).flush();
       else this.restart(it.replica, it.flushed, it.order);
     }
@@ -104,24 +104,24 @@ class World {
   }
 
   private command(...bodies: readonly Command[]): void {
-    this.apply(bodies.map((body) => this.maker.envelope(PLAIN, body)));
+    this.apply(bodies.map((body) => this.generator.envelope(PLAIN, body)));
   }
 
-  private replica(at: number): ImagedReplica {
-    return this.replicas[at % this.replicas.length] as ImagedReplica;
+  private replica(at: number): CheckpointedReplica {
+    return this.replicas[at % this.replicas.length] as CheckpointedReplica;
   }
 
   private restart(at: number, flushed: boolean, order: number): void {
     const from = this.replica(at);
     if (flushed) from.flush();
-    if (from.imageSlot === 0) return;
+    if (from.checkpointSlot === 0) return;
     const restored = from.restored(TIGHT_OPTIONS, (records) => reordered(records, order));
-    for (const commands of this.log.slice(from.imageSlot))
+    for (const commands of this.log.slice(from.checkpointSlot))
       restored.machine.apply(restored.machine.appliedSlot + 1, commands);
     expect(viewOf(restored.machine)).toBe(viewOf(from.machine));
     restored.machine.checkInvariants();
-    this.seen.add(restored.machine.appliedSlot > from.imageSlot ? 'restored and replayed' : 'restored');
-    const [original, newest] = this.replicas as [ImagedReplica, ImagedReplica | undefined];
+    this.seen.add(restored.machine.appliedSlot > from.checkpointSlot ? 'restored and replayed' : 'restored');
+    const [original, newest] = this.replicas as [CheckpointedReplica, CheckpointedReplica | undefined];
     this.replicas = newest === undefined ? [original, restored] : [original, restored, newest];
   }
 
@@ -134,11 +134,11 @@ class World {
     for (let round = 0; round < 40; round += 1) {
       const kind = kinds[round % kinds.length] as Choice['kind'];
       const drawn: Choice = { kind, a: round, b: 3 * round + 1, c: 3 * round, d: round };
-      this.apply([this.maker.envelope(drawn)]);
+      this.apply([this.generator.envelope(drawn)]);
     }
   }
 
-  /** Commands after which every first page of an image is gone. */
+  /** Commands after which every first page of a checkpoint is gone. */
   private renew(): void {
     const specs = Array.from({ length: 260 }, () => aSpec());
     this.command(
@@ -168,7 +168,7 @@ class World {
     this.command(...again);
     // More jobs than may be are refused, but keys that are due to be forgotten are forgotten then.
     const tooMany = new Array<JobSpec>((TIGHT_OPTIONS.maxUnfinishedJobs as number) + 1).fill(aSpec());
-    const late = this.maker.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
+    const late = this.generator.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
     this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);
   }
 
@@ -194,8 +194,8 @@ function reordered(records: StateRecord[], order: number): StateRecord[] {
   return records;
 }
 
-describe('an image of the state', () => {
-  it('restores to what goes on exactly like the original, wherever in whatever log it is taken', () => {
+describe('a checkpoint of the state', () => {
+  it('restores to a state that continues exactly like the original, at any point of any log', () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(fc.constantFrom(3, 4), steps, (level, drawn) => {

@@ -52,7 +52,7 @@ export class KeyedRows<Key, Value extends { readonly order: number }> {
     this.byKey.delete(key);
   }
 
-  /** A row of an image; undefined when its key is there already. */
+  /** A row of a checkpoint; undefined when its key is there already. */
   restore(value: Value): KeyedRow<Value> | undefined {
     return this.byKey.has(this.keyOf(value)) ? undefined : this.file(value);
   }

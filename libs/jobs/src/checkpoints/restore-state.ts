@@ -6,7 +6,7 @@ import { keyedJobs } from '../features/queues/handlers.js';
 import type { StateRecord } from './state-record.js';
 import { MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
 import type { JobsOptions } from '../state-machine/options.js';
-import { hasParts } from '../features/workflows/parents.js';
+import { hasChildren } from '../features/workflows/parents.js';
 import { MAX_KEPT_DECISIONS } from '../features/schedules/schedule.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
 import { areDifferentStates } from '../state-machine/state-hash.js';
@@ -18,7 +18,7 @@ import type { StateCounters } from '../state-machine/jobs-state.js';
 import type { WorkerEntry, WorkerRow } from '../features/workers/worker-entry.js';
 
 /**
- * Builds the state from the records of an image, in any order. What refers to another row, or has a place in an order of its own, waits for
+ * Builds the state from the records of a checkpoint, in any order. What refers to another row, or has a place in an order of its own, waits for
  * `finish`. What isn't as it was written throws `imageDamaged`.
  */
 export class StateRestore {
@@ -26,7 +26,7 @@ export class StateRestore {
   private counters: StateCounters | undefined = undefined;
   private readonly active: JobEntry[] = [];
   private readonly finished: JobEntry[] = [];
-  private readonly liveParts: JobEntry[] = [];
+  private readonly liveChildren: JobEntry[] = [];
   private readonly offline: WorkerEntry[] = [];
   private readonly orders: number[] = [];
   private isFinished = false;
@@ -44,7 +44,7 @@ export class StateRestore {
       else this.addPage(key, value);
     } catch (error) {
       throw error instanceof JobsError && error.facts.code === 'recordDamaged'
-        ? imageDamaged(key, error.facts.problem)
+        ? checkpointDamaged(key, error.facts.problem)
         : error;
     }
   }
@@ -54,17 +54,17 @@ export class StateRestore {
     assert(!this.isFinished, 'a state is restored once');
     this.isFinished = true;
     const { state, counters } = this;
-    if (counters === undefined) throw imageDamaged(COUNTERS_KEY, 'is missing');
+    if (counters === undefined) throw checkpointDamaged(COUNTERS_KEY, 'is missing');
     state.restoreCounters(counters);
     this.finishOrders(counters.orderCounter);
     this.finishActive(counters.tokenCounter);
     this.finishQueues();
-    this.finishParts();
+    this.finishChildren();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged])
       table.finishRestore();
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
-    throw imageDamaged('', `its state hash is ${restored}, not ${stateHash}`);
+    throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
   }
 
   private addCounters(value: unknown): void {
@@ -90,45 +90,47 @@ export class StateRestore {
         case 'k':
           return rows.keys.restore(number, value, (row) => {
             this.orders.push(row.order);
-            return there(keys.restore(row));
+            return requireRestored(keys.restore(row));
           });
         case 'h':
-          return rows.hold.restore(number, value, (row) => there(this.state.held.restore(row)));
+          return rows.hold.restore(number, value, (row) => requireRestored(this.state.held.restore(row)));
         case 'm':
-          return rows.members.restore(number, value, (row) => there(this.state.members.restore(row)));
+          return rows.members.restore(number, value, (row) => requireRestored(this.state.members.restore(row)));
         case 'n':
           return rows.nodes.restore(number, value, (row) => {
             this.orders.push(row.registeredOrder);
-            return there(nodes.restore(row));
+            return requireRestored(nodes.restore(row));
           });
         case 'q':
-          return rows.queues.restore(number, value, (row) => there(queues.restore(row)));
+          return rows.queues.restore(number, value, (row) => requireRestored(queues.restore(row)));
         case 's':
-          return rows.sessions.restore(number, value, (row) => there(sessions.restore(row)));
+          return rows.sessions.restore(number, value, (row) => requireRestored(sessions.restore(row)));
         case 't':
           return rows.schedules.restore(number, value, (row) => {
             check(row.ledger.length <= MAX_KEPT_DECISIONS, 'has too many decisions');
             for (const { jobId } of row.ledger) {
               check(jobId === undefined || parseJobId(jobId) !== undefined, 'has a decision without its job');
             }
-            return there(schedules.restore(row));
+            return requireRestored(schedules.restore(row));
           });
         case 'w':
           return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
         case 'u':
           return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
         case 'i':
-          return rows.incidents.restore(number, value, (row) => there(this.state.incidents.restore(row)));
+          return rows.incidents.restore(number, value, (row) => requireRestored(this.state.incidents.restore(row)));
         case 'o':
-          return rows.outbox.restore(number, value, (row) => there(this.state.outbox.restore(row)));
+          return rows.outbox.restore(number, value, (row) => requireRestored(this.state.outbox.restore(row)));
         case 'p':
-          return rows.staged.restore(number, value, (row) => there(this.state.staged.restore(row)));
+          return rows.staged.restore(number, value, (row) => requireRestored(this.state.staged.restore(row)));
         case 'v':
-          return rows.notifications.restore(number, value, (row) => there(this.state.notifications.restore(row)));
+          return rows.notifications.restore(number, value, (row) =>
+            requireRestored(this.state.notifications.restore(row)),
+          );
         case 'x':
-          return rows.access.restore(number, value, (row) => there(this.state.access.restoreMode(row)));
+          return rows.access.restore(number, value, (row) => requireRestored(this.state.access.restoreMode(row)));
         case 'y':
-          return rows.tokens.restore(number, value, (row) => there(this.state.access.restoreToken(row)));
+          return rows.tokens.restore(number, value, (row) => requireRestored(this.state.access.restoreToken(row)));
         default:
           throw damaged('has a key of an unknown kind');
       }
@@ -153,17 +155,17 @@ export class StateRestore {
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
     check((waitReason !== undefined && waitReason !== 'overlap') === waitsUntilMs > 0, 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
-    const job = there(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
+    const job = requireRestored(this.state.jobs.restore(row, this.state.specs.share(row.spec)));
     if (finishedOrder > 0) this.finished.push(job);
     else if (isActive) this.active.push(job);
-    if (finishedOrder === 0 && row.part !== undefined) this.liveParts.push(job);
-    if (state === 'running' && hasParts(job)) this.state.parents.running.set(job.jobId, job);
+    if (finishedOrder === 0 && row.part !== undefined) this.liveChildren.push(job);
+    if (state === 'running' && hasChildren(job)) this.state.parents.running.set(job.jobId, job);
     return job;
   }
 
   private restoreWorker(row: WorkerRow): WorkerEntry {
     check((row.offlineOrder === 0) === (row.state === 'online'), 'has a state that its order denies');
-    const worker = there(this.state.workers.restore(row));
+    const worker = requireRestored(this.state.workers.restore(row));
     if (worker.offlineOrder > 0) this.offline.push(worker);
     return worker;
   }
@@ -180,7 +182,7 @@ export class StateRestore {
     ];
     const orders = places.flat().sort((left, right) => left - right);
     const areRising = orders.every((order, at) => order > (orders[at - 1] ?? 0) && order <= lastOrder);
-    if (!areRising) throw imageDamaged('', 'a place in an order is taken twice, or was not given out');
+    if (!areRising) throw checkpointDamaged('', 'a place in an order is taken twice, or was not given out');
     state.jobs.restoreFinished(finished);
     state.workers.restoreOffline(offline);
   }
@@ -195,18 +197,19 @@ export class StateRestore {
       const worker = state.workers.get(workerId);
       const isMinted = fencingToken.counter > previous && fencingToken.counter <= lastToken;
       const isThere = worker?.state === 'online' && worker.incarnation === workerIncarnation;
-      if (!isMinted || !isThere) throw imageDamaged(job.jobId, 'has an active attempt that its worker denies');
+      if (!isMinted || !isThere) throw checkpointDamaged(job.jobId, 'has an active attempt that its worker denies');
       previous = fencingToken.counter;
       worker.restoreActive(job);
       state.activeByQueue.add(job.spec.queue, workerId);
     }
   }
 
-  private finishParts(): void {
-    for (const job of this.liveParts) {
+  private finishChildren(): void {
+    for (const job of this.liveChildren) {
       const { parent = '', index = 0 } = job.part ?? {};
       const live = this.state.parents.running.get(parent)?.parts.live;
-      if (live === undefined || live.has(index)) throw imageDamaged(job.jobId, 'is a part that its parent denies');
+      if (live === undefined || live.has(index))
+        throw checkpointDamaged(job.jobId, 'is a child job that its parent does not list');
       live.set(index, job);
     }
   }
@@ -225,15 +228,15 @@ function check(condition: boolean, problem: string): void {
   if (!condition) throw damaged(problem);
 }
 
-function there<Entry>(entry: Entry | undefined): Entry {
+function requireRestored<Entry>(entry: Entry | undefined): Entry {
   if (entry === undefined) throw damaged('has a row that is there twice, or of another group');
   return entry;
 }
 
-function imageDamaged(key: string, problem: string): JobsError {
+function checkpointDamaged(key: string, problem: string): JobsError {
   return new JobsError(
     { code: 'imageDamaged', key, problem },
-    `The image of the applied state is damaged (${key === '' ? '' : `record ${key}: `}${problem}): it must be discarded, and the state restored from a snapshot or the log.`,
+    `The checkpoint of the applied state is damaged (${key === '' ? '' : `record ${key}: `}${problem}): it must be discarded, and the state restored from a snapshot or the log.`,
   );
 }
 

@@ -23,11 +23,11 @@ const KIND: RowKind<Note, { readonly name: string; readonly size: number }> = {
   rowsPerPage: 4,
 };
 
-/** Rows with the image that their changes add up to. */
+/** Rows with the checkpoint that their changes add up to. */
 class Table {
   readonly sum = new HashSum();
   readonly rows = new RowTable(KIND, this.sum);
-  readonly image = new Map<string, unknown>();
+  readonly checkpoint = new Map<string, unknown>();
 
   add(...names: readonly string[]): Note[] {
     const notes = names.map((name) => new Note(name));
@@ -40,8 +40,8 @@ class Table {
     this.rows.settle();
     this.rows.take(changes);
     for (const { key, value } of changes) {
-      if (value === undefined) this.image.delete(key);
-      else this.image.set(key, value);
+      if (value === undefined) this.checkpoint.delete(key);
+      else this.checkpoint.set(key, value);
     }
     return changes;
   }
@@ -111,7 +111,7 @@ describe('rows', () => {
     expect(new Table().rows.restore(1, value, ({ name, size }) => new Note(name, size))).toBe(false);
   });
 
-  it('that were prepared are not read again for the hash or the image', () => {
+  it('that were prepared are not read again for the hash or the checkpoint', () => {
     const table = new Table();
     table.add(...'abcdefghij'.split(''));
     expect([4, 4, 4, 4].map((rows) => table.rows.prepare(rows))).toEqual([4, 4, 2, 0]);
@@ -121,7 +121,7 @@ describe('rows', () => {
     valueOf.mockRestore();
   });
 
-  it('are the same by image, by hash and by count after any changes, and go on so when they are restored', () => {
+  it('are the same by checkpoint, by hash and by count after any changes, and go on so when they are restored', () => {
     const step = fc.record({
       do: fc.constantFrom('add', 'add', 'change', 'remove', 'remove', 'prepare', 'take', 'restore'),
       pick: fc.nat(),
@@ -148,13 +148,13 @@ describe('rows', () => {
             expect(table.take().length).toBeLessThanOrEqual(atMost);
             expect(table.rows.changedCount).toBe(0);
             const records = Array.from(table.rows.records(), ({ key, value }) => [key, value]);
-            expect(Object.fromEntries(table.image)).toEqual(Object.fromEntries(records));
+            expect(Object.fromEntries(table.checkpoint)).toEqual(Object.fromEntries(records));
           }
           if (it.do === 'restore') {
             const restored = new Table();
             const found: Note[] = [];
             for (const { key, value } of [...table.rows.records()].reverse()) {
-              restored.image.set(key, value);
+              restored.checkpoint.set(key, value);
               const make = ({ name, size }: { name: string; size: number }): Note => {
                 found.push(new Note(name, size));
                 return found.at(-1) as Note;

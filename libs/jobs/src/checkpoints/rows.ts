@@ -11,7 +11,7 @@ const PLACE_BITS = MAX_ROWS_PER_PAGE - 1;
 const CHANGED = 1 << 8;
 export const FIRST_FREE_FLAG = 1 << 9;
 
-/** Something that is replicated: a term of the state hash, and a row in an image of the state. */
+/** Something that is replicated: a term of the state hash, and a row in a checkpoint of the state. */
 export abstract class Row {
   /** Where it lies; undefined before it comes and after it went. */
   page: Page | undefined = undefined;
@@ -50,12 +50,12 @@ export abstract class Row {
 
 /** What the rows of one kind are. */
 export interface RowKind<Entry extends Row, Value> {
-  /** Of its keys in an image, and of its hashes. One letter, never used again for another kind. */
+  /** Of its keys in a checkpoint, and of its hashes. One letter, never used again for another kind. */
   readonly letter: string;
   /** All that is replicated of the row. */
   readonly shape: Shape<Value>;
   readonly valueOf: (entry: Entry) => Value;
-  /** More rows to a page make images smaller and quicker; fewer let less be written for one that changed. 1 to 256. */
+  /** More rows to a page createEntry checkpoints smaller and quicker; fewer let less be written for one that changed. 1 to 256. */
   readonly rowsPerPage: number;
 }
 
@@ -68,15 +68,15 @@ export class Page {
   isChanged = false;
   /** A row of it changed since the state hash was last brought up to date. */
   isUnsettled = false;
-  /** The image has a record of it: its end has to be told. */
-  isImaged = false;
-  /** Its value in the next image, with all rows hashed; dropped when one changes. */
+  /** The checkpoint has a record of it: its end has to be told. */
+  isCheckpointed = false;
+  /** Its value in the next checkpoint, with all rows hashed; dropped when one changes. */
   prepared: readonly unknown[] | undefined = undefined;
 
   constructor(readonly number: number) {}
 }
 
-/** All rows of one kind. Those that change soon after they came, as most jobs do, cost an image nothing. */
+/** All rows of one kind. Those that change soon after they came, as most jobs do, cost a checkpoint nothing. */
 export class RowTable<Entry extends Row = Row, Value = unknown> {
   private readonly pages = new Map<number, Page>();
   private open: Page | undefined = undefined;
@@ -90,13 +90,13 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   constructor(
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
-    /** Is given the rows of each page that is prepared for an image, or comes from one: those have stayed, and are likely to stay on. */
-    private readonly imaged: (rows: readonly Entry[]) => void = () => undefined,
+    /** Is given the rows of each page that is prepared for a checkpoint, or comes from one: those have stayed, and are likely to stay on. */
+    private readonly onCheckpointed: (rows: readonly Entry[]) => void = () => undefined,
   ) {
     assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a row knows its place in its page');
   }
 
-  /** Rows that an image would write anew, and pages that it would drop; at least as many as `take` will give. */
+  /** Rows that a checkpoint would write anew, and pages that it would drop; at least as many as `take` will give. */
   get changedCount(): number {
     return this.changedRows + this.changed.length;
   }
@@ -145,21 +145,21 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     if (page.rows.length === 0 && page !== this.open) this.pages.delete(page.number);
   }
 
-  /** Rows of an image. `make` gives each its entry, in order. */
-  restore(number: number, value: unknown, make: (value: Value) => Entry): boolean {
+  /** Rows of a checkpoint. `createEntry` gives each its entry, in order. */
+  restore(number: number, value: unknown, createEntry: (value: Value) => Entry): boolean {
     if (this.pages.has(number)) return false;
     const [size, column] = Array.isArray(value) ? (value as readonly unknown[]) : [];
     if (!Number.isInteger(size) || (size as number) < 1 || (size as number) > MAX_ROWS_PER_PAGE) return false;
     const page = new Page(number);
-    page.isImaged = true;
+    page.isCheckpointed = true;
     this.pages.set(number, page);
     this.lastNumber = Math.max(this.lastNumber, number);
     for (const it of readAll(this.kind.shape, column, size as number)) {
-      const row = make(it);
+      const row = createEntry(it);
       this.put(page, row);
       this.hash(row, this.kind.valueOf(row));
     }
-    this.imaged(page.rows as Entry[]);
+    this.onCheckpointed(page.rows as Entry[]);
     return true;
   }
 
@@ -184,9 +184,9 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
         if (row.isChanged) this.hash(row, value);
         return value;
       });
-      // As columns: the values of ten thousand rows would outlive several collections of garbage, and make each of them long.
+      // As columns: the values of ten thousand rows would outlive several collections of garbage, and createEntry each of them long.
       if (values.length > 0) page.prepared = this.columnsOf(values);
-      this.imaged(page.rows as Entry[]);
+      this.onCheckpointed(page.rows as Entry[]);
       done += page.rows.length;
     }
     return done;
@@ -202,8 +202,9 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     for (const page of this.changed) {
       page.isChanged = false;
       if (page.rows.length > 0) changes.push(this.recordOf(page));
-      else if (page.isImaged) changes.push({ key: checkpointKey(this.kind.letter, page.number), value: undefined });
-      page.isImaged = page.rows.length > 0;
+      else if (page.isCheckpointed)
+        changes.push({ key: checkpointKey(this.kind.letter, page.number), value: undefined });
+      page.isCheckpointed = page.rows.length > 0;
       page.prepared = undefined;
     }
     this.changed = [];
@@ -211,7 +212,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.preparedPages = 0;
   }
 
-  /** All pages as an image has them, by number. */
+  /** All pages as a checkpoint has them, by number. */
   *records(): IterableIterator<StateRecord> {
     const pages = [...this.pages.values()].sort((left, right) => left.number - right.number);
     for (const page of pages) if (page.rows.length > 0) yield this.recordOf(page);

@@ -18,7 +18,7 @@ export interface Timed {
 
 /**
  * What is due when: by time, then kind, then the order that a kind has of its own. It follows from the records, which say of
- * themselves when they are due; so it is in no image and in no hash, and a restored state builds it again.
+ * themselves when they are due; so it is in no checkpoint and in no hash, and a restored state builds it again.
  *
  * A binary heap over the records themselves, each of which knows its place: a timer that is set, moved or cleared costs the
  * logarithm of their number, and no object.

@@ -94,7 +94,7 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
     );
   });
 
-  it('is equal to, and hashed like, what is written alike, and nothing else', () => {
+  it('compares and hashes as equal exactly when the encodings are equal', () => {
     fc.assert(
       fc.property(anyOf(shape), anyOf(shape), (left, right) => {
         const isSame = JSON.stringify(shape.write([left])) === JSON.stringify(shape.write([right]));
@@ -106,7 +106,7 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
     );
   });
 
-  it('takes the room of one, on disk and in memory, when there are many of it', () => {
+  it('takes the space of one value, on disk and in memory, when it is repeated', () => {
     fc.assert(
       fc.property(anyOf(shape), (value) => {
         const copies = Array.from({ length: 50 }, () => structuredClone(value));
@@ -143,7 +143,7 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
     expect(found).toBeGreaterThan(20);
   });
 
-  it('is found damaged in whatever else is read for it', () => {
+  it('is reported as damaged when other data is read in its place', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 1, max: 3 }), (column, count) => {
         const read = tryRead(shape, column, count);

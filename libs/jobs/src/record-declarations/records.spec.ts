@@ -64,7 +64,7 @@ describe('the hash', () => {
     return `${a} ${b}`;
   };
 
-  it('differs for lists and texts that have the same parts in other places', () => {
+  it('differs for lists and texts that split the same content differently', () => {
     const pairs = record({ left: texts, right: texts });
     const all = [
       { left: ['a', 'b'], right: [] },

@@ -169,7 +169,7 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
 }
 
 const EMPTY: readonly never[] = Object.freeze([]);
-/** More than any log entry or page of an image holds: a damaged length must not take all memory. */
+/** More than any log entry or page of a checkpoint holds: a damaged length must not take all memory. */
 const MAX_ITEMS = 2 ** 20;
 
 /** Lists: a column has their lengths, then all items in a row. */

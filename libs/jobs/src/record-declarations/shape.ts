@@ -2,7 +2,7 @@ import { JobsError } from '../state-machine/jobs-error.js';
 import type { HashLanes } from './hash-lanes.js';
 
 /**
- * What a kind of value is, declared once. From the declaration follow the value's type ({@link ValueOf}), how it lies in the log, in images and in
+ * What a kind of value is, declared once. From the declaration follow the value's type ({@link ValueOf}), how it lies in the log, in checkpoints and in
  * history, the checks when it is read back, its hash, and what is equal to it. `cells.ts` has the simple kinds, `records.ts` those made of others.
  *
  * Values are written by column: of many jobs all queues, then all labels, and so on. A column in which all values are equal has one cell, and is

@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import { checkCaller } from '../features/access/check-caller.js';
-import { recordDeed } from '../features/access/record-audit-event.js';
+import { recordAuditEvent } from '../features/access/record-audit-event.js';
 import type { CommandEnvelope } from './commands.js';
 import type { EntryContext } from './entry-context.js';
 import { neededFeatureLevel } from './feature-levels.js';
@@ -45,7 +45,7 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
   if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
   const refusal = checkCaller(state, body, envelope.caller);
   if (refusal !== undefined) return { type: 'refused', refusal };
-  return recordDeed(state, envelope, () => handle(state, entry, envelope));
+  return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
 }
 
 /** One handler for each command. */

@@ -80,7 +80,7 @@ export class ClientSessions {
     return { kind: 'new', store: (reply) => session.replies.set(sequence, { sequence, reply }) };
   }
 
-  /** A row of an image; undefined when the node has a session already, or a reply lies outside its window. */
+  /** A row of a checkpoint; undefined when the node has a session already, or a reply lies outside its window. */
   restore(row: SessionRow): ClientSession | undefined {
     if (this.byNode.has(row.nodeId)) return undefined;
     const session = new ClientSession(row.nodeId, row.incarnation);

@@ -14,7 +14,11 @@ export interface EntryContext {
 }
 
 /** Adds a new event about this job. */
-export function tell(entry: EntryContext, { part }: { readonly part: ChildPlace | undefined }, event: JobEvent): void {
+export function emitJobEvent(
+  entry: EntryContext,
+  { part }: { readonly part: ChildPlace | undefined },
+  event: JobEvent,
+): void {
   if (part !== undefined) event.part = part;
   entry.events.push(event);
 }

@@ -22,7 +22,7 @@ describe('feature levels', () => {
     expect(driver.machine.featureLevel).toBe(4);
   });
 
-  it('are part of the state hash and of the image', () => {
+  it('are part of the state hash and of the checkpoint', () => {
     const driver = new Driver();
     const other = new Driver();
     driver.command(setLevel(4));
@@ -53,7 +53,7 @@ describe('feature levels', () => {
     },
   );
 
-  it('of an image above what the program supports are no damage: it must stop', () => {
+  it('of a checkpoint above what the program supports are no damage: it must stop', () => {
     const driver = new Driver();
     driver.command(setLevel(4));
     const records = [...driver.machine.records()];

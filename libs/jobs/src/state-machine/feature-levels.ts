@@ -60,7 +60,12 @@ export const JOB_SOURCE_LEVEL = 7;
 /** The level from which there are tokens, and commands say who asked for them. */
 export const ACCESS_LEVEL = 7;
 
-const OF_ACCESS: ReadonlySet<Command['type']> = new Set(['setAccess', 'createToken', 'revokeToken', 'noteRequest']);
+const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
+  'setAccess',
+  'createToken',
+  'revokeToken',
+  'noteRequest',
+]);
 
 /** The level from which a job may name secrets, and mark values as secret. */
 const SECRETS_LEVEL = 7;
@@ -69,14 +74,14 @@ const SECRETS_LEVEL = 7;
 export const NOTIFICATIONS_LEVEL = 8;
 
 /** The level from which a job may have parts, resources and constraints. */
-const PARTS_LEVEL = 8;
+const WORKFLOWS_LEVEL = 8;
 
 /** The level from which a submission may be staged in slices. */
 export const STAGING_LEVEL = 9;
 
-function needsPartsLevel(spec: JobSpec): boolean {
+function needsWorkflowsLevel(spec: JobSpec): boolean {
   if (isParent(spec) || (spec.resources ?? spec.constraints ?? spec.waitForWorker) !== undefined) return true;
-  return spec.onFailure !== undefined && needsPartsLevel(spec.onFailure);
+  return spec.onFailure !== undefined && needsWorkflowsLevel(spec.onFailure);
 }
 
 /** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
@@ -84,10 +89,10 @@ export function neededFeatureLevel(command: Command): number {
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;
   if (command.type === 'setSchedule' && command.spec.lateMs !== undefined) return NOTIFICATIONS_LEVEL;
-  if (command.type === 'submitJobs' && command.specs.some(needsPartsLevel)) return PARTS_LEVEL;
-  if (command.type === 'setSchedule' && needsPartsLevel(command.spec.job)) return PARTS_LEVEL;
-  if ('part' in command) return PARTS_LEVEL;
-  if (OF_ACCESS.has(command.type)) return ACCESS_LEVEL;
+  if (command.type === 'submitJobs' && command.specs.some(needsWorkflowsLevel)) return WORKFLOWS_LEVEL;
+  if (command.type === 'setSchedule' && needsWorkflowsLevel(command.spec.job)) return WORKFLOWS_LEVEL;
+  if ('part' in command) return WORKFLOWS_LEVEL;
+  if (ACCESS_COMMANDS.has(command.type)) return ACCESS_LEVEL;
   if (command.type === 'release') return MEMBERS_CHANGE_LEVEL;
   if ('source' in command && command.source !== undefined) return JOB_SOURCE_LEVEL;
   if (command.type === 'submitJobs' && command.specs.some(usesSecrets)) return SECRETS_LEVEL;

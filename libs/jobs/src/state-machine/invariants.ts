@@ -2,7 +2,7 @@ import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import type { JobState } from '../features/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from './options.js';
-import { checkParts } from '../features/workflows/workflow-invariants.js';
+import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../features/jobs/state/job-entry.js';
 import { checkQueues } from '../features/queues/queue-invariants.js';
 import { isIndexed } from '../features/jobs/state/job-index.js';
@@ -37,7 +37,7 @@ export function checkInvariants(state: JobsState): void {
   checkSchedules(state);
   checkTimers(state);
   checkQueues(state);
-  checkParts(state);
+  checkWorkflows(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }
 

@@ -112,8 +112,8 @@ export class JobsState {
   private tokenCounter: number;
   /** Numbers what has to be put in order later: finishes, departures, registrations, and revisions of queues and schedules. */
   private orderCounter = 0;
-  /** The slot of which an image has the counters. */
-  private imagedSlot = 0;
+  /** The slot of which a checkpoint has the counters. */
+  private checkpointedSlot = 0;
 
   constructor(readonly options: JobsOptions) {
     this.appliedSlot = options.base;
@@ -190,10 +190,10 @@ export class JobsState {
     return this.orderCounter;
   }
 
-  /** From an image of the state right after `counters.slot`. */
+  /** From a checkpoint of the state right after `counters.slot`. */
   restoreCounters(counters: StateCounters): void {
     this.appliedSlot = counters.slot;
-    this.imagedSlot = counters.slot;
+    this.checkpointedSlot = counters.slot;
     this.timeMs = counters.timeMs;
     this.tokenCounter = counters.tokenCounter;
     this.orderCounter = counters.orderCounter;
@@ -215,7 +215,7 @@ export class JobsState {
   }
 
   get changedCount(): number {
-    let count = this.imagedSlot === this.appliedSlot ? 0 : 1;
+    let count = this.checkpointedSlot === this.appliedSlot ? 0 : 1;
     for (const { changedCount } of this.allRows) count += changedCount;
     return count;
   }
@@ -232,13 +232,13 @@ export class JobsState {
       rows.settle();
       rows.take(changes);
     }
-    if (this.imagedSlot !== this.appliedSlot) changes.push(this.countersRecord());
-    this.imagedSlot = this.appliedSlot;
+    if (this.checkpointedSlot !== this.appliedSlot) changes.push(this.countersRecord());
+    this.checkpointedSlot = this.appliedSlot;
     return changes;
   }
 
   /** In order of keys. */
-  *imageRecords(): IterableIterator<StateRecord> {
+  *checkpointRecords(): IterableIterator<StateRecord> {
     if (this.appliedSlot === 0) return;
     yield this.countersRecord();
     for (const rows of this.allRows) yield* rows.records();
@@ -256,7 +256,7 @@ export class JobsState {
     return hash.digest(Object.values(this.counters()));
   }
 
-  /** The slot is in the image alone: equal states of different slots have equal hashes. */
+  /** The slot is in the checkpoint alone: equal states of different slots have equal hashes. */
   private counters(): Omit<StateCounters, 'slot'> {
     const { groupId, generation } = this.options;
     const { timeMs, tokenCounter, orderCounter, featureLevel } = this;

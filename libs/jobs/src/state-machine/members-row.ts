@@ -44,7 +44,7 @@ export class MembersRow {
     this.entry = undefined;
   }
 
-  /** The row of an image; undefined when there is one already. */
+  /** The row of a checkpoint; undefined when there is one already. */
   restore(inForce: GroupMembers): MembersEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new MembersEntry(inForce);

@@ -10,7 +10,7 @@ export interface JobsOptions {
   /** Paxos group whose log this is; part of each job id. 0 to 1,023, default 0. */
   readonly groupId: number;
   /**
-   * Slots and fencing tokens count from here: above all that an earlier life of the group can have used. Default 0. An image says by itself
+   * Slots and fencing tokens count from here: above all that an earlier life of the group can have used. Default 0. A checkpoint says by itself
    * where it stands.
    */
   readonly base: number;

@@ -45,12 +45,12 @@ describe('the recorded log', () => {
     machine.checkInvariants();
   });
 
-  it('replays to the same hashes from an image of any slot', () => {
+  it('replays to the same hashes from a checkpoint of any slot', () => {
     const machine = createJobsStateMachine(options);
     for (const [at, commands] of entries.entries()) {
       machine.apply(at + 1, commands);
-      const image = JSON.parse(JSON.stringify([...machine.records()])) as ReturnType<typeof machine.takeChanges>;
-      const restored = restoreJobsStateMachine(options, at + 1, image, hashes[at]);
+      const checkpoint = JSON.parse(JSON.stringify([...machine.records()])) as ReturnType<typeof machine.takeChanges>;
+      const restored = restoreJobsStateMachine(options, at + 1, checkpoint, hashes[at]);
       restored.checkInvariants();
       expect(replay(restored)).toEqual(hashes.slice(at + 1));
     }

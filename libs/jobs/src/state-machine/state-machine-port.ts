@@ -74,8 +74,8 @@ export interface JobsView {
   isStillStaged(jobId: JobId): boolean;
   /** Newest first, from below `beforeJobId` (exclusive; undefined: from the newest). */
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[];
-  /** The same for who lets others get between: it looks at `maxLooked` jobs at the most. */
-  findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxLooked: number): FoundJobs;
+  /** The same for who lets others get between: it looks at `maxScanned` jobs at the most. */
+  findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs;
   counts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;
   /** Sorted by workerId. */
@@ -224,13 +224,13 @@ export interface JobsStateMachine extends JobsView {
    */
   prepareChanges(rowCount: number): boolean;
   /**
-   * What changed since the last call, each key once and in no order, with the record as it is now: applied to an image of the
-   * state at the last call it gives the image of the state now. On a restored machine: since it was restored. The cost follows
+   * What changed since the last call, each key once and in no order, with the record as it is now: applied to a checkpoint of the
+   * state at the last call it gives the checkpoint of the state now. On a restored machine: since it was restored. The cost follows
    * what changed, not the state. Values never change afterwards. Who never asks pays one pointer for each record.
    */
   takeChanges(): readonly StateChange[];
   /** Records that changed since changes were last taken; at least as many as `takeChanges` will give. */
   readonly changedCount: number;
-  /** The whole state in order of keys: an image. Valid until the next apply. */
+  /** The whole state in order of keys: a checkpoint. Valid until the next apply. */
   records(): IterableIterator<StateRecord>;
 }

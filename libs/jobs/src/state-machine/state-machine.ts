@@ -51,9 +51,9 @@ export function createJobsStateMachine(options: Partial<JobsOptions> = {}): Chec
   return new StateMachine(resolved, new JobsState(resolved));
 }
 
-/** A state machine in the making, from the records of an image, a portion at a time. */
+/** A state machine in the making, from the records of a checkpoint, a portion at a time. */
 export interface JobsRestore {
-  /** In any order; an image's own order of keys is the quickest. Throws `imageDamaged`; then this is of no more use. */
+  /** In any order; a checkpoint's own order of keys is the quickest. Throws `imageDamaged`; then this is of no more use. */
   add(records: Iterable<StateRecord>): void;
   /**
    * The state machine, once all records are in. Throws `imageDamaged` when some are missing or don't go together, and when the
@@ -64,7 +64,7 @@ export interface JobsRestore {
 
 /**
  * Begins to restore the state right after `slot`. `options` must be those under which it came about. `add` throws
- * `featureLevelUnsupported` for the image of a newer program.
+ * `featureLevelUnsupported` for the checkpoint of a newer program.
  */
 export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
   const resolved = resolveJobsOptions(options);
@@ -171,7 +171,7 @@ class StateMachine implements CheckedJobsStateMachine {
 
   beginNewGroup(base: number, restoredAtMs?: number): void {
     const { state } = this;
-    assert(base > state.appliedSlot, 'a group begins anew above all that it used', () => `${base}`);
+    assert(base > state.appliedSlot, 'a restarted group starts above every slot that it used', () => `${base}`);
     state.beginNewGroup(base);
     if (restoredAtMs === undefined) return;
     let lostAfterMs = 0;
@@ -201,7 +201,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   records(): IterableIterator<StateRecord> {
-    return this.state.imageRecords();
+    return this.state.checkpointRecords();
   }
 
   recomputeStateHash(): string {
@@ -229,8 +229,8 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.jobs.index.find(filter, beforeJobId, limit, Infinity).jobs;
   }
 
-  findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxLooked: number): FoundJobs {
-    return this.state.jobs.index.find(filter, beforeJobId, limit, maxLooked);
+  findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
+    return this.state.jobs.index.find(filter, beforeJobId, limit, maxScanned);
   }
 
   counts(): Readonly<Record<JobState, number>> {

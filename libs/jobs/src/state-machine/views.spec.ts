@@ -51,7 +51,7 @@ describe('listJobs', () => {
     expect(list({})).toHaveLength(3);
   });
 
-  it('every filter gives what a look at all jobs gives, in pages too', () => {
+  it('every filter returns the same jobs as a full scan, also in pages', () => {
     const driver = new Driver();
     driver.raiseLevel();
     for (const workerId of ['w1', 'w2']) driver.open(aWorker(workerId, { capacity: 100 }));
@@ -98,7 +98,7 @@ describe('listJobs', () => {
     expect(filters.filter((filter) => all.some((it) => matchesFilter(it, filter))).length).toBeGreaterThan(100);
   });
 
-  it('may be looked for a few at a time', () => {
+  it('can scan a few jobs at a time', () => {
     const driver = new Driver();
     const jobIds = Array.from({ length: 7 }, (_, number) => driver.submitOne({ labels: { odd: `${number % 2}` } }));
     const filter = { ...ALL, labels: { odd: '1' } };
@@ -137,7 +137,7 @@ describe('listJobs', () => {
 });
 
 describe('ready classes', () => {
-  it('are told apart by queue, task kind, handler and worker labels, and by nothing else', () => {
+  it('are distinguished by queue, task kind, handler and worker labels, and by nothing else', () => {
     const driver = new Driver();
     const handler = (name: string) => ({ kind: 'handler' as const, handler: name, payload: name });
     const groups = [
@@ -175,7 +175,7 @@ describe('ready classes', () => {
     expect(ids([...driver.machine.readyClasses()][0])).toEqual(expected.map((at) => jobIds[at]));
   });
 
-  it('say of each job what the planner needs', () => {
+  it('give the planner what it needs for each job', () => {
     const driver = new Driver();
     const jobId = driver.submitOne({ placement: 'consistentHash', placementKey: 'customer-1' });
     const [readyClass] = driver.machine.readyClasses();

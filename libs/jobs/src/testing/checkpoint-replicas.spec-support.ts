@@ -7,8 +7,8 @@ import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js'
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { compareText } from '../collections/compare.js';
 
-/** An image as a store keeps it: values as the bytes that an encoder made of them. */
-export type Image = ReadonlyMap<string, string>;
+/** A checkpoint as a store keeps it: values as the bytes that an encoder made of them. */
+export type Checkpoint = ReadonlyMap<string, string>;
 
 export function encoded(value: unknown): string {
   return JSON.stringify(value);
@@ -18,32 +18,32 @@ export function checkpointOf(records: Iterable<StateRecord>): Map<string, string
   return new Map(Array.from(records, ({ key, value }) => [key, encoded(value)]));
 }
 
-export function recordsOf(image: Image): StateRecord[] {
-  return [...image]
+export function recordsOf(checkpoint: Checkpoint): StateRecord[] {
+  return [...checkpoint]
     .sort(([left], [right]) => compareText(left, right))
     .map(([key, text]) => ({ key, value: JSON.parse(text) as unknown }));
 }
 
-/** A replica's state machine with the image that its changes add up to. */
-export class ImagedReplica {
-  readonly image: Map<string, string>;
-  imageSlot: number;
-  imageHash: string;
-  /** What happened to images, for a test to see that it isn't idle. */
+/** A replica's state machine with the checkpoint that its changes add up to. */
+export class CheckpointedReplica {
+  readonly checkpoint: Map<string, string>;
+  checkpointSlot: number;
+  checkpointHash: string;
+  /** What happened to checkpoints, for a test to see that it isn't idle. */
   readonly seen = new Map<string, number>();
   private lastTaken: readonly StateChange[] = [];
   private lastTakenText = '[]';
 
   constructor(
     readonly machine: CheckedJobsStateMachine,
-    image: Image = new Map(),
+    checkpoint: Checkpoint = new Map(),
   ) {
-    this.image = new Map(image);
-    this.imageSlot = machine.appliedSlot;
-    this.imageHash = machine.stateHash();
+    this.checkpoint = new Map(checkpoint);
+    this.checkpointSlot = machine.appliedSlot;
+    this.checkpointHash = machine.stateHash();
   }
 
-  /** Takes what changed into the image, which must then be the state's own. */
+  /** Takes what changed into the checkpoint, which must then be the state's own. */
   flush(): void {
     const { machine } = this;
     // What was given out before is still what it was then, however the state has changed since.
@@ -57,32 +57,32 @@ export class ImagedReplica {
     this.lastTaken = changes;
     this.lastTakenText = encoded(changes);
     for (const { key, value } of changes) {
-      if (value !== undefined) this.image.set(key, encoded(value));
-      else if (this.image.delete(key)) this.count(`gone ${key.slice(0, 1)}`);
-      else throw new Error(`${key} is said to be gone, and never was there`);
+      if (value !== undefined) this.checkpoint.set(key, encoded(value));
+      else if (this.checkpoint.delete(key)) this.count(`gone ${key.slice(0, 1)}`);
+      else throw new Error(`${key} is reported as deleted, but never existed`);
     }
-    this.imageSlot = machine.appliedSlot;
-    this.imageHash = machine.stateHash();
-    this.expectImageOfState();
+    this.checkpointSlot = machine.appliedSlot;
+    this.checkpointHash = machine.stateHash();
+    this.expectCheckpointOfState();
   }
 
   /** The machine that a restart would begin with, before it replays the log. */
-  restored(options: Partial<JobsOptions>, order: (records: StateRecord[]) => StateRecord[]): ImagedReplica {
-    const records = order(recordsOf(this.image));
-    const machine = restoreJobsStateMachine(options, this.imageSlot, records, this.imageHash);
+  restored(options: Partial<JobsOptions>, order: (records: StateRecord[]) => StateRecord[]): CheckpointedReplica {
+    const records = order(recordsOf(this.checkpoint));
+    const machine = restoreJobsStateMachine(options, this.checkpointSlot, records, this.checkpointHash);
     machine.checkInvariants();
     expect(machine.changedCount).toBe(0);
-    const restored = new ImagedReplica(machine, this.image);
-    restored.expectImageOfState();
+    const restored = new CheckpointedReplica(machine, this.checkpoint);
+    restored.expectCheckpointOfState();
     return restored;
   }
 
-  private expectImageOfState(): void {
+  private expectCheckpointOfState(): void {
     const records = [...this.machine.records()];
     // One comparison of texts: thousands of single expectations would take most of the time.
     const text = records.map(({ key, value }) => `${key} ${encoded(value)}`).join('\n');
-    const keys = [...this.image.keys()].sort(compareText);
-    expect(text).toBe(keys.map((key) => `${key} ${this.image.get(key) as string}`).join('\n'));
+    const keys = [...this.checkpoint.keys()].sort(compareText);
+    expect(text).toBe(keys.map((key) => `${key} ${this.checkpoint.get(key) as string}`).join('\n'));
     for (const { key } of records) this.count(`kept ${key.slice(0, 1)}`);
   }
 
@@ -120,7 +120,7 @@ export function viewOf(machine: CheckedJobsStateMachine): string {
 
 /** Applies the entry to each; their answers must not differ. */
 export function applyToAll(
-  replicas: readonly ImagedReplica[],
+  replicas: readonly CheckpointedReplica[],
   commands: readonly CommandEnvelope[],
 ): AppliedEntry | undefined {
   const [first, ...others] = replicas.map(({ machine }) => machine.apply(machine.appliedSlot + 1, commands));

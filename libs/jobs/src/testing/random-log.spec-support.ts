@@ -57,7 +57,7 @@ export interface Choice {
   readonly d: number;
 }
 
-/** Ids that would be confused if keys of an image were told apart by what follows an id. */
+/** Ids that would be confused if keys of a checkpoint were told apart by what follows an id. */
 const COORDINATORS = ['c1', 'c1/2', 'c1/00000000002', 'c2'] as const;
 export const WORKERS = ['w1', 'w1/x', 'w2', 'w3', 'w4'] as const;
 export const SCHEDULES = ['backup', 'backup/x', 'mail'] as const;
@@ -75,7 +75,7 @@ interface Session {
 }
 
 /** Makes envelopes of choices; what is there to choose from it reads from the state. */
-export class CommandMaker {
+export class CommandGenerator {
   private readonly sessions = new Map<string, Session>();
   private nowMs = START_MS;
 

@@ -14,50 +14,50 @@ import { SCHEDULE_ROWS } from '../../features/schedules/schedule-entry.js';
 import { WORKER_ROWS } from '../../features/workers/worker-entry.js';
 import { replyOf } from './replies.js';
 import { decisionOf, jobOf, placementOf, specOf } from './jobs.js';
-import { named, partsOf } from './positions.js';
-import type { Parts } from './positions.js';
+import { named, fieldsOf } from './positions.js';
+import type { Fields } from './positions.js';
 
 /**
- * Turns the image of the first release into one of today: there each job, worker and so on was a record of its own, with its fields by position.
+ * Turns the checkpoint of the first release into one of today: there each job, worker and so on was a record of its own, with its fields by position.
  * Its records may come in any order, and are of one slot. Nothing is checked here: the restored state is.
  */
 export class ReleasedCheckpoint {
   private readonly pages = new Pages();
   private readonly sessions = new Map<string, SessionRow>();
-  private readonly replies: { readonly nodeId: string; readonly sequence: number; readonly parts: Parts }[] = [];
+  private readonly replies: { readonly nodeId: string; readonly sequence: number; readonly values: Fields }[] = [];
 
   /** What is whole with this record. */
   add({ key, value }: StateRecord): readonly StateRecord[] {
     const { pages } = this;
-    const parts = partsOf(value);
+    const values = fieldsOf(value);
     const id = key.slice(2);
     switch (key.slice(0, 2)) {
       case COUNTERS_KEY:
-        return [{ key, value: writeOne(stateCounters, countersOf(parts)) }];
+        return [{ key, value: writeOne(stateCounters, countersOf(values)) }];
       case 'j/':
-        return pages.add(JOB_ROWS, jobOf(id, parts));
+        return pages.add(JOB_ROWS, jobOf(id, values));
       case 'k/':
-        return pages.add(KEY_ROWS, keyOf(id, parts));
+        return pages.add(KEY_ROWS, keyOf(id, values));
       case 'n/': {
-        const node = named('kind address incarnation labels capacity version ttlMs', parts);
-        return pages.add(NODE_ROWS, { node: { ...node, nodeId: id }, registeredOrder: parts[7] });
+        const node = named('kind address incarnation labels capacity version ttlMs', values);
+        return pages.add(NODE_ROWS, { node: { ...node, nodeId: id }, registeredOrder: values[7] });
       }
       case 'q/':
-        return pages.add(QUEUE_ROWS, queueOf(id, parts));
+        return pages.add(QUEUE_ROWS, queueOf(id, values));
       case 'r/': {
         const slash = id.lastIndexOf('/');
-        this.replies.push({ nodeId: id.slice(0, slash), sequence: Number.parseInt(id.slice(slash + 1), 32), parts });
+        this.replies.push({ nodeId: id.slice(0, slash), sequence: Number.parseInt(id.slice(slash + 1), 32), values });
         return [];
       }
       case 's/': {
-        const session = named('incarnation forgottenBelow lastUsedSlot', parts) as unknown as SessionRow;
+        const session = named('incarnation forgottenBelow lastUsedSlot', values) as unknown as SessionRow;
         this.sessions.set(id, { ...session, nodeId: id, replies: [] });
         return [];
       }
       case 't/':
-        return pages.add(SCHEDULE_ROWS, scheduleOf(id, parts));
+        return pages.add(SCHEDULE_ROWS, scheduleOf(id, values));
       case 'w/':
-        return pages.add(WORKER_ROWS, workerOf(id, parts));
+        return pages.add(WORKER_ROWS, workerOf(id, values));
       default:
         return [{ key, value }];
     }
@@ -66,9 +66,9 @@ export class ReleasedCheckpoint {
   /** The rest, once all records are in: stored replies are part of their session now. */
   finish(): readonly StateRecord[] {
     this.replies.sort((left, right) => left.sequence - right.sequence);
-    for (const { nodeId, sequence, parts } of this.replies) {
+    for (const { nodeId, sequence, values } of this.replies) {
       const session = this.sessions.get(nodeId);
-      if (session !== undefined) (session.replies as unknown[]).push({ sequence, reply: replyOf(parts.slice(1)) });
+      if (session !== undefined) (session.replies as unknown[]).push({ sequence, reply: replyOf(values.slice(1)) });
     }
     const sessions = [...this.sessions.values()].flatMap((session) => this.pages.add(SESSION_ROWS, session));
     return [...sessions, ...this.pages.rest()];
@@ -99,44 +99,44 @@ class Pages {
   }
 }
 
-function countersOf(parts: Parts): StateCounters {
+function countersOf(values: Fields): StateCounters {
   const names = 'slot groupId generation timeMs tokenCounter orderCounter featureLevel';
-  return { ...(named(names, parts) as unknown as StateCounters), leftSucceeded: 0, leftCancelled: 0 };
+  return { ...(named(names, values) as unknown as StateCounters), leftSucceeded: 0, leftCancelled: 0 };
 }
 
 /** Hashes of what was submitted were made in another way: 0 and 0 fit any submission of as many jobs. */
-function keyOf(order: string, parts: Parts): object {
-  const key = named('key specsHashA specsHashB slot firstIndex count atMs lifetimeMs', parts);
+function keyOf(order: string, values: Fields): object {
+  const key = named('key specsHashA specsHashB slot firstIndex count atMs lifetimeMs', values);
   return { ...key, specsHashA: 0, specsHashB: 0, order: Number.parseInt(order, 32) };
 }
 
-function queueOf(queue: string, parts: Parts): object {
-  const [paused, pauseReason, revision, maxRunning, maxRunningPerKey, limits, placement, lostAfterMs] = parts;
-  const [, , , units, atMs] = limits === null ? [undefined, undefined, undefined, 0, 0] : partsOf(limits);
-  const rate = limits === null ? undefined : named('tokens perMs burst', partsOf(limits));
+function queueOf(queue: string, values: Fields): object {
+  const [paused, pauseReason, revision, maxRunning, maxRunningPerKey, limits, placement, lostAfterMs] = values;
+  const [, , , units, atMs] = limits === null ? [undefined, undefined, undefined, 0, 0] : fieldsOf(limits);
+  const rate = limits === null ? undefined : named('tokens perMs burst', fieldsOf(limits));
   const settings = { maxRunning, maxRunningPerKey, lostAfterMs, rate, placement: placementOf(placement) };
   return { queue, paused, pauseReason, revision, settings, bucket: { units, atMs } };
 }
 
-function scheduleOf(scheduleId: string, parts: Parts): object {
-  const [rules, job, revision, paused, pauseReason, createdAtMs, changedAtMs, principal, decidedThroughMs] = parts;
-  const [counts, ledger] = parts.slice(9);
+function scheduleOf(scheduleId: string, values: Fields): object {
+  const [rules, job, revision, paused, pauseReason, createdAtMs, changedAtMs, principal, decidedThroughMs] = values;
+  const [counts, ledger] = values.slice(9);
   const set = { scheduleId, revision, paused, pauseReason, createdAtMs, changedAtMs, principal, decidedThroughMs };
   return {
     ...set,
-    job: specOf(partsOf(job)),
-    rules: named('timing overlap catchUp catchUpWindowMs jitterMs startAtMs endAtMs', partsOf(rules)),
-    counts: named('fired caughtUp skipped missed', partsOf(counts)),
-    ledger: partsOf(ledger).map(decisionOf),
+    job: specOf(fieldsOf(job)),
+    rules: named('timing overlap catchUp catchUpWindowMs jitterMs startAtMs endAtMs', fieldsOf(rules)),
+    counts: named('fired caughtUp skipped missed', fieldsOf(counts)),
+    ledger: fieldsOf(ledger).map(decisionOf),
   };
 }
 
-function workerOf(workerId: string, parts: Parts): object {
-  const description = named('incarnation labels capacity runsExec handlers version host', parts);
-  const [runsHttp, ...scheduled] = parts.slice(11);
+function workerOf(workerId: string, values: Fields): object {
+  const description = named('incarnation labels capacity runsExec handlers version host', values);
+  const [runsHttp, ...scheduled] = values.slice(11);
   return {
     description: { ...description, workerId, ...(runsHttp === true ? { runsHttp } : {}) },
-    ...named('state coordinatorId registeredAtMs offlineOrder', parts.slice(7)),
+    ...named('state coordinatorId registeredAtMs offlineOrder', values.slice(7)),
     scheduled: { ...ACTIVE, ...named('scheduling evictAtMs incarnation reason', scheduled) },
   };
 }

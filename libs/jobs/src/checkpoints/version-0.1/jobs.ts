@@ -1,20 +1,20 @@
-import { named, partsOf } from './positions.js';
-import type { Parts } from './positions.js';
+import { named, fieldsOf } from './positions.js';
+import type { Fields } from './positions.js';
 
-/** The parts of a job, and what of it was written only where it was not as usual. */
-export function jobOf(jobId: string, parts: Parts): object {
+/** The values of a job, and what of it was written only where it was not as usual. */
+export function jobOf(jobId: string, values: Fields): object {
   const names =
     'state revision submittedAtMs finishedAtMs finishedOrder cancelRequested cancelReason lostAttempts principal';
-  const { finishedOrder, ...job } = named(names, parts);
+  const { finishedOrder, ...job } = named(names, values);
   const [spec, attempts, drainedAttempts = 0, failedAttempts, waitReason, waitsUntilMs, retriedAtMs, firing] =
-    parts.slice(9);
-  const [scheduleId, nominalMs, origin, terminated] = partsOf(firing);
+    values.slice(9);
+  const [scheduleId, nominalMs, origin, terminated] = fieldsOf(firing);
   return {
     ...job,
     jobId,
     drainedAttempts,
-    spec: specOf(partsOf(spec)),
-    attempts: partsOf(attempts).map((attempt) => attemptOf(partsOf(attempt))),
+    spec: specOf(fieldsOf(spec)),
+    attempts: fieldsOf(attempts).map((attempt) => attemptOf(fieldsOf(attempt))),
     ...(finishedOrder === 0 ? {} : { finishedOrder }),
     ...(typeof failedAttempts === 'number' && failedAttempts > 0 ? { failedAttempts } : {}),
     ...(typeof waitReason === 'string' ? { waitReason, waitsUntilMs } : {}),
@@ -24,11 +24,11 @@ export function jobOf(jobId: string, parts: Parts): object {
   };
 }
 
-function attemptOf(parts: Parts): object {
-  const [, generation, counter] = parts;
-  const [end, evicting] = parts.slice(9);
+function attemptOf(values: Fields): object {
+  const [, generation, counter] = values;
+  const [end, evicting] = values.slice(9);
   const names = 'attempt generation counter workerId workerIncarnation state assignedAtMs startedAtMs finishedAtMs';
-  const { generation: _, counter: __, ...attempt } = named(names, parts);
+  const { generation: _, counter: __, ...attempt } = named(names, values);
   return {
     ...attempt,
     fencingToken: { generation, counter },
@@ -36,7 +36,7 @@ function attemptOf(parts: Parts): object {
       ? {}
       : {
           end: {
-            ...named('exitCode signal message result stdoutTail stderrTail errorType', partsOf(end)),
+            ...named('exitCode signal message result stdoutTail stderrTail errorType', fieldsOf(end)),
             outcome: attempt.state,
           },
         }),
@@ -44,18 +44,18 @@ function attemptOf(parts: Parts): object {
   };
 }
 
-export function specOf(parts: Parts): object {
-  const [task, queue, labels, workerLabels, placement] = parts;
-  const [additions = {}] = parts.slice(11);
-  const { retry, onFailure, ...plain } = additions as { readonly retry?: Parts; readonly onFailure?: Parts };
+export function specOf(values: Fields): object {
+  const [task, queue, labels, workerLabels, placement] = values;
+  const [additions = {}] = values.slice(11);
+  const { retry, onFailure, ...plain } = additions as { readonly retry?: Fields; readonly onFailure?: Fields };
   const retryNames = 'maxAttempts backoff initialMs maxMs jitterPercent notRetriedExitCodes notRetriedErrors';
   return {
-    task: taskOf(partsOf(task)),
+    task: taskOf(fieldsOf(task)),
     queue,
     labels,
     workerLabels,
     ...wishOf(placement),
-    ...named('placementKey mode lostAfterMs startToCloseTimeoutMs killGraceMs maxLostAttempts', parts.slice(5)),
+    ...named('placementKey mode lostAfterMs startToCloseTimeoutMs killGraceMs maxLostAttempts', values.slice(5)),
     ...plain,
     ...(retry === undefined ? {} : { retry: named(retryNames, retry) }),
     ...(onFailure === undefined ? {} : { onFailure: specOf(onFailure) }),
@@ -65,7 +65,7 @@ export function specOf(parts: Parts): object {
 /** The policy; or with the job's own word; or with that and the options. */
 function wishOf(value: unknown): object {
   if (!Array.isArray(value)) return { placement: value };
-  const [placement, own, ...options] = value as Parts;
+  const [placement, own, ...options] = value as Fields;
   return {
     placement,
     ...(own === true ? { ownPlacement: true } : {}),
@@ -78,32 +78,32 @@ const OPTIONS = 'choices loadFactorPercent spreadLabel';
 /** Of a queue. */
 export function placementOf(value: unknown): object | undefined {
   if (value === null) return undefined;
-  const [policy, ...options] = partsOf(value);
+  const [policy, ...options] = fieldsOf(value);
   return options.length === 0 ? { policy } : { policy, options: named(OPTIONS, options) };
 }
 
-function taskOf([kind, ...parts]: Parts): object {
+function taskOf([kind, ...values]: Fields): object {
   switch (kind) {
     case 'exec': {
-      const [limits] = parts.slice(6);
-      const task = { kind, ...named('command args env cwd stdin user', parts) };
-      return limits === undefined ? task : { ...task, limits: limitsOf(partsOf(limits)) };
+      const [limits] = values.slice(6);
+      const task = { kind, ...named('command args env cwd stdin user', values) };
+      return limits === undefined ? task : { ...task, limits: limitsOf(fieldsOf(limits)) };
     }
     case 'http': {
-      const task = named('method url headers body expectedStatuses requestTimeoutMs maxRedirects', parts);
-      const ranges = partsOf(task.expectedStatuses).map((range) => named('from to', partsOf(range)));
+      const task = named('method url headers body expectedStatuses requestTimeoutMs maxRedirects', values);
+      const ranges = fieldsOf(task.expectedStatuses).map((range) => named('from to', fieldsOf(range)));
       return { kind, ...task, expectedStatuses: ranges };
     }
     default:
-      return { kind, ...named('handler payload', parts) };
+      return { kind, ...named('handler payload', values) };
   }
 }
 
-function limitsOf(parts: Parts): object {
-  const limits = named('umask ulimits memoryMaxBytes cpuMaxPercent pidsMax policy', parts);
-  return { ...limits, ulimits: partsOf(limits.ulimits).map((ulimit) => named('name soft hard', partsOf(ulimit))) };
+function limitsOf(values: Fields): object {
+  const limits = named('umask ulimits memoryMaxBytes cpuMaxPercent pidsMax policy', values);
+  return { ...limits, ulimits: fieldsOf(limits.ulimits).map((ulimit) => named('name soft hard', fieldsOf(ulimit))) };
 }
 
 export function decisionOf(value: unknown): object {
-  return named('origin outcome reason fromMs throughMs count jobId decidedAtMs', partsOf(value));
+  return named('origin outcome reason fromMs throughMs count jobId decidedAtMs', fieldsOf(value));
 }

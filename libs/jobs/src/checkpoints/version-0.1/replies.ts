@@ -1,6 +1,6 @@
 import { FIRST_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
 import { named } from './positions.js';
-import type { Parts } from './positions.js';
+import type { Fields } from './positions.js';
 
 const FIELDS: Readonly<Record<string, string>> = {
   submittedRange: 'slot firstIndex count replayed',
@@ -40,15 +40,15 @@ const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string
   schedulesFired: ['refusals', undefined, 'scheduleUnknown', 'scheduleChanged', 'notDue'],
 };
 
-export function replyOf([type, ...parts]: Parts): object {
+export function replyOf([type, ...values]: Fields): object {
   if (type === 'refused') {
-    const [code, ...rest] = parts as unknown as readonly [string, ...unknown[]];
+    const [code, ...rest] = values as unknown as readonly [string, ...unknown[]];
     return { type, refusal: { code, ...named(REFUSAL_FIELDS[code] ?? '', rest) } };
   }
   // Every group begins at the level that was the highest of that release.
-  if (type === 'featureLevelSet') return { type, level: Math.max(FIRST_FEATURE_LEVEL, parts[0] as number) };
+  if (type === 'featureLevelSet') return { type, level: Math.max(FIRST_FEATURE_LEVEL, values[0] as number) };
   const digits = DIGITS[type as string];
-  if (digits === undefined) return { type, ...named(FIELDS[type as string] ?? '', parts) };
+  if (digits === undefined) return { type, ...named(FIELDS[type as string] ?? '', values) };
   const [field, ...words] = digits;
-  return { type, [field]: Array.from(parts[0] as string, (digit) => words[Number.parseInt(digit, 36)]) };
+  return { type, [field]: Array.from(values[0] as string, (digit) => words[Number.parseInt(digit, 36)]) };
 }

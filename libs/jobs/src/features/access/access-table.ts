@@ -74,12 +74,12 @@ export class AccessTable {
     this.byId.delete(tokenId);
   }
 
-  /** The row of an image; undefined when there is one already. */
+  /** The row of a checkpoint; undefined when there is one already. */
   restoreMode(mode: AccessMode): ValueEntry<AccessMode> | undefined {
     return this.setting === undefined ? (this.setting = new ValueEntry(mode)) : undefined;
   }
 
-  /** A row of an image; undefined when the token is there already. */
+  /** A row of a checkpoint; undefined when the token is there already. */
   restoreToken(token: TokenRecord): ValueEntry<TokenRecord> | undefined {
     if (this.byId.has(token.tokenId)) return undefined;
     const entry = new ValueEntry(token);

@@ -135,7 +135,7 @@ describe('the audit', () => {
     ]);
   });
 
-  it('keeps who made a token through a flood of other things, and goes on alike from an image', () => {
+  it('keeps the creator of a token through a flood of other events, and continues identically from a checkpoint', () => {
     const { driver, envelope, as, audit } = group();
     const pause = (reason: string): Command => ({ type: 'pauseQueue', queue: 'q', paused: true, reason });
     driver.apply(...Array.from({ length: MAX_AUDIT_RECORDS + 20 }, (_, at) => envelope('all', pause(String(at)))));

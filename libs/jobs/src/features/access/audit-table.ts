@@ -11,7 +11,7 @@ const MAX_CHARACTERS = 4 * 1024 * 1024;
 const FOLD_MS = 60_000;
 
 export class AuditEntry extends Row {
-  /** Without the count, which changes: a replica that read the record from an image has to find the same. */
+  /** Without the count, which changes: a replica that read the record from a checkpoint has to find the same. */
   readonly characters: number;
 
   constructor(public record: AuditRecord) {
@@ -68,7 +68,7 @@ export class AuditTable {
       .slice(0, limit);
   }
 
-  /** A row of an image; they come in any order. */
+  /** A row of a checkpoint; they come in any order. */
   restore(record: AuditRecord): AuditEntry {
     const entry = new AuditEntry(record);
     this.restored.push(entry);
@@ -107,7 +107,7 @@ function foldKey({ principal, address, action, target, detail }: Omit<AuditRecor
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';
 }
 
-/** Whether a record of an image is a page of the audit. */
+/** Whether a record of a checkpoint is a page of the audit. */
 export function isAuditPage(key: string): boolean {
   return key.startsWith(`${AUDIT_ROWS.letter}/`);
 }

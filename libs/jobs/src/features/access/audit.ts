@@ -29,57 +29,57 @@ export const auditRecord = record({
 /** Who did what, and from where. */
 export type AuditRecord = ValueOf<typeof auditRecord>;
 
-export type Deed = Pick<AuditRecord, 'subject' | 'target' | 'action' | 'detail'>;
+export type AuditEvent = Pick<AuditRecord, 'subject' | 'target' | 'action' | 'detail'>;
 
 /** What a command of a person or program does, in the words of the audit. Undefined for those of coordinators and workers. */
-export function deedOf(command: Command): Deed | undefined {
+export function auditEventOf(command: Command): AuditEvent | undefined {
   switch (command.type) {
     case 'submitJobs':
     case 'stageJobs':
-      return deed('submission', command.specs[0]?.queue ?? '', 'submitted');
+      return auditEvent('submission', command.specs[0]?.queue ?? '', 'submitted');
     case 'cancelJob':
-      return deed('job', command.jobId, 'cancelled', command.reason);
+      return auditEvent('job', command.jobId, 'cancelled', command.reason);
     case 'retryJob':
-      return deed('job', command.jobId, 'retried');
+      return auditEvent('job', command.jobId, 'retried');
     case 'changeJob':
-      return deed('job', command.jobId, 'changed', given({ priority: command.priority, queue: command.queue }));
+      return auditEvent('job', command.jobId, 'changed', given({ priority: command.priority, queue: command.queue }));
     case 'setQueue':
-      return deed('queue', command.queue, 'set');
+      return auditEvent('queue', command.queue, 'set');
     case 'pauseQueue':
-      return deed('queue', command.queue, command.paused ? 'paused' : 'resumed', command.reason);
+      return auditEvent('queue', command.queue, command.paused ? 'paused' : 'resumed', command.reason);
     case 'resetQueue':
-      return deed('queue', command.queue, 'reset');
+      return auditEvent('queue', command.queue, 'reset');
     case 'redriveQueue':
-      return deed('queue', command.queue, 'redriven');
+      return auditEvent('queue', command.queue, 'redriven');
     case 'setSchedule':
-      return deed('schedule', command.scheduleId, 'set');
+      return auditEvent('schedule', command.scheduleId, 'set');
     case 'deleteSchedule':
-      return deed('schedule', command.scheduleId, 'deleted');
+      return auditEvent('schedule', command.scheduleId, 'deleted');
     case 'pauseSchedule':
-      return deed('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
+      return auditEvent('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
     case 'triggerSchedule':
-      return deed('schedule', command.scheduleId, 'triggered');
+      return auditEvent('schedule', command.scheduleId, 'triggered');
     case 'backfillSchedule':
-      return deed('schedule', command.scheduleId, 'backfilled');
+      return auditEvent('schedule', command.scheduleId, 'backfilled');
     case 'setWorkerScheduling':
       if (command.incarnation !== undefined) return undefined;
-      return deed('worker', command.workerId, SCHEDULING_ACTIONS[command.scheduling], command.reason);
+      return auditEvent('worker', command.workerId, SCHEDULING_ACTIONS[command.scheduling], command.reason);
     case 'createToken': {
       const { tokenId, name, role, queues } = command.token;
-      return deed('token', tokenId, 'created', given({ name, role, queues: queues.join(' ') }));
+      return auditEvent('token', tokenId, 'created', given({ name, role, queues: queues.join(' ') }));
     }
     case 'revokeToken':
-      return deed('token', command.tokenId, 'revoked');
+      return auditEvent('token', command.tokenId, 'revoked');
     case 'setAccess':
-      return deed('cluster', 'access', 'set', command.mode);
+      return auditEvent('cluster', 'access', 'set', command.mode);
     case 'release':
-      return deed('cluster', '', 'released');
+      return auditEvent('cluster', '', 'released');
     case 'noteRequest':
-      return deed('cluster', command.target, 'requested', command.request);
+      return auditEvent('cluster', command.target, 'requested', command.request);
     case 'setNotification':
     case 'deleteNotification':
     case 'redriveNotification':
-      return deed('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
+      return auditEvent('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
     case 'reviewIncidents':
     case 'reportMessage':
     case 'openAgentSession':
@@ -102,11 +102,11 @@ export function deedOf(command: Command): Deed | undefined {
 const NOTIFICATION_ACTIONS = { setNotification: 'set', deleteNotification: 'deleted', redriveNotification: 'redriven' };
 const SCHEDULING_ACTIONS = { active: 'undrained', cordoned: 'cordoned', draining: 'drained' } as const;
 
-function deed(subject: AuditSubject, target: string, action: string, detail = ''): Deed {
+function auditEvent(subject: AuditSubject, target: string, action: string, detail = ''): AuditEvent {
   return { subject, target, action, detail };
 }
 
 function given(values: Readonly<Record<string, string | number | undefined>>): string {
-  const said = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
-  return said.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+  const present = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
+  return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
 }

@@ -3,7 +3,7 @@ import type { JobSpec } from '../jobs/job.js';
 import { stepsOf } from '../workflows/step-graph.js';
 import type { CommandRefusal } from '../../state-machine/replies.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
-import { deedOf } from './audit.js';
+import { auditEventOf } from './audit.js';
 import { coversQueue, tokenState } from './tokens.js';
 import type { CommandCaller, TokenRecord } from './tokens.js';
 
@@ -17,7 +17,7 @@ export function checkCaller(
   caller: CommandCaller | undefined,
 ): CommandRefusal | undefined {
   if (caller?.trusted === true) return undefined;
-  const isOfWorker = deedOf(command) === undefined;
+  const isOfWorker = auditEventOf(command) === undefined;
   // What agents and coordinators do has no caller.
   if (isOfWorker && caller === undefined) return undefined;
   const token = validToken(state, caller?.tokenId);

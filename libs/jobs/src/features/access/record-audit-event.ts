@@ -2,24 +2,24 @@ import type { Command, CommandEnvelope } from '../../state-machine/commands.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { withoutSecrets } from '../jobs/secrets.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
-import { deedOf } from './audit.js';
+import { auditEventOf } from './audit.js';
 import type { AuditRecord } from './audit.js';
 
 /** Applies a command, and writes it into the audit if somebody from outside asked for it and it changed something. */
-export function recordDeed(
+export function recordAuditEvent(
   state: JobsState,
   { body, principal, caller, stampMs }: CommandEnvelope,
   apply: () => StoredReply,
 ): StoredReply {
-  const deed = caller === undefined ? undefined : deedOf(body);
-  if (caller === undefined || deed === undefined) return apply();
+  const auditEvent = caller === undefined ? undefined : auditEventOf(body);
+  if (caller === undefined || auditEvent === undefined) return apply();
   const former = formerOf(state, body);
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
   // The time of a restored group stands still until it is released.
   const atMs = Math.max(state.timeMs, stampMs);
-  state.audit.add({ atMs, principal, address: caller.address, ...deed, count, ...former });
+  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
   return reply;
 }
 

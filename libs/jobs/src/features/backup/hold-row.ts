@@ -49,7 +49,7 @@ export class HoldRow {
     this.entry = undefined;
   }
 
-  /** The row of an image; undefined when there is one already. */
+  /** The row of a checkpoint; undefined when there is one already. */
   restore(value: Hold): HoldEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new HoldEntry(value);

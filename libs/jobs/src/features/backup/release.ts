@@ -1,7 +1,7 @@
 import type { CommandType, Release } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { hasParts } from '../workflows/parents.js';
+import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
@@ -34,8 +34,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
-    if (hasParts(job) && job.parts.states.size > 0) {
-      failedJobs += failWaitingParts(state, job);
+    if (hasChildren(job) && job.parts.states.size > 0) {
+      failedJobs += failWaitingChildren(state, job);
       continue;
     }
     if (job.terms.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
@@ -54,7 +54,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
 }
 
 /** Parts that were no jobs yet may have started since, too. Gives how many fail. */
-function failWaitingParts(state: JobsState, parent: ParentEntry): number {
+function failWaitingChildren(state: JobsState, parent: ParentEntry): number {
   const { parts, spec } = parent;
   const before = parts.states.counts.failed;
   if (spec.mode === 'atMostOnce') parts.states.replace('waiting', 'failed');

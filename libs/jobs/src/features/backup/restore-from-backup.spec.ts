@@ -26,7 +26,7 @@ function restored() {
 
 const release = (driver: Driver) => driver.command({ type: 'release', decidedAtMs: driver.nowMs });
 
-describe('a group that begins anew', () => {
+describe('a group that is recreated from a saved state', () => {
   it('counts slots, fencing tokens and jobs from above all that were there', () => {
     const driver = new Driver();
     driver.raiseLevel();
@@ -103,7 +103,7 @@ describe('members in the state', () => {
     members: [{ nodeId: 'c1', address: 'a:1', storageId: 'd', votes: true }],
   });
 
-  it('follow one another, are part of the image, and are those of the first start when a group begins anew', () => {
+  it('follow one another, are part of the checkpoint, and are those of the first start when a group is recreated', () => {
     const driver = new Driver();
     driver.submitOne();
     for (const version of [1, 3]) driver.machine.applyMembers(driver.machine.appliedSlot + 1, set(version));

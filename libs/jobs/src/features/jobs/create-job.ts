@@ -1,6 +1,6 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { tell } from '../../state-machine/entry-context.js';
-import { isParent, PartsEntry } from '../workflows/children-entry.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
+import { isParent, ChildrenEntry } from '../workflows/children-entry.js';
 import { JobEntry } from './state/job-entry.js';
 import type { JobOrigin } from './state/job-origins.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -11,12 +11,12 @@ export function createJob(state: JobsState, entry: EntryContext, shared: SharedS
   const { slot, nextJobIndex: index } = entry;
   entry.nextJobIndex += 1;
   const job = new JobEntry(state.options.groupId, slot, index, shared, entry.timeMs, origin);
-  if (isParent(job.spec)) job.parts = new PartsEntry(job.spec);
+  if (isParent(job.spec)) job.parts = new ChildrenEntry(job.spec);
   state.jobs.add(job);
   if (origin.part?.quiet) return job;
   const { firing, source } = origin;
   const event = { type: 'jobSubmitted', jobId: job.jobId } as const;
-  if (firing !== undefined) tell(entry, job, { ...event, firing });
-  else tell(entry, job, source === undefined ? event : { ...event, source });
+  if (firing !== undefined) emitJobEvent(entry, job, { ...event, firing });
+  else emitJobEvent(entry, job, source === undefined ? event : { ...event, source });
   return job;
 }

@@ -16,13 +16,13 @@ function submitted(driver: Driver, changes: Partial<SubmitJobs> = {}): JobId {
 }
 
 describe('where a job comes from', () => {
-  it('may be said from feature level 7 on: an older member could not read it', () => {
+  it('is accepted from feature level 7 on: an older member could not read it', () => {
     const driver = new Driver();
     driver.raiseLevel(6);
     expect(driver.command(submission())).toEqual(refused({ code: 'featureLevelTooLow', needed: 7, level: 6 }));
   });
 
-  it('stays with the job: in its record, its first event, an image, and when it has left', () => {
+  it('stays with the job: in its record, its first event, a checkpoint, and when it has left', () => {
     const driver = new Driver();
     driver.raiseLevel();
     driver.open(aWorker('w1'));

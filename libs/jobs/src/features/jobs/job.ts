@@ -1,4 +1,4 @@
-import { arraySpec, partPlace, partsRecord } from '../workflows/records.js';
+import { arraySpec, childPlace, childrenRecord } from '../workflows/records.js';
 import { placementOptions, placementPolicy, workerChoice } from '../placement/placement.js';
 import {
   added,
@@ -333,9 +333,9 @@ export const jobRecord = record({
   /** There where something was said. From feature level 7. */
   source: added(jobSource),
   /** There for a part of a workflow or an array. This and the next: from feature level 8. */
-  part: added(partPlace),
+  part: added(childPlace),
   /** There for a workflow, an array or a broadcast. */
-  parts: added(partsRecord),
+  parts: added(childrenRecord),
 });
 /** A job, as readers see it. It never changes: the next state of the job is another record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

@@ -95,7 +95,7 @@ describe('a deadline', () => {
     expect(driver.events.at(-1)).toEqual({ type: 'jobFinished', jobId, state: 'expired' });
   });
 
-  it('that has passed when its delay is over as well ends the job: nobody told the log in time', () => {
+  it('that has passed when its delay is over as well ends the job, because time was advanced too late', () => {
     const driver = begun();
     const jobId = driver.submitOne({ delayMs: 1_000, expiresAtMs: START_MS + 1_500 });
     advance(driver, 2_000);
@@ -103,7 +103,7 @@ describe('a deadline', () => {
     expect(driver.events.map(({ type }) => type)).not.toContain('jobReady');
   });
 
-  it('that has passed refuses an assignment, also before the log said so', () => {
+  it('that has passed refuses an assignment, even before its timer has fired', () => {
     const driver = begun();
     const jobId = driver.submitOne({ scheduleToStartTimeoutMs: 1_000 });
     driver.nowMs += 1_000;

@@ -1,13 +1,13 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { tell } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from './job.js';
 import { LOSS_BACK_OFF_LEVEL } from '../../state-machine/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd } from '../notifications/alerts.js';
 import { onFailureSpec } from './on-failure.js';
-import { hasParts } from '../workflows/parents.js';
+import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
 import type { WorkerChoice } from '../placement/placement.js';
 import { AttemptEntry } from './state/attempt-entry.js';
@@ -26,13 +26,13 @@ export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): 
 
 /** A parent needs no worker: it runs at once. */
 function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  if (!hasParts(job)) return state.jobs.move(job, 'ready');
+  if (!hasChildren(job)) return state.jobs.move(job, 'ready');
   const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
   job.parts.deadlineMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
   state.jobs.move(job, 'running');
   state.parents.running.set(job.jobId, job);
   state.parents.changed.add(job);
-  state.parents.partMoved(job, 'running');
+  state.parents.childMoved(job, 'running');
 }
 
 function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
@@ -48,12 +48,12 @@ function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEn
 
 function waitUntil(state: JobsState, entry: EntryContext, job: JobEntry, reason: WaitReason, untilMs: number): void {
   state.jobs.wait(job, reason, untilMs);
-  tell(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }
 
 /** The job's wait is over, or it was not started in time. Expiry goes first: a job that is due for both is too late. */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  if (job.state === 'running' && hasParts(job)) return fireParentTimer(state, entry, job);
+  if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
   const { expiryMs } = job;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(state, entry, job, 'expired');
   assert(job.state === 'waiting' && job.waitsUntilMs <= entry.timeMs, 'J10 a timer that fires is due', () => job.jobId);
@@ -63,17 +63,17 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
 /** A waiting job is ready, whatever it waited for. */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
   makeReady(state, entry, job);
-  tell(entry, job, { type: 'jobReady', jobId: job.jobId });
+  emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 
 /** A job that had ended is ready again: its attempts go on, what was counted of its failures is forgotten. */
-export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, fromPart?: number): void {
+export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, fromChild?: number): void {
   state.jobs.reopen(job, entry.timeMs);
-  if (hasParts(job)) {
-    job.parts.reset(fromPart);
+  if (hasChildren(job)) {
+    job.parts.reset(fromChild);
     makeReady(state, entry, job);
   }
-  tell(entry, job, { type: 'jobReopened', jobId: job.jobId });
+  emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
 }
 
 export function assignJob(
@@ -91,13 +91,13 @@ export function assignJob(
   given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
   given.choice = choice;
   state.jobs.give(job, given);
-  state.parents.partMoved(job, 'running');
+  state.parents.childMoved(job, 'running');
   worker.addActive(job);
   state.activeByQueue.add(job.spec.queue, workerId);
   assert(worker.activeJobs.size <= worker.description.capacity, 'J3 capacity is never exceeded', () => workerId);
   state.queues.takeToken(state.queues.of(job), entry.timeMs);
   state.jobs.move(job, 'assigned');
-  tell(entry, job, {
+  emitJobEvent(entry, job, {
     type: 'attemptAssigned',
     jobId: job.jobId,
     attempt,
@@ -120,7 +120,7 @@ export function startAttempt(
   state.jobs.move(job, 'running');
   if (job.part?.quiet) return;
   const { workerId } = attempt;
-  tell(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
+  emitJobEvent(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
 }
 
 /** The attempt ended as its worker saw it; an end `lost` goes through {@link loseAttempt}. */
@@ -156,18 +156,18 @@ function retryAfterFailure(state: JobsState, entry: EntryContext, job: JobEntry)
 }
 
 function runAgain(state: JobsState, entry: EntryContext, job: JobEntry, waitMs: number): void {
-  state.parents.partMoved(job, 'ready');
+  state.parents.childMoved(job, 'ready');
   if (waitMs === 0) state.jobs.move(job, 'ready');
   else state.jobs.wait(job, 'backOff', entry.timeMs + waitMs);
-  tellRetried(entry, job);
+  emitRetried(entry, job);
   if (waitMs > 0) {
-    tell(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });
+    emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });
   }
 }
 
-function tellRetried(entry: EntryContext, job: JobEntry): void {
+function emitRetried(entry: EntryContext, job: JobEntry): void {
   const { jobId, lostAttempts, drainedAttempts, failedAttempts } = job;
-  tell(entry, job, { type: 'jobRetried', jobId, lostAttempts, drainedAttempts, failedAttempts });
+  emitJobEvent(entry, job, { type: 'jobRetried', jobId, lostAttempts, drainedAttempts, failedAttempts });
 }
 
 /**
@@ -226,7 +226,7 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
   attempt.evicting = true;
   state.jobs.touch(job);
   const { attempt: number, workerId, fencingToken } = attempt;
-  tell(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
+  emitJobEvent(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
 }
 
 /** What runs is told to end, and its end decides; a job that nothing runs is finished by the caller. */
@@ -240,10 +240,10 @@ export function requestCancel(
   job.cancelRequested = true;
   job.cancelReason = reason;
   job.terminated ||= withoutGrace;
-  if (hasParts(job)) state.parents.changed.add(job);
+  if (hasChildren(job)) state.parents.changed.add(job);
   state.jobs.touch(job);
   const attempt = job.activeAttempt;
-  tell(entry, job, {
+  emitJobEvent(entry, job, {
     type: 'cancelRequested',
     jobId: job.jobId,
     attempt: attempt?.attempt,
@@ -287,15 +287,15 @@ function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobE
 
 export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, wanted: JobState): void {
   assert(job.activeAttempt === undefined, 'J4 a finished job has no active attempt', () => job.jobId);
-  if (hasParts(job)) {
+  if (hasChildren(job)) {
     job.parts.close();
     state.parents.running.delete(job.jobId);
   }
-  const final = job.part === undefined ? wanted : state.parents.partEnds(job, job.part, wanted);
+  const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
-  tell(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
+  emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
   // People hear of a workflow or an array as of one job.
   if (job.part === undefined) noteJobEnd(state, job);
   beginNextFiring(state, entry, job);
@@ -327,7 +327,7 @@ function closeActiveAttempt(
   state.activeByQueue.remove(job.spec.queue, workerId);
   attempt.close(end, finishedAtMs);
   if (job.leavesNoRecord) return;
-  tell(entry, job, {
+  emitJobEvent(entry, job, {
     type: 'attemptFinished',
     jobId: job.jobId,
     attempt: attempt.attempt,

@@ -4,7 +4,15 @@ import { successOwedAfterMs } from '../schedules/schedule.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ReviewIncidents } from './commands.js';
-import { end, happened, isCalming, openIncident, QUIET_MS, recovered, settleDueIncidents } from './incidents.js';
+import {
+  end,
+  recordOccurrence,
+  isCalming,
+  openIncident,
+  QUIET_MS,
+  recovered,
+  settleDueIncidents,
+} from './incidents.js';
 import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert } from './records.js';
 
 // What counts as trouble, and as its end. It is noted by the same log entry that causes it, so no change of leader can come between.
@@ -15,12 +23,12 @@ const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
 const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 
-const ofSchedule = (trouble: Alert, id: string): Subject => ({ trouble, kind: 'schedule', id });
+const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
 
 /** The job has reached its final state. */
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
-  const scheduleId = keepResult(state, job);
+  const scheduleId = recordScheduleResult(state, job);
   const hasFailed = (job.state === 'failed' || job.state === 'expired') && !job.cancelRequested;
   if (!hasFailed && (job.state !== 'succeeded' || state.incidents.size === 0)) return;
   const subject: Subject =
@@ -28,35 +36,38 @@ export function noteJobEnd(state: JobsState, job: JobEntry): void {
       ? { trouble: 'failed', kind: 'queue', id: job.spec.queue }
       : ofSchedule('failed', scheduleId);
   if (!hasFailed && scheduleId !== undefined) {
-    for (const incident of [...openOn(state, subject), ...openOn(state, ofSchedule('late', scheduleId))])
+    for (const incident of [
+      ...openIncidentsFor(state, subject),
+      ...openIncidentsFor(state, ofSchedule('late', scheduleId)),
+    ])
       recovered(state, incident);
     return;
   }
-  for (const name of listeners(state, 'failed', job.spec, job.firing?.scheduleId)) {
-    if (hasFailed) happened(state, name, subject, { job: describe(state, job) });
+  for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
+    if (hasFailed) recordOccurrence(state, name, subject, { job: describe(state, job) });
     else recovered(state, openIncident(state, name, subject));
   }
 }
 
 /** The schedule was deleted, or is measured anew. */
-export function forgetTrouble(state: JobsState, trouble: Alert, scheduleId: string): void {
-  for (const incident of openOn(state, ofSchedule(trouble, scheduleId))) end(state, incident, 'changed');
+export function clearAlert(state: JobsState, alert: Alert, scheduleId: string): void {
+  for (const incident of openIncidentsFor(state, ofSchedule(alert, scheduleId))) end(state, incident, 'changed');
 }
 
 /** All lost workers are one incident: a rack that fails is one message. */
 export function noteWorkerLost(state: JobsState, workerId: string, host: string): void {
-  for (const name of listeners(state, 'workerLost')) {
+  for (const name of subscribers(state, 'workerLost')) {
     const { workers = [], unnamedWorkers = 0 } = openIncident(state, name, WORKERS)?.facts ?? {};
     const awaited = workers.filter(({ lostAtMs }) => lostAtMs > state.timeMs - QUIET_MS);
     const isFull = awaited.length === MAX_NAMED_WORKERS;
     if (!isFull) awaited.push({ workerId, host, lostAtMs: state.timeMs });
-    happened(state, name, WORKERS, { workers: awaited, unnamedWorkers: unnamedWorkers + Number(isFull) });
+    recordOccurrence(state, name, WORKERS, { workers: awaited, unnamedWorkers: unnamedWorkers + Number(isFull) });
   }
 }
 
 /** A worker that was lost is online again. */
 export function noteWorkerBack(state: JobsState, workerId: string): void {
-  for (const incident of openOn(state, WORKERS)) {
+  for (const incident of openIncidentsFor(state, WORKERS)) {
     const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
     const workers = named.filter((lost) => lost.workerId !== workerId);
     const unnamedWorkers = workers.length < named.length ? unnamed : Math.max(0, unnamed - 1);
@@ -71,25 +82,26 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
     const schedule = state.schedules.get(scheduleId);
     // It may have been changed, or have succeeded, since the leader looked.
     if (schedule?.revision !== revision || successOwedAfterMs(schedule) >= nominalMs) continue;
-    for (const name of listeners(state, 'late', schedule.job, scheduleId))
-      persists(state, name, ofSchedule('late', scheduleId), { nominalMs });
+    for (const name of subscribers(state, 'late', schedule.job, scheduleId))
+      recordOngoing(state, name, ofSchedule('late', scheduleId), { nominalMs });
   }
   for (const id of review.membersAway)
-    for (const name of listeners(state, 'cluster')) persists(state, name, ofMember(id), {});
-  for (const id of review.membersBack) for (const incident of openOn(state, ofMember(id))) recovered(state, incident);
+    for (const name of subscribers(state, 'cluster')) recordOngoing(state, name, ofMember(id), {});
+  for (const id of review.membersBack)
+    for (const incident of openIncidentsFor(state, ofMember(id))) recovered(state, incident);
   for (const id of review.membersRemoved)
-    for (const incident of openOn(state, ofMember(id))) end(state, incident, 'changed');
+    for (const incident of openIncidentsFor(state, ofMember(id))) end(state, incident, 'changed');
   settleDueIncidents(state);
 }
 
 /** Each new leader says it again, which doesn't count. */
-function persists(state: JobsState, name: string, subject: Subject, facts: Facts): void {
+function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);
-  if (known === undefined || isCalming(known)) happened(state, name, subject, facts);
+  if (known === undefined || isCalming(known)) recordOccurrence(state, name, subject, facts);
 }
 
 /** Gives the id of the job's schedule, if that is still there. */
-function keepResult(state: JobsState, job: JobEntry): string | undefined {
+function recordScheduleResult(state: JobsState, job: JobEntry): string | undefined {
   const schedule = job.firing && state.schedules.get(job.firing.scheduleId);
   if (schedule === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;
   const lastResult = { jobId: job.jobId, state: job.state, finishedAtMs: state.timeMs };
@@ -99,15 +111,15 @@ function keepResult(state: JobsState, job: JobEntry): string | undefined {
   return schedule.scheduleId;
 }
 
-function openOn(state: JobsState, subject: Subject): readonly IncidentRecord[] {
+function openIncidentsFor(state: JobsState, subject: Subject): readonly IncidentRecord[] {
   return state.notifications.all().flatMap(({ name }) => openIncident(state, name, subject) ?? []);
 }
 
 /** Names of the notifications that want to hear of it. */
-function listeners(state: JobsState, trouble: Alert, job?: JobSpec, scheduleId?: string): readonly string[] {
+function subscribers(state: JobsState, alert: Alert, job?: JobSpec, scheduleId?: string): readonly string[] {
   return state.notifications
     .all()
-    .filter(({ spec }) => spec.on.includes(trouble) && (job === undefined || covers(spec, job, scheduleId)))
+    .filter(({ spec }) => spec.on.includes(alert) && (job === undefined || covers(spec, job, scheduleId)))
     .map(({ name }) => name);
 }
 

@@ -1,5 +1,5 @@
 import type { NotificationCommand, SetNotification } from './commands.js';
-import { messagesOf, reportMessage, sendAnew } from './outbox.js';
+import { messagesOf, reportMessage, resend } from './outbox.js';
 import { notificationSpec } from './records.js';
 import type { NotificationRecord } from './records.js';
 import { reviewIncidents } from './alerts.js';
@@ -41,7 +41,7 @@ function setNotification(state: JobsState, { name, notification, keepsKey }: Set
   for (const message of messagesOf(state, name).filter(({ to }) => gone.includes(to))) {
     const corrected = come[gone.indexOf(message.to)];
     if (corrected === undefined) state.outbox.delete(message);
-    else sendAnew(state, message, corrected);
+    else resend(state, message, corrected);
   }
   return changed('updated');
 }
@@ -56,7 +56,7 @@ function deleteNotification(state: JobsState, known: NotificationRecord): Stored
 
 function redrive(state: JobsState, name: string): StoredReply {
   const failed = messagesOf(state, name).filter(({ failedTries }) => failedTries > 0);
-  for (const message of failed) sendAnew(state, message);
+  for (const message of failed) resend(state, message);
   return { type: 'notificationRedriven', redriven: failed.length };
 }
 

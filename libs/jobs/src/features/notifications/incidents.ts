@@ -20,11 +20,11 @@ export function openIncident(state: JobsState, notification: string, subject: Su
 }
 
 /** The trouble has happened, for the first time or again. */
-export function happened(state: JobsState, notification: string, subject: Subject, facts: Facts): void {
+export function recordOccurrence(state: JobsState, notification: string, subject: Subject, facts: Facts): void {
   const { incidents, timeMs } = state;
   const known = incidents.get(placeOfIncident({ notification, subject }));
   if (known === undefined && incidents.size >= MAX_INCIDENTS && subject.kind !== 'others')
-    return happened(state, notification, { ...subject, kind: 'others', id: '' }, facts);
+    return recordOccurrence(state, notification, { ...subject, kind: 'others', id: '' }, facts);
   const lasts = subject.kind === 'schedule' || subject.kind === 'member';
   const ends = lasts ? undefined : ({ atMs: timeMs + QUIET_MS, ending: 'quiet' } as const);
   const latest = { facts, lastAtMs: timeMs, ends };
@@ -41,7 +41,7 @@ export function happened(state: JobsState, notification: string, subject: Subjec
     calmMs,
     isOver: false,
   };
-  tell(state, { ...begun, ...latest }, 'began');
+  notify(state, { ...begun, ...latest }, 'began');
 }
 
 /** Its subject is well again. */
@@ -58,7 +58,8 @@ export function isCalming({ ends }: IncidentRecord): boolean {
 }
 
 export function end(state: JobsState, incident: IncidentRecord | undefined, ending: Ending): void {
-  if (incident !== undefined) tell(state, { ...incident, isOver: true, ends: { atMs: state.timeMs, ending } }, 'over');
+  if (incident !== undefined)
+    notify(state, { ...incident, isOver: true, ends: { atMs: state.timeMs, ending } }, 'over');
 }
 
 /** When `reviewIncidents` has something to do for it; Infinity: never. */
@@ -73,16 +74,16 @@ export function settleDueIncidents(state: JobsState): void {
     const { isOver, ends } = incident;
     if (isOver) state.incidents.delete(incident);
     else if (ends !== undefined && ends.atMs <= state.timeMs) end(state, incident, ends.ending);
-    else tell(state, incident, 'continues');
+    else notify(state, incident, 'continues');
   }
 }
 
-function tell(
+function notify(
   state: JobsState,
   incident: Omit<IncidentRecord, 'toldAtMs' | 'toldCount'>,
   phase: Parameters<typeof post>[2],
 ): void {
-  const told = { ...incident, toldAtMs: state.timeMs, toldCount: incident.count };
-  state.incidents.set(told);
-  post(state, told, phase);
+  const notified = { ...incident, toldAtMs: state.timeMs, toldCount: incident.count };
+  state.incidents.set(notified);
+  post(state, notified, phase);
 }

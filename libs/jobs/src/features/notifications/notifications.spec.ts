@@ -12,7 +12,8 @@ const SPEC: NotificationSpec = { to: ['mailto:a'], on: ALERTS, queue: '', schedu
 let driver: Driver;
 
 const outbox = () => driver.machine.notifications.outbox();
-const told = () => outbox().map(({ phase, incident: { subject, count } }) => `${subject.trouble} ${phase} ${count}`);
+const sentMessages = () =>
+  outbox().map(({ phase, incident: { subject, count } }) => `${subject.trouble} ${phase} ${count}`);
 const set = (changes: Partial<NotificationSpec> = {}, name = 'ops') =>
   driver.command({ type: 'setNotification', name, notification: { ...SPEC, ...changes }, keepsKey: true });
 
@@ -41,7 +42,7 @@ beforeEach(() => {
   set();
 });
 
-// Whatever a test has left is the same from an image that is read in another order.
+// Whatever a test has left is the same from a checkpoint that is read in another order.
 afterEach(() => {
   const { machine } = driver;
   const restored = restoreJobsStateMachine(
@@ -59,7 +60,7 @@ describe('an incident', () => {
     const jobId = fire('failed');
     fire('failed');
     review(59);
-    expect(told()).toEqual(['failed began 1']);
+    expect(sentMessages()).toEqual(['failed began 1']);
     expect(outbox()[0]?.incident.facts.job).toMatchObject({
       jobId,
       exitCode: 1,
@@ -69,7 +70,7 @@ describe('an incident', () => {
     review(1);
     review(120);
     const last = fire('succeeded');
-    expect(told()).toEqual(['failed began 1', 'failed continues 2', 'failed over 2']);
+    expect(sentMessages()).toEqual(['failed began 1', 'failed continues 2', 'failed over 2']);
     expect(new Set(outbox().map(({ incident }) => incident.order)).size).toBe(1);
     expect(driver.machine.schedule('s')?.results).toMatchObject({
       lastResult: { jobId: last },
@@ -79,15 +80,15 @@ describe('an incident', () => {
     expect(driver.machine.notifications.incidents()).toEqual([]);
   });
 
-  it('that comes and goes stays open until it has been well for an hour', () => {
+  it('that flaps stays open until its subject has been healthy for an hour', () => {
     for (let round = 0; round < 5; round += 1) {
       fire('failed');
       fire('succeeded');
       review(11);
     }
-    expect(told()).toEqual(['failed began 1', 'failed over 1', 'failed began 1']);
+    expect(sentMessages()).toEqual(['failed began 1', 'failed over 1', 'failed began 1']);
     review(49);
-    expect(told().at(-1)).toBe('failed over 4');
+    expect(sentMessages().at(-1)).toBe('failed over 4');
   });
 
   it('begins only when a job has failed for good', () => {
@@ -102,9 +103,9 @@ describe('an incident', () => {
     } as const;
     const jobId = fail({ retry });
     driver.command({ type: 'cancelJob', jobId: driver.submitOne(), reason: '' });
-    expect(told()).toEqual([]);
+    expect(sentMessages()).toEqual([]);
     driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('failed'));
-    expect(told()).toEqual(['failed began 1']);
+    expect(sentMessages()).toEqual(['failed began 1']);
   });
 
   it('is for the notifications that choose its job, and ends with the success of such a job, or after a quiet day', () => {
@@ -123,7 +124,7 @@ describe('an incident', () => {
     expect(ends).toEqual(['queue began', 'label began', 'queue recovered', 'label quiet']);
   });
 
-  it('of a late schedule is told once, however many leaders see it, and not after its success', () => {
+  it('of a late schedule is reported once, however many leaders see it, and not after its success', () => {
     const late = [
       { scheduleId: 's', revision: driver.machine.schedule('s')?.revision ?? 0, nominalMs: driver.nowMs + 1 },
     ];
@@ -131,7 +132,7 @@ describe('an incident', () => {
     review(90, { late });
     fire('succeeded');
     review(0, { late });
-    expect(told()).toEqual(['late began 1', 'late over 1']);
+    expect(sentMessages()).toEqual(['late began 1', 'late over 1']);
   });
 
   it('ends with its schedule', () => {
@@ -140,16 +141,16 @@ describe('an incident', () => {
     expect(outbox().at(-1)).toMatchObject({ phase: 'over', incident: { ends: { ending: 'changed' } } });
   });
 
-  it('is one for all lost workers, until the last is back; one that says goodbye is none', () => {
+  it('is one for all lost workers, until the last is back; a worker that leaves in order causes none', () => {
     const ids = Array.from({ length: 60 }, (_, at) => `rack-${at}`);
     for (const workerId of ['polite', ...ids]) {
       driver.open(aWorker(workerId));
       driver.command({ type: 'closeWorker', workerId, incarnation: 1, cause: workerId === 'polite' ? 'left' : 'lost' });
     }
     for (const workerId of ['polite', ...ids.slice(0, -1)]) driver.open(aWorker(workerId));
-    expect(told()).toEqual(['workerLost began 1']);
+    expect(sentMessages()).toEqual(['workerLost began 1']);
     driver.open(aWorker('rack-59'));
-    expect(told()).toEqual(['workerLost began 1', 'workerLost over 60']);
+    expect(sentMessages()).toEqual(['workerLost began 1', 'workerLost over 60']);
   });
 });
 
@@ -178,7 +179,7 @@ describe('a message', () => {
     expect(outbox()).toEqual([]);
   });
 
-  it('goes to a corrected address, and away with its notification', () => {
+  it('is redirected to a corrected address, and deleted with its notification', () => {
     fail();
     report('no such user', true);
     set({ to: ['mailto:b'] });
@@ -196,7 +197,7 @@ describe('a message', () => {
   });
 });
 
-it('a notification keeps the key that was made for it', () => {
+it('a notification keeps its generated key', () => {
   set({ signingKey: 'first' });
   expect(set({ signingKey: 'second' })).toMatchObject({ change: 'unchanged' });
 });

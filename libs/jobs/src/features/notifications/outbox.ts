@@ -46,7 +46,7 @@ export function messagesOf({ outbox }: JobsState, name: string): readonly Outbox
   return outbox.all().filter(({ incident }) => incident.notification === name);
 }
 
-export function sendAnew({ outbox, timeMs }: JobsState, message: OutboxMessage, to = message.to): void {
+export function resend({ outbox, timeMs }: JobsState, message: OutboxMessage, to = message.to): void {
   outbox.set({ ...message, to, failedTries: 0, error: '', nextTryMs: timeMs });
 }
 

@@ -15,12 +15,12 @@ import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const ALERTS = ['failed', 'late', 'workerLost', 'cluster'] as const;
-const trouble = word(...ALERTS);
-export type Alert = ValueOf<typeof trouble>;
+const alert = word(...ALERTS);
+export type Alert = ValueOf<typeof alert>;
 
 export const notificationSpec = record({
   to: texts,
-  on: list(trouble),
+  on: list(alert),
   /** This and the next two choose jobs and schedules; empty: all. */
   queue: text,
   schedule: text,
@@ -57,7 +57,7 @@ const failedJob = record({
 export type FailedJob = ValueOf<typeof failedJob>;
 
 const subject = record({
-  trouble,
+  trouble: alert,
   /** `others`: whatever found no room for an incident of its own. */
   kind: word('schedule', 'queue', 'workers', 'member', 'others'),
   /** Of the schedule, queue or member. */

@@ -13,7 +13,7 @@ describe('placement of a job', () => {
     ]);
   });
 
-  it('of its own word is another than the same by default', () => {
+  it('differs between an explicit policy and the same policy by default', () => {
     const own = new Driver();
     const byDefault = new Driver();
     expect(own.job(own.submitOne({ ownPlacement: true })).spec.ownPlacement).toBe(true);
@@ -21,7 +21,7 @@ describe('placement of a job', () => {
     expect(own.machine.stateHash()).not.toBe(byDefault.machine.stateHash());
   });
 
-  it('is the own word of the job, else that of its queue, else leastLoaded', () => {
+  it('is the policy of the job, else that of its queue, else leastLoaded', () => {
     const queue = { policy: 'spread', options: { spreadLabel: 'zone' } } as const;
     expect(placementOf({ placement: 'leastLoaded' })).toEqual({ policy: 'leastLoaded' });
     expect(placementOf({ placement: 'leastLoaded' }, queue)).toEqual(queue);

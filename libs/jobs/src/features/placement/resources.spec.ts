@@ -1,10 +1,10 @@
 import { meetsConstraint, parseConstraint } from './constraints.js';
 import { aWorker } from '../../testing/machine.spec-support.js';
-import { PartsDriver } from '../workflows/workflows.spec-support.js';
+import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import { offerLabels } from './resources.js';
 
-it('apply sells tenths of a processor to the last one and no further, and a GPU that was freed again', () => {
-  const driver = new PartsDriver();
+it('apply allocates tenths of a processor until none is left, and reuses a GPU that was freed', () => {
+  const driver = new WorkflowDriver();
   driver.open(aWorker('big', { capacity: 9, labels: offerLabels({ cpu: 0.3, gpu: 4 }) }));
   const [a = '', b = '', c = '', d = ''] = [1, 1, 1, 2].map((gpu) =>
     driver.submitOne({ resources: { cpu: 0.1, gpu } }),

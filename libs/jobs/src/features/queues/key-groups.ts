@@ -26,7 +26,7 @@ class KeyGroup {
 }
 
 const SHARDS = 64;
-const MAX_KEYS_LOOKED_AT = 100_000;
+const MAX_SCANNED_KEYS = 100_000;
 
 /**
  * The limit by key of one queue. At most so many jobs of a key as may still start lie in the ready index, the first in order;
@@ -61,10 +61,10 @@ export class KeyGroups {
   /** Steps through the keys, the first many at least: for people who ask. */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
-    let looked = 0;
+    let scanned = 0;
     let othersHighestPriority: number | undefined;
     for (const [key, { parked }] of this.groups()) {
-      if ((looked += 1) > MAX_KEYS_LOOKED_AT) break;
+      if ((scanned += 1) > MAX_SCANNED_KEYS) break;
       const first = parked?.first();
       if (key === limitKey || first === undefined || !isAssignedFirst(first, job)) continue;
       otherKeys += 1;

@@ -99,7 +99,7 @@ export class QueueTable {
     return this.byName.get(queue)?.room(timeMs).block;
   }
 
-  /** A row of an image; undefined when the queue has one already. Limits by key follow with `QueueEntry.regroup`. */
+  /** A row of a checkpoint; undefined when the queue has one already. Limits by key follow with `QueueEntry.regroup`. */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);
     if (entry.setup !== undefined) return undefined;

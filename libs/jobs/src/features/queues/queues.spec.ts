@@ -144,7 +144,7 @@ describe('settings of a queue', () => {
     expect(driver.machine.queue('default')?.settings.maxRunning).toBe(2);
   });
 
-  it('are kept of so many queues and no more', () => {
+  it('are kept for at most maxQueues queues', () => {
     const driver = begun({ maxQueues: 1 });
     setQueue(driver, { maxRunning: 1 });
     const settings = NO_QUEUE_SETTINGS;
@@ -224,7 +224,7 @@ describe('the rate of a queue', () => {
     );
   });
 
-  it('that changes gives nobody a new burst, but for what may be had at once more than before', () => {
+  it('grants no new burst when it changes, except for an increase of the burst size', () => {
     const driver = begun();
     setQueue(driver, { rate: { tokens: 1, perMs: 1_000, burst: 5 } });
     assignAll(driver, submit(driver, 4));
@@ -288,7 +288,7 @@ describe('the limit by key', () => {
     expect(readyIds(driver)).toEqual(jobIds.slice(1));
   });
 
-  it('is the same in a state that was restored from an image', () => {
+  it('is the same in a state that was restored from a checkpoint', () => {
     const driver = begun();
     setQueue(driver, { maxRunningPerKey: 2, rate: { tokens: 1, perMs: 5_000, burst: 7 } });
     submit(driver, 5, 'a');
@@ -349,7 +349,7 @@ describe('a job that has ended', () => {
 });
 
 describe('dead letters', () => {
-  it('are kept apart from other finished jobs, and driven again by queue, the oldest first', () => {
+  it('are kept apart from other finished jobs, and redriven by queue, the oldest first', () => {
     const driver = new Driver({ maxFinishedJobs: 1, maxDeadLetters: 3 });
     driver.open(aWorker('w1', { capacity: 100 }));
     const fail = (queue: string) => {

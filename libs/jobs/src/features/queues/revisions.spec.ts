@@ -70,7 +70,7 @@ it('a revision is above all that its queue or schedule had before, whatever was 
   );
 });
 
-describe('who saw a queue before it was reset', () => {
+describe('a client that read a queue before it was reset', () => {
   const set = (driver: Driver, maxRunning: number, ifRevision?: number) => {
     const settings = { ...NO_QUEUE_SETTINGS, maxRunning };
     const reply = driver.command({ type: 'setQueue', queue: 'mail', settings, ifRevision });

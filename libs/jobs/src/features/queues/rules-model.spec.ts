@@ -37,7 +37,11 @@ const step = fc.oneof(
   },
   {
     weight: 3,
-    arbitrary: fc.record({ kind: fc.constant('pass' as const), ms: fc.constantFrom(0, 5, 20, 60), told: fc.boolean() }),
+    arbitrary: fc.record({
+      kind: fc.constant('pass' as const),
+      ms: fc.constantFrom(0, 5, 20, 60),
+      advancesTime: fc.boolean(),
+    }),
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('cancel' as const), pick }) },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('retry' as const), pick }) },
@@ -100,8 +104,8 @@ class Comparison {
       case 'pass':
         driver.nowMs += it.ms;
         model.pass(it.ms);
-        driver.command(it.told ? { type: 'advanceTime' } : { type: 'loseAttempts', attempts: [], reason: '' });
-        if (it.told) model.advance();
+        driver.command(it.advancesTime ? { type: 'advanceTime' } : { type: 'loseAttempts', attempts: [], reason: '' });
+        if (it.advancesTime) model.advance();
         return;
       case 'cancel': {
         const task = this.task(it.pick);

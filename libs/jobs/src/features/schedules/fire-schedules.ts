@@ -27,13 +27,13 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   for (const [at, nominalMs] of due.nominalMs.entries()) {
     const isNewest = at === due.nominalMs.length - 1 && !due.more;
     schedule.decidedThroughMs = nominalMs;
-    const verdict = judge(schedule, nominalMs, entry.timeMs, isNewest);
-    if (verdict === 'fired' || verdict === 'caughtUp') {
+    const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
+    if (decision === 'fired' || decision === 'caughtUp') {
       const { overlap } = schedule.rules;
-      writer.add(fire(state, entry, schedule, { origin: 'timer', nominalMs, outcome: verdict, overlap }));
+      writer.add(fire(state, entry, schedule, { origin: 'timer', nominalMs, outcome: decision, overlap }));
     } else {
       const span = { fromMs: nominalMs, throughMs: nominalMs, count: 1, jobId: undefined };
-      writer.add({ origin: 'timer', outcome: 'missed', reason: verdict, ...span, decidedAtMs: entry.timeMs });
+      writer.add({ origin: 'timer', outcome: 'missed', reason: decision, ...span, decidedAtMs: entry.timeMs });
     }
   }
   writer.flush();
@@ -53,7 +53,7 @@ function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: num
 }
 
 /** Whether the time fires, or why it is missed. */
-function judge(
+function decideCatchUp(
   schedule: ScheduleEntry,
   nominalMs: number,
   timeMs: number,

@@ -25,7 +25,7 @@ export function fire(
   wanted: WantedFiring,
 ): FiringDecision {
   const { origin, nominalMs, outcome } = wanted;
-  const reason = meet(state, entry, schedule, wanted);
+  const reason = applyOverlapPolicy(state, entry, schedule, wanted);
   const base = { origin, reason, fromMs: nominalMs, throughMs: nominalMs, count: 1, decidedAtMs: entry.timeMs };
   if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
     return { ...base, outcome: 'skipped', jobId: undefined };
@@ -43,7 +43,7 @@ export function fire(
 }
 
 /** What the firing meets: whether it starts, waits or is skipped. Others are told to end here. */
-function meet(
+function applyOverlapPolicy(
   state: JobsState,
   entry: EntryContext,
   { scheduleId }: ScheduleEntry,
@@ -110,6 +110,6 @@ export class DecisionWriter {
 }
 
 function isAlike(left: FiringDecision, right: FiringDecision): boolean {
-  const sameWord = left.outcome === right.outcome && left.reason === right.reason && left.origin === right.origin;
-  return sameWord && left.jobId === undefined && right.jobId === undefined;
+  const sameResult = left.outcome === right.outcome && left.reason === right.reason && left.origin === right.origin;
+  return sameResult && left.jobId === undefined && right.jobId === undefined;
 }

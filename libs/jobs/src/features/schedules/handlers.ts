@@ -9,7 +9,7 @@ import type {
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { DecisionWriter, fire } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
-import { forgetTrouble } from '../notifications/alerts.js';
+import { clearAlert } from '../notifications/alerts.js';
 import { scheduleRules } from './schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -44,9 +44,9 @@ export function setSchedule(
     return { type: 'scheduleChanged', revision: known.revision, change: 'unchanged' };
   }
   if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
-  if (isLateOtherwise(known.rules, rules)) {
+  if (changesLateness(known.rules, rules)) {
     known.results = { ...known.results, measuredFromMs: entry.timeMs };
-    forgetTrouble(state, 'late', scheduleId);
+    clearAlert(state, 'late', scheduleId);
   }
   known.rules = rules;
   known.job = job;
@@ -65,8 +65,8 @@ export function deleteSchedule(
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
   state.schedules.remove(schedule);
-  forgetTrouble(state, 'failed', scheduleId);
-  forgetTrouble(state, 'late', scheduleId);
+  clearAlert(state, 'failed', scheduleId);
+  clearAlert(state, 'late', scheduleId);
   const { revision } = schedule;
   entry.events.push({ type: 'scheduleChanged', scheduleId, revision, change: 'deleted' });
   return { type: 'scheduleChanged', revision, change: 'deleted' };
@@ -157,7 +157,7 @@ export function passOver(state: JobsState, entry: EntryContext, schedule: Schedu
   writer.flush();
 }
 
-function isLateOtherwise(before: ScheduleRules, after: ScheduleRules): boolean {
+function changesLateness(before: ScheduleRules, after: ScheduleRules): boolean {
   if (before.lateMs === undefined && after.lateMs === undefined) return false;
   return (['lateMs', 'timing', 'startAtMs', 'endAtMs'] as const).some((field) => before[field] !== after[field]);
 }

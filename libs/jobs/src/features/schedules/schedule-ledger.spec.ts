@@ -63,7 +63,7 @@ describe('a ledger', () => {
     expect(ledger.bytes).toBeLessThan(4_096);
   });
 
-  it('that somebody holds stays as it is', () => {
+  it('never changes once a reader holds it', () => {
     const skipped = (at: number): FiringDecision => ({
       origin: 'timer',
       outcome: 'skipped',

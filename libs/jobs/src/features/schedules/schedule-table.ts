@@ -38,7 +38,7 @@ export class ScheduleTable {
     this.rows.add(schedule);
   }
 
-  /** A row of an image; undefined when the schedule is there already. */
+  /** A row of a checkpoint; undefined when the schedule is there already. */
   restore(row: ScheduleRow): ScheduleEntry | undefined {
     if (this.byId.has(row.scheduleId)) return undefined;
     const schedule = ScheduleEntry.of(row);

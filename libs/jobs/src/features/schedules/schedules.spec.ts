@@ -52,7 +52,7 @@ const lastJob = (driver: Driver): string =>
   schedule(driver).ledger.findLast((it) => it.jobId !== undefined)?.jobId ?? '';
 
 describe('a schedule', () => {
-  it('submits a job for a nominal time that is due, and says in both records which is whose', () => {
+  it('submits a job for a nominal time that is due, and links the job and the schedule to each other', () => {
     const driver = begun({ job: aSpec({ queue: 'nightly' }) });
     expect(fire(driver, 1, [1])).toBeUndefined();
     const [decision] = schedule(driver).ledger;
@@ -114,7 +114,7 @@ describe('a schedule', () => {
     expect(schedule(driver).counts).toEqual({ fired: 99, caughtUp: 0, skipped: 0, missed: 5 });
   });
 
-  it('is put off by its jitter, evenly and always by the same for a time', () => {
+  it('is delayed by an evenly spread jitter that is fixed for each nominal time', () => {
     const rules = { jitterMs: 999 };
     const delays = Array.from({ length: 1_000 }, (_, at) => firingTimeMs(ID, rules, at * SECOND) - at * SECOND);
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
@@ -143,7 +143,7 @@ describe('the definition of a schedule', () => {
     expect(schedule(driver).revision).toBeGreaterThan(revision + 1);
   });
 
-  it('that says other times begins now: what was due before and not decided is passed over, and the ledger says so', () => {
+  it('with new timing starts now: earlier undecided times are passed over and recorded in the ledger', () => {
     const driver = begun();
     driver.nowMs += 5 * SECOND;
     set(driver, { timing: 'every minute' });
@@ -242,7 +242,7 @@ describe('a firing while a job of an earlier one runs', () => {
     expect(order).toEqual([first, ...waiting]);
   });
 
-  it('is skipped by bufferAll when as many wait as may', () => {
+  it('is skipped by bufferAll when the buffer is full', () => {
     const { driver } = overlapping('bufferAll', 0);
     const { revision } = schedule(driver);
     const nominalMs = Array.from({ length: MAX_WAITING_FIRINGS + 5 }, (_, at) => at);
@@ -333,7 +333,7 @@ describe('a firing while a job of an earlier one runs', () => {
     expect(driver.job(lastJob(driver)).state).toBe('ready');
   });
 
-  it('is skipped when there are as many jobs as may be', () => {
+  it('is skipped when the limit of unfinished jobs is reached', () => {
     const driver = new Driver({ maxUnfinishedJobs: 1 });
     driver.raiseLevel();
     set(driver, { overlap: 'allowAll' });

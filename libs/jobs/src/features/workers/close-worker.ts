@@ -6,7 +6,7 @@ import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { loseAttemptsOf } from '../jobs/transitions.js';
-import { noteLoss } from './record-loss.js';
+import { recordLoss } from './record-loss.js';
 
 const MESSAGES: Readonly<Record<CloseWorker['cause'], (workerId: string) => string>> = {
   left: (workerId) => `worker ${workerId} left before the attempt had ended`,
@@ -30,7 +30,7 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   failBroadcastsTo(state, entry, workerId);
   const gone = cause === 'left' ? 'left' : 'lost';
   if (gone === 'lost') {
-    noteLoss(state, entry, worker, jobs);
+    recordLoss(state, entry, worker, jobs);
     noteWorkerLost(state, workerId, worker.description.host);
   }
   state.workers.goOffline(worker, gone, state.nextOrder());

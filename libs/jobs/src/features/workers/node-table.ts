@@ -61,7 +61,7 @@ export class NodeTable {
     return dropped;
   }
 
-  /** A row of an image; undefined when the node is there already. */
+  /** A row of a checkpoint; undefined when the node is there already. */
   restore({ node, registeredOrder }: NodeRow): NodeEntry | undefined {
     if (this.byId.has(node.nodeId)) return undefined;
     const entry = new NodeEntry(node, registeredOrder);

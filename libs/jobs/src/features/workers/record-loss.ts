@@ -5,7 +5,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from './worker-entry.js';
 
 /** For people who ask later: the worker is not heard, it has just lost these jobs, and those of them that run again have moved. */
-export function noteLoss(
+export function recordLoss(
   state: JobsState,
   entry: EntryContext,
   worker: WorkerEntry | undefined,
@@ -13,5 +13,5 @@ export function noteLoss(
 ): void {
   if (worker === undefined || state.featureLevel < WORKER_LOSS_LEVEL) return;
   const moved = jobs.filter((job) => job.state === 'ready' || job.state === 'waiting');
-  state.workers.noteLoss(worker, entry.timeMs, moved.length);
+  state.workers.recordLoss(worker, entry.timeMs, moved.length);
 }

@@ -83,7 +83,7 @@ export class WorkerEntry extends Row {
     this.forgetRecord();
   }
 
-  /** An active job of an image, by rising token; a worker may hold more than its capacity when it restarted with less. */
+  /** An active job of a checkpoint, by rising token; a worker may hold more than its capacity when it restarted with less. */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);
     this.held = withResources(this.held, job.spec.resources, 1);

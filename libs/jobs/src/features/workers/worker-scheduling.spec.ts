@@ -54,7 +54,7 @@ describe('setWorkerScheduling', () => {
     });
   });
 
-  it('outlives restarts, loss and goodbye of the worker, until an operator says otherwise', () => {
+  it('outlives restarts, loss and goodbye of the worker, until an operator changes it', () => {
     const driver = withWorkers();
     driver.schedule('w1', 'cordoned');
     driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
@@ -72,7 +72,7 @@ describe('setWorkerScheduling', () => {
     expect(tryAssign(driver, 'w1')).toBeUndefined();
   });
 
-  it('asked by a worker changes nothing that an operator said, nor anything of a later incarnation', () => {
+  it('asked by a worker changes nothing that an operator set, nor anything of a later incarnation', () => {
     const driver = withWorkers();
     driver.schedule('w1', 'cordoned');
     expect(driver.eventsOf(() => driver.schedule('w1', 'draining', undefined, 1))).toEqual([]);
@@ -91,7 +91,7 @@ describe('setWorkerScheduling', () => {
     expect(driver.machine.worker('w1')?.scheduling).toBe('draining');
   });
 
-  it('tells an event only when something changed', () => {
+  it('emits an event only when something changed', () => {
     const driver = withWorkers();
     const events = driver.eventsOf(() => {
       driver.schedule('w1', 'draining', 5);
@@ -144,7 +144,7 @@ describe('evictWorker', () => {
     expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 1, drainedAttempts: 0 });
   });
 
-  it('takes an end that comes by itself for what it is', () => {
+  it('keeps the outcome of an attempt that finishes by itself', () => {
     const { driver, jobId, ref } = overdue();
     driver.evict('w1');
     driver.finish('w1', ref);
@@ -183,7 +183,7 @@ describe('evictWorker', () => {
 });
 
 describe('a worker that drains by itself', () => {
-  it('gives back what it ends, and by goodbye what it has not begun', () => {
+  it('returns the attempts that it stops, and on leaving those that it has not started', () => {
     const driver = withWorkers();
     const [running, waiting] = driver.submit(aSpec({ maxLostAttempts: 1 }), aSpec({ maxLostAttempts: 1 }));
     const ref = driver.assign(running as string, 'w1');

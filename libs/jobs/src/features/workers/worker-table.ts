@@ -79,7 +79,7 @@ export class WorkerTable {
   }
 
   /** It isn't heard, and so many more of its jobs run again elsewhere. */
-  noteLoss(worker: WorkerEntry, lostAtMs: number, movedJobs: number): void {
+  recordLoss(worker: WorkerEntry, lostAtMs: number, movedJobs: number): void {
     worker.loss = { lostAtMs, movedJobs: (worker.loss?.movedJobs ?? 0) + movedJobs };
     worker.forgetRecord();
     this.changed(worker);
@@ -97,7 +97,7 @@ export class WorkerTable {
     if (this.offline.size > this.maxOffline) this.dropLongestGone();
   }
 
-  /** A row of an image, but for its place among those offline; undefined when the worker is there already. */
+  /** A row of a checkpoint, but for its place among those offline; undefined when the worker is there already. */
   restore(row: WorkerRow): WorkerEntry | undefined {
     const worker = WorkerEntry.of(row);
     if (this.byId.has(worker.workerId)) return undefined;
@@ -107,7 +107,7 @@ export class WorkerTable {
     return worker;
   }
 
-  /** The offline workers of an image, longest gone first. */
+  /** The offline workers of a checkpoint, longest gone first. */
   restoreOffline(workers: readonly WorkerEntry[]): void {
     assert(this.offline.size === 0, 'offline workers are restored once');
     for (const worker of workers) this.offline.add(worker);

@@ -1,10 +1,10 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
-import { tell } from '../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { cancelUnfinished, finishJob } from '../jobs/transitions.js';
-import { makeIndexes, makeSteps } from './create-children.js';
+import { createArrayTasks, createSteps } from './create-children.js';
 import type { ParentEntry } from './parents.js';
-import type { PartsEntry } from './children-entry.js';
+import type { ChildrenEntry } from './children-entry.js';
 
 /**
  * After each command: parents that it changed make their next parts, cancel the rest, or end. That may change others, which join the set. So a
@@ -25,12 +25,12 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
     parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
   parts.resumeAtMs = 0;
   if (parent.cancelRequested || parts.failure !== '') cancelRest(state, entry, parent);
-  else if (parts.steps.length > 0) makeSteps(state, entry, parent);
-  else makeIndexes(state, entry, parent);
+  else if (parts.steps.length > 0) createSteps(state, entry, parent);
+  else createArrayTasks(state, entry, parent);
   const { waiting, failed, cancelled } = parts.states.counts;
   if (waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
     state.jobs.touch(parent);
-    if (parts.live.size > 0) tell(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
+    if (parts.live.size > 0) emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
   // A cancellation or a time limit came too late: a retry must not take it for work that is still to do.
@@ -43,12 +43,12 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
 function cancelRest(state: JobsState, entry: EntryContext, { parts, jobId, terminated }: ParentEntry): void {
   parts.close();
   const reason = parts.failure === '' ? `${jobId} was cancelled` : `${jobId} has failed: ${parts.failure}`;
-  const untold = [...parts.live].filter(([, job]) => !job.cancelRequested || (terminated && !job.terminated));
-  untold.sort(([left], [right]) => left - right);
-  for (const [, job] of untold) cancelUnfinished(state, entry, job, reason, terminated);
+  const notYetCancelled = [...parts.live].filter(([, job]) => !job.cancelRequested || (terminated && !job.terminated));
+  notYetCancelled.sort(([left], [right]) => left - right);
+  for (const [, job] of notYetCancelled) cancelUnfinished(state, entry, job, reason, terminated);
 }
 
-function failureOf(parts: PartsEntry): string {
+function failureOf(parts: ChildrenEntry): string {
   const { states, steps } = parts;
   const worst = states.counts.failed > 0 ? 'failed' : 'cancelled';
   if (steps.length === 0) return `${states.counts[worst]} of ${states.size} ${worst}`;

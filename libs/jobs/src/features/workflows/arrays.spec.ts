@@ -1,10 +1,10 @@
 import { aWorker } from '../../testing/machine.spec-support.js';
 import { ChildStates } from './child-states.js';
-import { anArray, PartsDriver, partsWorker } from './workflows.spec-support.js';
+import { anArray, WorkflowDriver, aWorkflowWorker } from './workflows.spec-support.js';
 
 describe('an array', () => {
-  it('of a million is a few kilobytes of image, and only indexes with something to tell leave a record', () => {
-    const driver = new PartsDriver();
+  it('of a million is a few kilobytes of checkpoint, and only array tasks with something to report leave a record', () => {
+    const driver = new WorkflowDriver();
     const id = driver.submitOne(anArray(1_000_000));
     expect(JSON.stringify([...driver.machine.records()]).length).toBeLessThan(20_000);
     expect(driver.eventsOf(() => driver.run(id, 0)).map(({ type }) => type)).toEqual([
@@ -29,7 +29,7 @@ describe('an array', () => {
   });
 
   it('keeps to maxRunning, ends the rest at maxFailed, and is retried without what succeeded', () => {
-    const driver = new PartsDriver();
+    const driver = new WorkflowDriver();
     const id = driver.submitOne(anArray(5, 2, 2));
     driver.run(id, 0, 'failed');
     expect(driver.states(id)).toBe('running: failed ready ready waiting waiting');
@@ -40,8 +40,8 @@ describe('an array', () => {
     expect(driver.states(id)).toBe('running: ready succeeded ready waiting waiting');
   });
 
-  it('runs one index again, though others have reached maxFailed and its time has expired', () => {
-    const driver = new PartsDriver();
+  it('retries one array task, though others have reached maxFailed and its time has expired', () => {
+    const driver = new WorkflowDriver();
     const jobId = driver.submitOne({ ...anArray(2, 1, 1), expiresAtMs: driver.nowMs + 10 });
     driver.pass(20);
     driver.command({ type: 'retryJob', jobId, part: 1, ifRevision: undefined });
@@ -50,7 +50,7 @@ describe('an array', () => {
   });
 
   it('is one job to notifications', () => {
-    const driver = new PartsDriver();
+    const driver = new WorkflowDriver();
     const notification = { to: ['mailto:a'], on: ['failed'], queue: '', schedule: '', labels: {} } as const;
     driver.command({ type: 'setNotification', name: 'ops', notification, keepsKey: true });
     const jobId = driver.submitOne(anArray(2));
@@ -61,7 +61,7 @@ describe('an array', () => {
   });
 
   it('in a full cluster goes on when there is room', () => {
-    const driver = new PartsDriver({ maxUnfinishedJobs: 2 });
+    const driver = new WorkflowDriver({ maxUnfinishedJobs: 2 });
     const other = driver.submitOne();
     const id = driver.submitOne(anArray(2));
     driver.command({ type: 'cancelJob', jobId: other, reason: '' });
@@ -71,9 +71,9 @@ describe('an array', () => {
   });
 });
 
-it('a broadcast has one part for each worker that matches, which fails when that worker goes', () => {
-  const driver = new PartsDriver();
-  for (const worker of [partsWorker('w2'), partsWorker('w3'), aWorker('old')]) driver.open(worker);
+it('a broadcast has one child job per matching worker, which fails when that worker goes offline', () => {
+  const driver = new WorkflowDriver();
+  for (const worker of [aWorkflowWorker('w2'), aWorkflowWorker('w3'), aWorker('old')]) driver.open(worker);
   const id = driver.submitOne({ broadcast: true, ...anArray(0, 2) });
   expect(() => driver.run(id, 1)).toThrow('workerUnfit');
   for (const workerId of ['w3', 'w2']) driver.command({ type: 'closeWorker', workerId, incarnation: 1, cause: 'lost' });

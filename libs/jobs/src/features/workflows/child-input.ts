@@ -1,6 +1,6 @@
 import type { Firing, Step } from '../jobs/job.js';
 import type { Parents } from './parents.js';
-import type { PartsEntry } from './children-entry.js';
+import type { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from './records.js';
 import { graphOf, reachable } from './step-graph.js';
 
@@ -30,7 +30,7 @@ export function partInput(parents: Parents, place: ChildPlace): PartInput {
   return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
 }
 
-function resultsBefore(parts: PartsEntry, index: number): Readonly<Record<string, string>> {
+function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<string, string>> {
   const { before } = graphOf(parts.steps);
   const earlier = [...reachable(before, before[index] ?? [], MAX_EARLIER_STEPS)];
   const succeeded = earlier.filter((at) => parts.states.get(at) === 'succeeded');

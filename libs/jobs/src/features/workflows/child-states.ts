@@ -50,7 +50,7 @@ export class ChildStates {
       this.counts[state] += length;
       total += length;
     }
-    if (total !== size) throw damaged('does not say the state of each part');
+    if (total !== size) throw damaged('does not hold the state of each child job');
   }
 
   get(index: number): PartState {

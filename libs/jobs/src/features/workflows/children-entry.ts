@@ -4,7 +4,7 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { hasEnded, ChildStates } from './child-states.js';
 import type { PartState } from './child-states.js';
-import type { PartNote, ChildrenRecord } from './records.js';
+import type { ChildNote, ChildrenRecord } from './records.js';
 import { graphOf, reachable, stepsOf } from './step-graph.js';
 
 /** Whether parts run in its place. */
@@ -15,12 +15,12 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
 interface StepOrder {
   /** By step, how many of those that it needs have not ended, or were cancelled before their turn and it hasn't come. */
   readonly unmet: number[];
-  /** Steps with none left, lowest first: the same order on a replica that restored an image. */
+  /** Steps with none left, lowest first: the same order on a replica that restored a checkpoint. */
   readonly due: Heap<number>;
 }
 
 /** The parts of one parent, as the state machine changes them. Fields are those of {@link ChildrenRecord}, or follow from the state. */
-export class PartsEntry {
+export class ChildrenEntry {
   readonly steps: readonly Step[];
   states: ChildStates;
   items: readonly string[];
@@ -33,7 +33,7 @@ export class PartsEntry {
   resultUnits = 0;
   /** What all indexes of an array share, once one was made. */
   indexSpec: SharedSpec | undefined = undefined;
-  private readonly notes = new Map<number, PartNote>();
+  private readonly notes = new Map<number, ChildNote>();
   private order: StepOrder | undefined = undefined;
 
   constructor(spec: JobSpec, record?: ChildrenRecord) {
@@ -58,11 +58,11 @@ export class PartsEntry {
     this.states = new ChildStates(items.length);
   }
 
-  noteOf(index: number): PartNote {
+  noteOf(index: number): ChildNote {
     return this.notes.get(index) ?? { index, jobId: '', reason: '', result: '' };
   }
 
-  note(index: number, changes: Partial<PartNote>): void {
+  note(index: number, changes: Partial<ChildNote>): void {
     const before = this.noteOf(index);
     const after = { ...before, ...changes };
     this.resultUnits += after.result.length - before.result.length;

@@ -6,7 +6,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { SharedSpec } from '../jobs/state/shared-specs.js';
 import { beginJob, failJob } from '../jobs/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { judgeStep, readUnitsOf } from './decide-step.js';
+import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
 import { indexSpec, pinnedSpec, stepSpec } from './child-specs.js';
 import type { ChildStates } from './child-states.js';
@@ -16,40 +16,40 @@ import { MAX_ITEMS } from './records.js';
 // These numbers decide what commands do: a change needs a feature level.
 
 /** Indexes that wait for a worker: as many as run, within these bounds. */
-const MIN_READY_INDEXES = 256;
-const MAX_READY_INDEXES = 2_048;
+const MIN_READY_TASKS = 256;
+const MAX_READY_TASKS = 2_048;
 /** Until one has begun: few keep a submission quick, and an array that has to wait small. */
-const FIRST_INDEXES = 32;
+const INITIAL_TASKS = 32;
 /** A log entry that has made this many jobs makes no more parts, so that an apply stays short. */
-const MAX_JOBS_BEFORE_PARTS = 10_000;
+const MAX_JOBS_BEFORE_DEFERRING = 10_000;
 /** Nor does one that has read this many characters of results. */
 const MAX_READ_UNITS = 2 ** 19;
 /** Each loop has its own copy of its items. When those of a workflow have read this much, the next waits for one to end. */
 const MAX_LOOP_UNITS = 2 ** 22;
 /** Until a parent looks again for room in the cluster, or a broadcast for workers. */
-const LOOK_AGAIN_MS = 1_000;
+const RETRY_INTERVAL_MS = 1_000;
 
 /** Makes a job of each step whose turn has come, or ends it without one. */
-export function makeSteps(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+export function createSteps(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, jobId } = parent;
   let loopUnits: number | undefined;
-  while (mayMake(state, entry, parent)) {
+  while (canCreateChildOrDefer(state, entry, parent)) {
     const index = parts.dueStep();
     if (index === undefined) return;
     const step = parts.steps[index] as Step;
     if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
     const units = readUnitsOf(parts, index);
     entry.readUnits = (entry.readUnits ?? 0) + units;
-    const verdict = judgeStep(parts, index);
-    if (verdict.state !== 'ready') {
-      parts.end(index, verdict.state, verdict.reason);
+    const decision = decideStep(parts, index);
+    if (decision.state !== 'ready') {
+      parts.end(index, decision.state, decision.reason);
       continue;
     }
     if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
     const spec = state.specs.share(forThisRun(parent, stepSpec(parent.spec, step)));
-    const job = makePart(state, entry, parent, spec, { parent: jobId, index, step: step.name });
+    const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
     parts.note(index, { jobId: job.jobId });
-    if (verdict.items !== undefined) job.parts?.setItems(verdict.items);
+    if (decision.items !== undefined) job.parts?.setItems(decision.items);
     beginJob(state, entry, job);
   }
 }
@@ -67,13 +67,13 @@ function forThisRun({ retriedAtMs }: ParentEntry, spec: JobSpec): JobSpec {
 }
 
 /** Makes jobs of the next indexes of an array or a broadcast. */
-export function makeIndexes(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+export function createArrayTasks(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec, jobId } = parent;
   if (spec.broadcast && parts.items.length === 0) findWorkers(state, entry, parent);
   const { counts } = parts.states;
   const maxLive = spec.array?.maxRunning || Infinity;
   const maxReady = spec.broadcast ? Infinity : wantedReady(parts.states);
-  while (parts.live.size < maxLive && counts.ready < maxReady && mayMake(state, entry, parent)) {
+  while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
     const index = parts.states.firstWaiting();
     const workerId = spec.broadcast && parts.items[index];
     parts.indexSpec ??= state.specs.share(forThisRun(parent, indexSpec(spec)));
@@ -81,7 +81,7 @@ export function makeIndexes(state: JobsState, entry: EntryContext, parent: Paren
       workerId === undefined ? parts.indexSpec : state.specs.share(pinnedSpec(parts.indexSpec.spec, workerId));
     const place: ChildPlace =
       parts.states.size > MAX_ITEMS ? { parent: jobId, index, quiet: true } : { parent: jobId, index };
-    const job = makePart(state, entry, parent, shared, place);
+    const job = createChild(state, entry, parent, shared, place);
     beginJob(state, entry, job);
     if (workerId !== undefined && state.workers.get(workerId)?.state !== 'online')
       failJob(state, entry, job, gone(workerId));
@@ -89,8 +89,8 @@ export function makeIndexes(state: JobsState, entry: EntryContext, parent: Paren
 }
 
 function wantedReady({ size, counts: { waiting, ready, running } }: ChildStates): number {
-  if (waiting + ready === size) return FIRST_INDEXES;
-  return Math.min(MAX_READY_INDEXES, Math.max(MIN_READY_INDEXES, running));
+  if (waiting + ready === size) return INITIAL_TASKS;
+  return Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
 }
 
 /** No other worker can run what broadcasts had for this one. Its attempts have ended. */
@@ -112,20 +112,24 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
     .records()
     .filter((worker) => worker.state === 'online' && worker.scheduling === 'active' && workerFits(worker, needs));
   if (workers.length > 0) parts.setItems(workers.map(({ workerId }) => workerId));
-  else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + LOOK_AGAIN_MS;
+  else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
   else parts.failure = 'no worker that takes work matches it';
 }
 
 /** Whether a part is waiting and there is room for it. Without room the parent gets a timer. */
-function mayMake({ unfinishedCount, options }: JobsState, entry: EntryContext, { parts }: ParentEntry): boolean {
+function canCreateChildOrDefer(
+  { unfinishedCount, options }: JobsState,
+  entry: EntryContext,
+  { parts }: ParentEntry,
+): boolean {
   if (parts.states.counts.waiting === 0) return false;
-  if (unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + LOOK_AGAIN_MS;
-  else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_PARTS || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
+  if (unfinishedCount >= options.maxUnfinishedJobs) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
+  else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_DEFERRING || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
     parts.resumeAtMs = entry.timeMs + 1;
   return parts.resumeAtMs === 0;
 }
 
-function makePart(
+function createChild(
   state: JobsState,
   entry: EntryContext,
   { parts, submittedBy }: ParentEntry,

@@ -1,7 +1,7 @@
 import type { Step } from '../jobs/job.js';
 import { conditionHolds, parseCondition, parseResultPath } from './conditions.js';
 import type { ResultPath } from './conditions.js';
-import type { PartsEntry } from './children-entry.js';
+import type { ChildrenEntry } from './children-entry.js';
 import { MAX_ITEMS } from './records.js';
 import { asJson, itemsOf, valueAt } from './result-values.js';
 import { graphOf } from './step-graph.js';
@@ -11,16 +11,16 @@ interface NotRun {
   readonly reason: string;
 }
 
-type Verdict = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
+type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
 
 /** What becomes of a step whose needs have all ended. */
-export function judgeStep(parts: PartsEntry, index: number): Verdict {
+export function decideStep(parts: ChildrenEntry, index: number): StepDecision {
   const step = parts.steps[index] as Step;
   return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
 }
 
 /** The length of the results that its condition and its loop read. */
-export function readUnitsOf(parts: PartsEntry, index: number): number {
+export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   const { when, forEach } = parts.steps[index] as Step;
   const lengthOf = (path: ResultPath | undefined): number =>
     path === undefined ? 0 : parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
@@ -28,24 +28,24 @@ export function readUnitsOf(parts: PartsEntry, index: number): number {
 }
 
 /** A failure that it didn't ask for weighs more than one that it asked for in vain. */
-function byNeeds({ steps, states }: PartsEntry, { needs }: Step, index: number): NotRun | undefined {
+function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
   let skipped: NotRun | undefined;
   for (const needed of graphOf(steps).before[index] ?? []) {
     const { name } = steps[needed] as Step;
     const state = states.get(needed);
-    const wentWell = state === 'succeeded' || state === 'skipped';
-    if (needs[name] === 'succeeded' && !wentWell) {
+    const didNotFail = state === 'succeeded' || state === 'skipped';
+    if (needs[name] === 'succeeded' && !didNotFail) {
       return {
         state: 'cancelled',
         reason: `it needs ${name}, which ${state === 'failed' ? 'failed' : 'was cancelled'}`,
       };
     }
-    if (needs[name] === 'failed' && wentWell) skipped ??= { state: 'skipped', reason: `${name} did not fail` };
+    if (needs[name] === 'failed' && didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not fail` };
   }
   return skipped;
 }
 
-function byCondition(parts: PartsEntry, { when = '' }: Step): NotRun | undefined {
+function byCondition(parts: ChildrenEntry, { when = '' }: Step): NotRun | undefined {
   const condition = parseCondition(when);
   if (condition === undefined) return undefined;
   const value = read(parts, condition);
@@ -55,7 +55,7 @@ function byCondition(parts: PartsEntry, { when = '' }: Step): NotRun | undefined
   return holds ? undefined : { state: 'skipped', reason: `${when} is not true of ${shown(value)}` };
 }
 
-function byItems(parts: PartsEntry, { forEach = '', items: listed }: Step): Verdict {
+function byItems(parts: ChildrenEntry, { forEach = '', items: listed }: Step): StepDecision {
   const path = parseResultPath(forEach);
   if (path === undefined) return { state: 'ready', items: listed };
   const value = read(parts, path);
@@ -67,7 +67,7 @@ function byItems(parts: PartsEntry, { forEach = '', items: listed }: Step): Verd
 }
 
 /** A field that a result lacks fails the step: a misspelt name must not pass for a condition that is false. */
-function read(parts: PartsEntry, { step, path }: ResultPath): string | NotRun {
+function read(parts: ChildrenEntry, { step, path }: ResultPath): string | NotRun {
   const index = graphOf(parts.steps).indexOf.get(step) as number;
   if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };
   const result = asJson(parts.noteOf(index).result);

@@ -2,17 +2,17 @@ import { assert } from '@synod/base';
 import type { JobId, JobState } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { PartState } from './child-states.js';
-import type { PartsEntry } from './children-entry.js';
+import type { ChildrenEntry } from './children-entry.js';
 import { MAX_ITEMS, MAX_RESULT_UNITS } from './records.js';
 import type { ChildPlace } from './records.js';
 import { asJson, resultText } from './result-values.js';
 import { graphOf } from './step-graph.js';
 
-export type ParentEntry = JobEntry & { readonly parts: PartsEntry };
+export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
 
 const MAX_REASON_CHARACTERS = 200;
 
-export function hasParts(job: JobEntry): job is ParentEntry {
+export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
 }
 
@@ -25,12 +25,12 @@ export class Parents {
   /** Of a part that has not ended. */
   of({ parent }: ChildPlace): ParentEntry {
     const found = this.running.get(parent);
-    assert(found !== undefined, 'W1 a parent outlives its parts', () => parent);
+    assert(found !== undefined, 'W1 a parent outlives its child jobs', () => parent);
     return found;
   }
 
   /** A worker has the job now, or no longer. Nothing happens unless it is a part. */
-  partMoved({ part }: JobEntry, state: PartState): void {
+  childMoved({ part }: JobEntry, state: PartState): void {
     if (part === undefined) return;
     const parent = this.of(part);
     parent.parts.states.set(part.index, state);
@@ -38,7 +38,7 @@ export class Parents {
   }
 
   /** A part is about to end. Gives the state in which it does: it fails when later steps can't be given its result. */
-  partEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
+  childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
     const problem =
       wanted === 'succeeded' && this.isResultRead(parent, part) ? keepResult(parent.parts, part, job) : '';
@@ -57,7 +57,7 @@ export class Parents {
 }
 
 /** Gives what is wrong; empty when it is kept. */
-function keepResult(parts: PartsEntry, { index }: ChildPlace, job: JobEntry): string {
+function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
   const result = job.parts === undefined ? resultText(job.attempts.at(-1)?.end?.result ?? '') : joined(job.parts);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   if (parts.resultUnits + result.length > MAX_RESULT_UNITS) {
@@ -67,7 +67,7 @@ function keepResult(parts: PartsEntry, { index }: ChildPlace, job: JobEntry): st
   return '';
 }
 
-function joined(parts: PartsEntry): string {
+function joined(parts: ChildrenEntry): string {
   const { size } = parts.states;
   if (size > MAX_ITEMS) return '';
   return `[${Array.from({ length: size }, (_, index) => asJson(parts.noteOf(index).result)).join()}]`;

@@ -23,7 +23,7 @@ export const arraySpec = record({
 });
 export type ArraySpec = ValueOf<typeof arraySpec>;
 
-export const partPlace = record({
+export const childPlace = record({
   parent: text,
   /** In the array, or among the steps. */
   index: count,
@@ -36,9 +36,9 @@ export const partPlace = record({
   quiet: optional(only(true)),
 });
 /** Which part of which parent a job is. */
-export type ChildPlace = ValueOf<typeof partPlace>;
+export type ChildPlace = ValueOf<typeof childPlace>;
 
-const partNote = record({
+const childNote = record({
   index: count,
   /** Of a step that was made. */
   jobId: text,
@@ -47,14 +47,14 @@ const partNote = record({
   /** Kept only where a later step may read it. */
   result: text,
 });
-export type PartNote = ValueOf<typeof partNote>;
+export type ChildNote = ValueOf<typeof childNote>;
 
-export const partsRecord = record({
+export const childrenRecord = record({
   size: count,
   /** As `ChildStates` writes them. */
   states: texts,
   /** By rising index. */
-  notes: list(partNote),
+  notes: list(childNote),
   /** By index: the items of a `forEach`, or the workers of a broadcast. */
   items: texts,
   /** Why the parent fails. Once it is set, what is left is cancelled. */
@@ -67,7 +67,7 @@ export const partsRecord = record({
   failedBefore: count,
 });
 /** How far the parts of a parent are. */
-export type ChildrenRecord = ValueOf<typeof partsRecord>;
+export type ChildrenRecord = ValueOf<typeof childrenRecord>;
 
 /** Indexes are looked for in groups, so that a block of history has few terms. */
 export function childGroupOf(index: number): number {

@@ -1,14 +1,14 @@
 import type { InnerSpec } from '../jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
-import { aStep, aWorkflow, PartsDriver } from './workflows.spec-support.js';
+import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 
 const AFTER_A = { a: 'succeeded' };
 const CHAIN = aWorkflow(aStep('a'), aStep('b', AFTER_A), aStep('c', { b: 'succeeded' }));
 
 describe('a workflow', () => {
-  let driver: PartsDriver;
-  beforeEach(() => (driver = new PartsDriver()));
+  let driver: WorkflowDriver;
+  beforeEach(() => (driver = new WorkflowDriver()));
 
   it('runs a chain in order, and takes no room in its queue', () => {
     const settings = { ...NO_QUEUE_SETTINGS, maxRunning: 1 };
@@ -36,7 +36,7 @@ describe('a workflow', () => {
     expect(driver.states(jobId)).toBe('succeeded: succeeded');
   });
 
-  it('judges many conditions on a large result over several entries', () => {
+  it('evaluates many conditions on a large result over several entries', () => {
     const readers = Array.from({ length: 12 }, (_, at) => aStep(`r${at}`, AFTER_A, { when: 'a == no' }));
     const jobId = driver.submitOne(aWorkflow(aStep('a'), ...readers));
     driver.run(jobId, 0, 'succeeded', 'x'.repeat(60_000));

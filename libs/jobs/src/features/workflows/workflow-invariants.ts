@@ -1,29 +1,29 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
-import { hasParts } from './parents.js';
+import { hasChildren } from './parents.js';
 import type { ParentEntry } from './parents.js';
 
 /**
- * W1 a parent outlives its parts, and knows each that has not ended · W2 a parent that runs waits for a part or a time · W3 an array keeps
+ * W1 a parent outlives its child jobs, and knows each that has not ended · W2 a parent that runs waits for a part or a time · W3 an array keeps
  * to its `maxRunning`.
  */
-export function checkParts({ jobs, parents }: JobsState): void {
+export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
   for (const job of jobs.values()) {
     const { part, jobId, state } = job;
     assert(
-      parents.running.has(jobId) === (hasParts(job) && state === 'running'),
+      parents.running.has(jobId) === (hasChildren(job) && state === 'running'),
       'W1 running parents are known',
       () => jobId,
     );
-    if (hasParts(job)) checkParent(job);
+    if (hasChildren(job)) checkParent(job);
     if (part === undefined || FINAL_JOB_STATES.has(state)) continue;
     const { live, states } = parents.of(part).parts;
     const expected = state === 'assigned' || state === 'running' ? 'running' : 'ready';
     assert(
       live.get(part.index) === job && states.get(part.index) === expected,
-      'W1 a parent knows its parts',
+      'W1 a parent knows its child jobs',
       () => jobId,
     );
   }
@@ -31,7 +31,7 @@ export function checkParts({ jobs, parents }: JobsState): void {
 
 function checkParent({ parts, state, spec, jobId }: ParentEntry): void {
   const { live, states, resumeAtMs } = parts;
-  assert(states.counts.ready + states.counts.running === live.size, 'W1 each part under way is a job', () => jobId);
+  assert(states.counts.ready + states.counts.running === live.size, 'W1 each active child has a job', () => jobId);
   assert(
     (state === 'running') === (live.size > 0 || resumeAtMs > 0),
     'W2 a parent that runs waits for something',

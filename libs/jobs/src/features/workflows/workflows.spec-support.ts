@@ -6,7 +6,7 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { ChildStates } from './child-states.js';
 import { PARTS_LABEL } from './records.js';
 
-export const partsWorker = (workerId: string) => aWorker(workerId, { labels: { [PARTS_LABEL]: '' } });
+export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { labels: { [PARTS_LABEL]: '' } });
 
 export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Step> = {}): Step {
   return { name, needs, job: aSpec() as InnerSpec, ...more };
@@ -15,12 +15,12 @@ export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Ste
 export const aWorkflow = (...steps: readonly Step[]): Pick<JobSpec, 'task'> => ({ task: { kind: 'workflow', steps } });
 export const anArray = (size: number, maxRunning = 0, maxFailed = 0) => ({ array: { size, maxRunning, maxFailed } });
 
-/** With the worker w1. Each entry is also applied to a machine restored from the image before it, which must do the same. */
-export class PartsDriver extends Driver {
+/** With the worker w1. Each entry is also applied to a machine restored from the checkpoint before it, which must do the same. */
+export class WorkflowDriver extends Driver {
   constructor(options: Partial<JobsOptions> = {}) {
     super(options);
     this.raiseLevel();
-    this.open(partsWorker('w1'));
+    this.open(aWorkflowWorker('w1'));
   }
 
   override apply(...envelopes: readonly CommandEnvelope[]): ReturnType<Driver['apply']> {

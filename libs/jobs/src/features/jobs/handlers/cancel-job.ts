@@ -1,7 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { CancelJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
-import { hasParts } from '../../workflows/parents.js';
+import { hasChildren } from '../../workflows/parents.js';
 import { hasEnded } from '../../workflows/child-states.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
@@ -17,7 +17,7 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   if (ifRevision !== undefined && ifRevision !== job.revision) {
     return { type: 'refused', refusal: { code: 'revisionMismatch', revision: job.revision } };
   }
-  if (command.part !== undefined) return cancelPart(state, entry, job, command.part, command.reason);
+  if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command.reason);
   switch (job.state) {
     case 'succeeded':
     case 'failed':
@@ -39,7 +39,7 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: false };
 }
 
-function cancelPart(
+function cancelChild(
   state: JobsState,
   entry: EntryContext,
   parent: JobEntry,
@@ -47,7 +47,7 @@ function cancelPart(
   reason: string,
 ): StoredReply {
   const jobId = `${parent.jobId}.${index}`;
-  if (!hasParts(parent) || index >= parent.parts.states.size)
+  if (!hasChildren(parent) || index >= parent.parts.states.size)
     return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
   const { parts } = parent;
   const alreadyFinal = hasEnded(parts.states.get(index));

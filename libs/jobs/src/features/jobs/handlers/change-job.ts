@@ -1,6 +1,6 @@
 import type { ChangeJob, RetryJob } from '../../../state-machine/commands.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
-import { tell } from '../../../state-machine/entry-context.js';
+import { emitJobEvent } from '../../../state-machine/entry-context.js';
 import { FINAL_JOB_STATES } from '../job.js';
 import type { JobId, JobRecord, JobSpec } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
@@ -52,7 +52,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
   state.jobs.respecify(job, state.specs.share(next));
   const { jobId, priority } = job;
-  tell(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
   return changed(job);
 }
 

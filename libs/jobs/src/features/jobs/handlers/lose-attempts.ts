@@ -4,7 +4,7 @@ import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
 import { loseAttempt, lostEnd } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
-import { noteLoss } from '../../workers/record-loss.js';
+import { recordLoss } from '../../workers/record-loss.js';
 
 /** Attempts whose worker was unheard for too long. Those that ended meanwhile are left as they are. */
 export function loseAttempts(state: JobsState, entry: EntryContext, command: LoseAttempts): StoredReply {
@@ -14,7 +14,7 @@ export function loseAttempts(state: JobsState, entry: EntryContext, command: Los
     const attempt = job?.activeAttempt;
     if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
     loseAttempt(state, entry, job, lostEnd(command.reason), undefined);
-    noteLoss(state, entry, state.workers.get(attempt.workerId), [job]);
+    recordLoss(state, entry, state.workers.get(attempt.workerId), [job]);
     lost += 1;
   }
   return { type: 'attemptsLost', lost };

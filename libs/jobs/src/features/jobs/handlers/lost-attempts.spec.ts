@@ -207,7 +207,7 @@ describe('closeWorker', () => {
       return driver.job(jobId).state;
     }
 
-    it('lets it run elsewhere when the worker says goodbye and never began it', () => {
+    it('lets it run elsewhere when the worker leaves without having started it', () => {
       expect(closed('left')).toBe('ready');
     });
 
@@ -266,7 +266,7 @@ describe('closeWorker', () => {
       expect(driver.machine.worker('w1')).toMatchObject({ state: 'online', lostAtMs: undefined, movedJobs: 0 });
     });
 
-    it('is not told of one that left, and is no part of the state below level 7', () => {
+    it('is not reported for a worker that left, and is not part of the state below level 7', () => {
       const driver = withWorkers();
       expect(lost(driver, 'lost')).toMatchObject({ state: 'lost', lostAtMs: undefined, movedJobs: 0 });
       const newer = withWorkers();

@@ -117,7 +117,7 @@ describe('reportAttempts', () => {
     expect(driver.job(jobId).state).toBe('succeeded');
   });
 
-  it('judges each report by itself', () => {
+  it('handles each report independently', () => {
     const { driver, ref } = running();
     const good = { ...ref, startedAtMs: START_MS, finishedAtMs: undefined, end: undefined };
     const bad = { ...good, jobId: 'unknown' };

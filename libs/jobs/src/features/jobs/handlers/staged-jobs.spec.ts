@@ -127,7 +127,7 @@ describe('a submission in slices', () => {
     expect(older.command(slice)).toEqual(refused({ code: 'featureLevelTooLow', needed: 9, level: 8 }));
   });
 
-  it('goes on alike from an image of any of its steps', () => {
+  it('continues identically from a checkpoint taken at any step', () => {
     const driver = aDriver();
     driver.command(stage(driver, SIX));
     passTime(driver);

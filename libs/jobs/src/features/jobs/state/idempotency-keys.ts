@@ -99,7 +99,7 @@ export class IdempotencyKeys {
     return lifetimeMs !== undefined && lifetimeMs <= SHORT_KEY_LIFETIME_MS ? this.shortExpiry : this.expiry;
   }
 
-  /** A row of an image; undefined when the key is there already. */
+  /** A row of a checkpoint; undefined when the key is there already. */
   restore(submission: KeyedSubmission): KeyEntry | undefined {
     if (this.byKey.has(submission.key)) return undefined;
     const entry = new KeyEntry(submission);

@@ -2,7 +2,7 @@ import { jobRecord } from '../job.js';
 import type { Firing, JobId, JobRecord, JobSpec, JobState, WaitReason } from '../job.js';
 import { mintJobId } from '../job-id.js';
 import { expiryMs } from '../job-times.js';
-import { PartsEntry } from '../../workflows/children-entry.js';
+import { ChildrenEntry } from '../../workflows/children-entry.js';
 import type { ChildPlace } from '../../workflows/records.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { count, optional } from '../../../record-declarations/cells.js';
@@ -33,7 +33,7 @@ interface JobPast {
   drainedAttempts: number;
   failedAttempts: number;
   retriedAtMs: number;
-  parts: PartsEntry | undefined;
+  parts: ChildrenEntry | undefined;
 }
 
 const NO_PAST: JobPast = Object.freeze({
@@ -105,7 +105,7 @@ export class JobEntry extends Row implements Timed {
       row.submittedAtMs,
       row.part === undefined ? origin : { ...origin, part: row.part },
     );
-    if (row.parts !== undefined) job.parts = new PartsEntry(shared.spec, row.parts);
+    if (row.parts !== undefined) job.parts = new ChildrenEntry(shared.spec, row.parts);
     job.state = row.state;
     job.revision = row.revision;
     job.finishedAtMs = row.finishedAtMs;
@@ -179,11 +179,11 @@ export class JobEntry extends Row implements Timed {
   }
 
   /** There for a workflow, an array or a broadcast. */
-  get parts(): PartsEntry | undefined {
+  get parts(): ChildrenEntry | undefined {
     return this.past.parts;
   }
 
-  set parts(value: PartsEntry | undefined) {
+  set parts(value: ChildrenEntry | undefined) {
     this.setPast('parts', value);
   }
 

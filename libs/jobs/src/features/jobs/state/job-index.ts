@@ -34,9 +34,9 @@ class JobsByWord {
   }
 }
 
-const MAX_LOOKED_FOR_READY = 2_000;
+const MAX_SCANNED_FOR_READY = 2_000;
 /** Opening the pack of a page takes as long as a look at this many jobs. */
-const LOOKS_TO_UNPACK = 100;
+const UNPACK_SCAN_COST = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
 /**
@@ -77,28 +77,28 @@ export class JobIndex {
     else this.begun.remove(job);
   }
 
-  /** Newest first, from below `beforeJobId`; at most `maxLooked` jobs are looked at. */
-  find(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxLooked: number): FoundJobs {
+  /** Newest first, from below `beforeJobId`; at most `maxScanned` jobs are scanned at. */
+  find(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
     const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
     const found: JobRecord[] = [];
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
-    let looked = 0;
+    let scanned = 0;
     let lastPage: JobEntry['page'];
     for (const job of this.shortest(filter).descending(this.endOf(filter, before))) {
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(job.toRecord());
-      looked += job.isPacked && job.page !== lastPage ? LOOKS_TO_UNPACK : 1;
+      scanned += job.isPacked && job.page !== lastPage ? UNPACK_SCAN_COST : 1;
       lastPage = job.page;
-      if (found.length >= limit || looked >= maxLooked) return { jobs: found, next: job.jobId };
+      if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: job.jobId };
     }
     return { jobs: found, next: undefined };
   }
 
   oldestReady(queue: string): JobEntry | undefined {
-    let looked = 0;
+    let scanned = 0;
     for (const job of this.queues.of(queue).ascending()) {
       if (job.state === 'ready') return job;
-      if ((looked += 1) >= MAX_LOOKED_FOR_READY) break;
+      if ((scanned += 1) >= MAX_SCANNED_FOR_READY) break;
     }
     return undefined;
   }

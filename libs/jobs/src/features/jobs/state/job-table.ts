@@ -221,7 +221,7 @@ export class JobTable {
     return state === 'failed' || state === 'expired' ? this.deadLetters : this.finished;
   }
 
-  /** A row of an image, but for its place among the finished jobs; undefined when a job of that id is there already. */
+  /** A row of a checkpoint, but for its place among the finished jobs; undefined when a job of that id is there already. */
   restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
     if (job === undefined || !this.jobs.insert(job)) return undefined;
@@ -233,7 +233,7 @@ export class JobTable {
     return job;
   }
 
-  /** The finished jobs of an image, in order of finishing. */
+  /** The finished jobs of a checkpoint, in order of finishing. */
   restoreFinished(jobs: readonly JobEntry[]): void {
     assert(this.finished.size + this.deadLetters.size === 0, 'finished jobs are restored once');
     for (const job of jobs) this.finishedOf(job).add(job);

@@ -47,7 +47,7 @@ describe('ordered jobs', () => {
     expect(jobs.size).toBe(1);
   });
 
-  it('give back their chunks when jobs are removed from everywhere but here and there', () => {
+  it('give back their chunks when all but a few scattered jobs are removed', () => {
     const jobs = new OrderedJobs<JobOrder>();
     const all = Array.from({ length: 20_000 }, (_, at) => ({ slot: 1 + at, index: 0 }));
     for (const job of all) jobs.insert(job);

@@ -34,7 +34,7 @@ function writeCheckpoint({ machine }: Driver): void {
   machine.takeChanges();
 }
 
-function imaged(specOf: (at: number) => JobSpec): { driver: Driver; specs: JobSpec[]; ids: readonly JobId[] } {
+function checkpointed(specOf: (at: number) => JobSpec): { driver: Driver; specs: JobSpec[]; ids: readonly JobId[] } {
   const driver = new Driver();
   driver.raiseLevel();
   const specs = Array.from({ length: JOBS }, (_, at) => specOf(at));
@@ -58,30 +58,33 @@ function packedCount(machine: CheckedJobsStateMachine, ids: readonly JobId[]): n
 }
 
 describe('the specs of jobs that wait', () => {
-  test.each([orderSpec, mixedSpec])('are packed once they are in an image, and read as they were given: %p', (of) => {
-    const { driver, specs, ids } = imaged((at) => of(at));
-    for (const machine of [driver.machine, restored(driver.machine)]) {
-      const firstOfClasses = [...machine.readyClasses()].length;
-      expect(packedCount(machine, ids)).toBe(JOBS - firstOfClasses);
-      expect(ids.map((id) => machine.job(id)?.spec)).toStrictEqual(specs);
-      expect(viewOf(machine)).toBe(viewOf(driver.replayed()));
-      machine.checkInvariants();
-    }
-  });
+  test.each([orderSpec, mixedSpec])(
+    'are packed once they are in a checkpoint, and read as they were given: %p',
+    (of) => {
+      const { driver, specs, ids } = checkpointed((at) => of(at));
+      for (const machine of [driver.machine, restored(driver.machine)]) {
+        const firstOfClasses = [...machine.readyClasses()].length;
+        expect(packedCount(machine, ids)).toBe(JOBS - firstOfClasses);
+        expect(ids.map((id) => machine.job(id)?.spec)).toStrictEqual(specs);
+        expect(viewOf(machine)).toBe(viewOf(driver.replayed()));
+        machine.checkInvariants();
+      }
+    },
+  );
 
   test.each([1, 2])('stay shared where %i take turns, also over a restart', (kinds) => {
-    const { driver, ids } = imaged((at) => orderSpec(at % kinds));
+    const { driver, ids } = checkpointed((at) => orderSpec(at % kinds));
     for (const machine of [driver.machine, restored(driver.machine)])
       expect(new Set(ids.map((id) => machine.job(id)?.spec)).size).toBe(kinds);
   });
 
   test('are not packed where they are long', () => {
-    const { driver, ids } = imaged((at) => orderSpec(at, { placementKey: 'x'.repeat(1_000) }));
+    const { driver, ids } = checkpointed((at) => orderSpec(at, { placementKey: 'x'.repeat(1_000) }));
     expect(packedCount(driver.machine, ids)).toBe(0);
   });
 
-  test('count for more in a search that lets others get between', () => {
-    const { driver, ids } = imaged((at) => orderSpec(at));
+  test('cost more of the scan budget of an incremental search', () => {
+    const { driver, ids } = checkpointed((at) => orderSpec(at));
     const filter = { states: [], queue: '', labels: { order: 'order-1' } };
     expect(driver.replayed().findJobs(filter, undefined, 10, 150).next).toBeUndefined();
     const { jobs, next } = driver.machine.findJobs(filter, undefined, 10, 150);
@@ -90,7 +93,7 @@ describe('the specs of jobs that wait', () => {
   });
 
   test('are found by label, text and queue', () => {
-    const { driver, ids } = imaged(mixedSpec);
+    const { driver, ids } = checkpointed(mixedSpec);
     const found = (filter: Partial<JobFilter>): JobId[] =>
       driver.machine.listJobs({ states: [], queue: '', ...filter }, undefined, JOBS).map(({ jobId }) => jobId);
     expect(found({ labels: { order: 'order-40' } })).toEqual([ids[40]]);
@@ -101,7 +104,7 @@ describe('the specs of jobs that wait', () => {
   });
 
   test('go through a change, a cancellation and a run as those that never were packed', () => {
-    const { driver, specs, ids } = imaged((at) => orderSpec(at));
+    const { driver, specs, ids } = checkpointed((at) => orderSpec(at));
     const [changed = '', cancelled = '', ...others] = ids;
     driver.open(aWorker('w1'));
     driver.command({ type: 'changeJob', jobId: changed, ifRevision: undefined, priority: 7, queue: 'urgent' });

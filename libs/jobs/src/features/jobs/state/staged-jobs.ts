@@ -85,7 +85,7 @@ export class StagedJobs {
     this.recount();
   }
 
-  /** A row of an image; undefined when it is there already. */
+  /** A row of a checkpoint; undefined when it is there already. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
     return this.slices.restore(slice);
   }
