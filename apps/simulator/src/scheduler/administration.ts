@@ -15,7 +15,9 @@ import { METHODS } from './methods.js';
 import { answerSchedules } from './schedules.js';
 import type { CallEnd } from './streams.js';
 
-/** Calls that change what there is, as the services of a coordinator answer them; false for any other. */
+/**
+ * Handles the RPCs that change jobs, queues and schedules, as a real coordinator does. Returns false for other methods.
+ */
 export function administer(method: string, end: CallEnd, modules: EndedJobModules): boolean {
   const { propose } = modules;
   const change = async (command: Command): Promise<CommandReply> => expectNotRefused(await propose(command));

@@ -3,7 +3,7 @@ import { Guard } from '@synod/worker-agent';
 import type { CoordinatorParts } from './coordinator.js';
 import type { SchedulerModules } from './run.js';
 
-/** Coordinators whose state machine is given other commands than the log holds. */
+/** Breaks the coordinators by altering each command between the log and the state machine. */
 function altered(alter: (envelope: CommandEnvelope, parts: CoordinatorParts) => CommandEnvelope): SchedulerModules {
   return {
     alterCoordinator: (parts) => {
@@ -18,7 +18,7 @@ function altered(alter: (envelope: CommandEnvelope, parts: CoordinatorParts) => 
   };
 }
 
-/** Each passes every run without faults, or nearly. */
+/** Broken components that the simulator must detect. Each passes all or nearly all runs that have no faults. */
 export const BROKEN_PARTS: Readonly<Record<string, SchedulerModules>> = {
   'a guard that lets no lease lapse': {
     createGuard: (options, modules) => {
@@ -75,7 +75,7 @@ export const BROKEN_PARTS: Readonly<Record<string, SchedulerModules>> = {
   'a leader that passes over a nominal time': altered((envelope) => {
     const { body } = envelope;
     if (body.type !== 'fireSchedules') return envelope;
-    // A proposal without any is refused, and made again when the next one is due as well.
+    // A proposal with no times left is refused, and the leader retries it when the next time is also due.
     const due = body.due.map((it) => ({ ...it, nominalMs: it.nominalMs.filter((at) => at % 7_000 >= 1_000) }));
     return { ...envelope, body: { ...body, due } };
   }),

@@ -49,17 +49,17 @@ import type { MachineClock } from './process.js';
 import { SimulatedSnapshots } from './snapshots.js';
 import type { CallEnd, Streams } from './streams.js';
 
-/** What the world hears of its coordinators. */
+/** Callbacks through which a run observes its coordinators. */
 export interface CoordinatorObserver {
   event(name: string): void;
-  /** Its state is that of an image or a snapshot now. */
+  /** The coordinator has loaded its state from a checkpoint or a snapshot. */
   restored(node: SimulatedCoordinator, slot: number): void;
-  /** A process begins, with an empty state. */
+  /** A coordinator process has started, with an empty state. */
   booted(node: SimulatedCoordinator): void;
   applied(node: SimulatedCoordinator, applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void;
   serving(node: SimulatedCoordinator, ballot: Ballot): void;
   readRefused(node: SimulatedCoordinator): void;
-  /** It ended itself; `expected` when a flush had failed. */
+  /** The coordinator has exited by itself. `expected` is true if the cause was a failed flush. */
   died(node: SimulatedCoordinator, reason: string, expected: boolean): void;
 }
 
@@ -69,11 +69,11 @@ export interface CoordinatorModules {
   readonly streams: Streams;
   readonly observer: CoordinatorObserver;
   readonly send: (from: NodeId, message: Message) => void;
-  /** Puts a broken part in place, in tests of the simulation. */
+  /** A hook with which tests of the simulator insert a broken component. */
   readonly alter: (parts: CoordinatorParts) => void;
 }
 
-/** The real parts of one coordinator process. */
+/** The real components of one coordinator process. */
 export interface CoordinatorParts {
   readonly nodeId: NodeId;
   readonly replication: Replication;
@@ -88,15 +88,15 @@ const FEATURE_LEVEL = MAX_FEATURE_LEVEL;
 const TRIM_INTERVAL_MS = 1_000;
 const CHUNK_MS = 1;
 
-/** When the coordinator gives up on a caller that has no deadline of its own. */
+/** How long the coordinator works on a request whose caller has set no deadline. */
 const PATIENCE_MS = 2_900;
 
-/** The machine of one coordinator and the process on it: the product's own code, over a simulated disk, clock and network. */
+/** One coordinator machine and its process: the product's real code on a simulated disk, clock and network. */
 export class SimulatedCoordinator {
   process: SimulatedProcess | undefined;
   parts: CoordinatorParts | undefined;
   incarnation = 0;
-  /** Its replica runs; before that it restores and replays. */
+  /** True once the replica is running. Before that, the process is loading its checkpoint and replaying the log. */
   started = false;
 
   constructor(
@@ -124,7 +124,7 @@ export class SimulatedCoordinator {
     return this.alive ? (this.parts?.replication.state.appliedSlot ?? 0) : 0;
   }
 
-  /** As it is, or as it has ended. */
+  /** Looks up a job in the current state, or in the history if the job has finished. */
   job(jobId: JobId): JobRecord | undefined {
     return this.machine?.job(jobId) ?? this.parts?.history.find(jobId);
   }
@@ -141,14 +141,14 @@ export class SimulatedCoordinator {
     void this.boot(process);
   }
 
-  /** SIGKILL, or the end of the machine. */
+  /** Kills the process, as SIGKILL does. If `machineIsUp` is false, peers don't see its connections close. */
   crash(machineIsUp = true): void {
     const { process, parts } = this;
     if (process === undefined || !process.alive) return;
     process.kill();
     this.disk.crash();
     this.modules.streams.processDied(process, machineIsUp);
-    // Nothing of it can act any more; this only lets go of what it still waits for.
+    // The dead process can't affect anything any more. These calls only release its pending work.
     parts?.agents.plannerLoop.yield();
     parts?.agents.timeKeeper.yield();
     parts?.agents.scheduleLoop.yield();
@@ -168,7 +168,7 @@ export class SimulatedCoordinator {
     try {
       await this.bootUp(process);
     } catch (error) {
-      // What a killed process had begun fails in its own memory.
+      // Ignore errors from startup work that was still running when the process was killed.
       if (process.alive) throw error;
     }
   }
@@ -273,7 +273,7 @@ export class SimulatedCoordinator {
     return { nodeId, replication, agents, catchUp, history, events };
   }
 
-  /** More eagerly than the product does, so that a run of some hundred slots has members that need a snapshot. */
+  /** Trims the log more eagerly than the product does, so that members need snapshots even in a short run. */
   private trim(process: SimulatedProcess, { host }: Replication): void {
     process.every(TRIM_INTERVAL_MS, () => {
       const imageSlot = host.status()?.imageSlot ?? 0;
@@ -364,7 +364,7 @@ export class SimulatedCoordinator {
     return replication.propose(command, { sheddable: false, timeoutMs: PATIENCE_MS });
   }
 
-  /** As `services/agent-service.ts` drives a session: one message at a time. */
+  /** Serves an agent session one message at a time, as the coordinator's real handler does. */
   private session({ replication, agents }: CoordinatorParts, end: CallEnd): void {
     const session = new AgentSession(
       {
@@ -449,7 +449,10 @@ function heartbeats({ agents }: CoordinatorParts, end: CallEnd): void {
   };
 }
 
-/** As `services/job-service.ts` does: a watch from now stands behind everything that was acknowledged before it was asked for. */
+/**
+ * Serves an event watch as the real handler does: a watch without a cursor starts after everything already
+ * acknowledged.
+ */
 async function* watched({ replication, events }: CoordinatorParts, request: WireWatchEventsRequest, end: CallEnd) {
   const query = watchEventsFromWire(request);
   await replication.reads.pass(PATIENCE_MS);
@@ -469,7 +472,7 @@ function answerStream<Request, ResponseInput>(
       for await (const response of answer(request)) {
         if (!end.open || !process.alive) return;
         end.send(codec.responseSerialize(response));
-        // The transport takes its time: a transfer may break between any two messages.
+        // Pause between messages, so that a transfer can break between any two of them.
         await new Promise<void>((resolve) => process.after(CHUNK_MS, () => resolve()));
       }
       end.close();

@@ -4,7 +4,7 @@ import type { SnapshotInbox, SnapshotSource } from '@synod/coordinator';
 type Outgoing = NonNullable<Awaited<ReturnType<SnapshotSource['latest']>>>;
 type Incoming = Awaited<ReturnType<SnapshotInbox['receive']>>;
 
-/** Small, so that a transfer takes many chunks and may break between any two. */
+/** Chunks are small, so that a transfer needs many of them and can break partway through. */
 const RECORDS_PER_CHUNK = 16;
 
 interface Part {
@@ -12,7 +12,7 @@ interface Part {
   readonly chunks: Uint8Array[];
 }
 
-/** What of snapshots lies on a coordinator's disk. */
+/** The snapshot files on a coordinator's simulated disk. */
 export interface SnapshotFiles {
   outgoing: Part | undefined;
   incoming: Part | undefined;
@@ -31,7 +31,7 @@ function sumOf(data: Uint8Array): number {
   return data.reduce((sum, byte) => (sum * 31 + byte) >>> 0, 7);
 }
 
-/** Snapshots in memory, in the place of `SnapshotDirectory`. */
+/** An in-memory replacement for `SnapshotDirectory`. */
 export class SimulatedSnapshots implements SnapshotSource, SnapshotInbox {
   constructor(
     private readonly files: SnapshotFiles,

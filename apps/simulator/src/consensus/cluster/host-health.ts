@@ -12,7 +12,7 @@ export class HostHealthMonitor {
   /** The reason set by an injected `unhealthy` fault, or empty if there is none. */
   unhealthyReason = '';
   full = false;
-  /** Whether the last health report to the replica said that the disk is full. */
+  /** Whether the disk was full in the last health report to the replica. */
   reportedFull = false;
   private readonly flushes = new Map<number, number>();
 
