@@ -1,8 +1,8 @@
 import { VERSION } from '@synod/base';
 import { addFlags, InformationRequested, UsageCommand } from '@synod/config';
 import type { Command } from 'commander';
-import { addLetters, refuseForeignLetters, withFlagAdvice } from './aliases/flag-aliases.js';
-import { typedCommand } from './aliases/resolve-aliases.js';
+import { addShortFlags, refuseAmbiguousShortFlags, withFlagAdvice } from './aliases/flag-aliases.js';
+import { resolveAliases } from './aliases/resolve-aliases.js';
 import { addAuditCommand } from './commands/audit.js';
 import { addBulkCommand } from './commands/bulk.js';
 import { addClusterCommand } from './commands/cluster.js';
@@ -20,26 +20,32 @@ import { addQueueCommand } from './commands/queue.js';
 import { addRunCommand } from './commands/run.js';
 import { addScheduleCommand } from './commands/schedule.js';
 import { addSetupCommand } from './commands/setup.js';
-import { addFigureCommands } from './commands/stats.js';
+import { addStatsCommands } from './commands/stats.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addTokenCommand } from './commands/token.js';
 import { addWorkerCommand } from './commands/worker.js';
 import { addWorkflowCommand } from './commands/workflow.js';
 import { isUnreachable, unreachableLine } from './connection/advice.js';
-import { apartFromKey, describeFailure } from './errors/failure.js';
-import { foldChoices, trimIds } from './flags/flags.js';
+import { splitRetryAdvice, describeFailure } from './errors/failure.js';
+import { ignoreChoiceCase, trimIds } from './flags/flags.js';
 import { writeOut, type CliIo } from './io/io.js';
 import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
 
 const EXIT_STATUSES = `
 Exit statuses:
-  0 done   1 failed   2 wrong usage   3 no such job or worker   4 no coordinator reachable, or the cluster does not serve
-  124 the wait took too long   130 Ctrl-C   run, submit --wait and job wait: the command's own status, 128 + N for signal N
+  0    success
+  1    failure
+  2    usage error
+  3    no such job or worker
+  4    no coordinator is reachable, or the cluster is unavailable
+  124  timed out while waiting
+  130  interrupted by Ctrl-C
+  run, submit --wait and job wait exit with the status of the job's command (128 + N for signal N)
 
-Start:
-  synod dev                          a whole cluster on this machine, until Ctrl-C
-  synod run -- sh -c 'echo hello'    run a command on it`;
+Getting started:
+  synod dev                          run a cluster on this machine, until Ctrl-C
+  synod run -- sh -c 'echo hello'    run a command on that cluster`;
 
 /** All commands, and what they share. */
 export function buildCommands(
@@ -49,7 +55,9 @@ export function buildCommands(
   const root = new UsageCommand('synod');
   const session = new CliSession(io, root);
   root
-    .description('Synod, a highly available job scheduler: submits jobs, follows them, looks at the cluster.')
+    .description(
+      'Synod is a highly available job scheduler. Use this tool to submit jobs, follow them and manage the cluster.',
+    )
     .version(VERSION, '--version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .addHelpText('after', EXIT_STATUSES);
@@ -60,7 +68,7 @@ export function buildCommands(
   addJobsCommand(root, session);
   addJobCommand(root, session);
   addBulkCommand(root, session);
-  addFigureCommands(root, session);
+  addStatsCommands(root, session);
   addWorkflowCommand(root, session);
   addQueueCommand(root, session);
   addScheduleCommand(root, session);
@@ -77,7 +85,7 @@ export function buildCommands(
   addSetupCommand(root, session);
   addDevCommand(root, session, dev);
   addCompletionCommand(root, session);
-  finish(root, io);
+  configureCommandTree(root, io);
   return { root, session };
 }
 
@@ -87,11 +95,11 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
   let words = argv;
   let running: Command | undefined;
   root.hook('preAction', (_root, command) => {
-    refuseForeignLetters(root, words);
+    refuseAmbiguousShortFlags(root, words);
     running = command;
   });
   try {
-    words = argv.length === 0 ? ['--help'] : typedCommand(root, argv);
+    words = argv.length === 0 ? ['--help'] : resolveAliases(root, argv);
     session.argv = words;
     await root.run(words);
     return session.exitStatus;
@@ -100,10 +108,10 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
       await writeOut(io.stdout, error.output);
       return error.exitStatus;
     }
-    const { fault, advice } = apartFromKey(error);
+    const { fault, advice } = splitRetryAdvice(error);
     const { line, status } = describeFailure(withFlagAdvice(fault, root, words), running);
-    const said = isUnreachable(fault) ? await unreachableLine(fault.facts.addresses, session.security) : line;
-    session.note(said + advice);
+    const message = isUnreachable(fault) ? await unreachableLine(fault.facts.addresses, session.security) : line;
+    session.note(message + advice);
     return status;
   } finally {
     session.close();
@@ -111,11 +119,11 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
 }
 
 /** What all commands have in common: their help lists the flags of all, flags have letters, and ids may be pasted with blanks around. */
-function finish(command: UsageCommand, io: CliIo): void {
+function configureCommandTree(command: UsageCommand, io: CliIo): void {
   const helpWidth = Math.min(120, io.stdout.columns ?? 100);
   command.configureHelp({ showGlobalOptions: true, sortSubcommands: false, helpWidth });
-  addLetters(command);
+  addShortFlags(command);
   trimIds(command);
-  foldChoices(command);
-  for (const child of command.commands) if (child instanceof UsageCommand) finish(child, io);
+  ignoreChoiceCase(command);
+  for (const child of command.commands) if (child instanceof UsageCommand) configureCommandTree(child, io);
 }

@@ -6,13 +6,14 @@ import { UsageError } from './usage-error.js';
 export const BACKUP_KEY_OPTIONS = {
   backupKey: option.string({
     summary:
-      'Passphrase of backups: of the one that is restored, and of those that are made. Without one they aren’t encrypted',
+      'Passphrase that encrypts new backups and decrypts a backup being restored. Without it, backups are not ' +
+      'encrypted',
     secret: true,
     valueName: 'text',
     group: 'Backup',
   }),
   backupKeyFile: option.string({
-    summary: 'File that holds the passphrase, in place of --backup-key',
+    summary: 'File that contains the passphrase, instead of --backup-key',
     valueName: 'file',
     group: 'Backup',
   }),

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-const OF_OTHERS = 0o077;
+const GROUP_AND_OTHER_BITS = 0o077;
 /** Of directories that are meant for everybody, such as /tmp. */
 const STICKY = 0o1000;
 
@@ -13,7 +13,7 @@ export function closeDirectory(directory: string): string | undefined {
   const path = resolve(directory);
   mkdirSync(path, { recursive: true });
   const { mode } = statSync(path);
-  if ((mode & OF_OTHERS) === 0) return undefined;
+  if ((mode & GROUP_AND_OTHER_BITS) === 0) return undefined;
   const isOpen = `other users of this host can look into ${path}`;
   if ((mode & STICKY) !== 0 || dirname(path) === path)
     return `${isOpen}, which they share: choose a directory below it`;

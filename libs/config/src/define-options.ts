@@ -12,7 +12,7 @@ import type { OptionDefinitions, ResolvedOptions } from './option.js';
 /** `--config`, the same in every program. */
 export const CONFIG_OPTIONS = {
   config: option.string({
-    summary: 'YAML file whose keys are the flags without dashes in front; weaker than variables',
+    summary: 'YAML configuration file. Its keys are the flag names without the leading dashes',
     valueName: 'file',
     group: 'General',
   }),
@@ -47,12 +47,12 @@ export function defineOptions<const D extends OptionDefinitions>(settings: Optio
   const names = Object.entries(settings.options).map(([key, definition]) => optionName(key, definition));
   const newCommand = (): UsageCommand => {
     const command = new UsageCommand(settings.name).description(settings.summary);
-    command.version(VERSION, '-V, --version', 'Prints the version').helpOption('-h, --help', 'Prints this');
+    command.version(VERSION, '-V, --version', 'Print the version').helpOption('-h, --help', 'Print this help');
     addFlags(command, settings.options);
     addFlags(command, CONFIG_OPTIONS);
     command.addHelpText(
       'after',
-      '\nA flag is stronger than its variable, this than the YAML file, this than the default.',
+      '\nFlags override environment variables, which override the YAML file, which overrides the defaults.',
     );
     return command;
   };

@@ -4,7 +4,7 @@ import { UsageError } from './usage-error.js';
 /** `--log-level`, the same in every app. */
 export const LOG_OPTIONS = {
   logLevel: option.choice({
-    summary: 'Least level that is logged (JSON lines on stderr)',
+    summary: 'Minimum level to log (JSON lines on stderr)',
     choices: ['debug', 'info', 'warn', 'error', 'silent'],
     default: 'info',
     group: 'General',
@@ -13,11 +13,11 @@ export const LOG_OPTIONS = {
 
 /** TLS of all servers and channels of an app; {@link rpcSecurity} turns them into what `libs/rpc` takes. */
 export const SECURITY_OPTIONS = {
-  tlsCert: option.string({ summary: 'PEM certificate of this process', valueName: 'file', group: 'Security' }),
-  tlsKey: option.string({ summary: 'PEM key of that certificate', valueName: 'file', group: 'Security' }),
-  tlsCa: option.string({ summary: 'PEM authority that peers are checked by', valueName: 'file', group: 'Security' }),
+  tlsCert: option.string({ summary: 'TLS certificate of this process (PEM)', valueName: 'file', group: 'Security' }),
+  tlsKey: option.string({ summary: 'Private key of --tls-cert (PEM)', valueName: 'file', group: 'Security' }),
+  tlsCa: option.string({ summary: 'CA certificate used to verify peers (PEM)', valueName: 'file', group: 'Security' }),
   insecure: option.boolean({
-    summary: 'Allows addresses that are not loopback without TLS: anybody who reaches them may run commands',
+    summary: 'Allow non-loopback addresses without TLS. Anyone who can reach them can run commands',
     group: 'Security',
   }),
 };
@@ -27,15 +27,15 @@ export const PEER_OPTIONS = {
   ...SECURITY_OPTIONS,
   clusterKeyFile: option.string({
     summary:
-      'File with a secret that all processes of the cluster share, for their own host or a network without TLS: callers without it can’t pose as ' +
-      'coordinators or workers. Only its owner may read it',
+      'File with a secret shared by all processes of the cluster, for a single host or a network without TLS. ' +
+      'Callers without it cannot pose as coordinators or workers. Must be readable only by its owner',
     valueName: 'file',
     group: 'Security',
   }),
   allowUnidentified: option.boolean({
     summary:
-      'Also takes coordinators and workers whose certificates name no role, or that lack the cluster key: while a running cluster gets either, one ' +
-      'process after the other',
+      'Also accept coordinators and workers that have no role in their certificate or lack the cluster key. Use ' +
+      'it while rolling out either to a running cluster',
     group: 'Security',
   }),
 };
@@ -70,23 +70,27 @@ export function rpcSecurity(values: SecurityValues): {
 
 /** How to reach Consul, as its users expect. */
 export const CONSUL_OPTIONS = {
-  consul: option.url({ summary: "This host's Consul agent, such as http://127.0.0.1:8500", group: 'Consul' }),
+  consul: option.url({ summary: "URL of this host's Consul agent, such as http://127.0.0.1:8500", group: 'Consul' }),
   consulToken: option.string({ summary: 'ACL token for Consul', secret: true, valueName: 'token', group: 'Consul' }),
-  consulDatacenter: option.string({ summary: 'Consul datacenter; the agent’s own if not set', group: 'Consul' }),
+  consulDatacenter: option.string({ summary: "Consul datacenter; defaults to the agent's own", group: 'Consul' }),
   consulPrefix: option.string({
-    summary: 'Start of the names of the services, such as synod-worker',
+    summary: 'Prefix of the Consul service names, as in synod-worker',
     default: 'synod',
     pattern: /^[a-z0-9](?:[a-z0-9-]{0,40}[a-z0-9])?$/,
     patternText: '1 to 42 of a-z, 0-9 and inner dashes',
     group: 'Consul',
   }),
-  consulCa: option.string({ summary: 'PEM authority of an https Consul', valueName: 'file', group: 'Consul' }),
-  consulCert: option.string({
-    summary: 'PEM certificate to show to an https Consul that verifies its callers; with --consul-key',
+  consulCa: option.string({
+    summary: 'CA certificate used to verify Consul over HTTPS (PEM)',
     valueName: 'file',
     group: 'Consul',
   }),
-  consulKey: option.string({ summary: 'PEM key of --consul-cert', valueName: 'file', group: 'Consul' }),
+  consulCert: option.string({
+    summary: 'Client certificate for a Consul that requires mutual TLS (PEM); needs --consul-key',
+    valueName: 'file',
+    group: 'Consul',
+  }),
+  consulKey: option.string({ summary: 'Private key of --consul-cert (PEM)', valueName: 'file', group: 'Consul' }),
 };
 
 export interface ConsulValues {

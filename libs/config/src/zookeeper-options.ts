@@ -6,8 +6,7 @@ import { UsageError } from './usage-error.js';
 /** How to reach ZooKeeper, as its users expect. */
 export const ZOOKEEPER_OPTIONS = {
   zookeeper: option.string({
-    summary:
-      'ZooKeeper servers, and the path below which Synod keeps to itself, such as zk1:2181,zk2:2181,zk3:2181/prod',
+    summary: 'ZooKeeper servers and an optional chroot path, such as zk1:2181,zk2:2181,zk3:2181/prod',
     valueName: 'host:port,…[/path]',
     pattern: /^[^\s/,]+(?:,[^\s/,]+)*(?:\/\S*)?$/,
     patternText: 'host:port, with commas between several, and maybe a path',
@@ -15,7 +14,8 @@ export const ZOOKEEPER_OPTIONS = {
   }),
   zookeeperAuth: option.string({
     summary:
-      'Who says so to ZooKeeper: by its digest scheme, or by SASL (DIGEST-MD5). Only this user may then change what Synod makes there',
+      'ZooKeeper credentials, for the digest scheme or SASL (DIGEST-MD5). Only this user can then change the ' +
+      'nodes that Synod creates',
     valueName: 'digest|sasl:user:password',
     pattern: /^(?:digest|sasl):[^:]+:.+$/,
     patternText: 'digest:user:password or sasl:user:password',

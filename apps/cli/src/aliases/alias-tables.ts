@@ -1,5 +1,5 @@
 /** One of the things that commands are about: a job, a queue. */
-export interface Thing {
+export interface Resource {
   /** What else it is called. */
   readonly names: string;
   /** By command: other words for what it does. Those with a question mark are only suggested, as they change something. */
@@ -10,7 +10,7 @@ export interface Thing {
  * What people type who know other tools (docker, kubectl, nomad, systemctl), and the command that does it here. The first that fits
  * is taken. Without the name of a thing, as in `logs ID`, the things are asked in this order.
  */
-export const THINGS: Readonly<Record<string, Thing>> = {
+export const RESOURCES: Readonly<Record<string, Resource>> = {
   '': {
     names: '',
     commands: {
@@ -87,7 +87,7 @@ export const THINGS: Readonly<Record<string, Thing>> = {
 };
 
 /** Letters of flags, on every command that has the flag. */
-export const LETTERS: Readonly<Record<string, string>> = {
+export const SHORT_FLAGS: Readonly<Record<string, string>> = {
   '--output': '-o',
   '--follow': '-f',
   '--timestamps': '-t',
@@ -99,7 +99,7 @@ export const LETTERS: Readonly<Record<string, string>> = {
 };
 
 /** Other names of flags, which are suggested where a command has the flag. */
-export const FLAG_NAMES: Readonly<Record<string, string>> = {
+export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   '--output json': '--json',
   '--output yaml': '--yaml',
   '--output': '--format',
@@ -125,13 +125,13 @@ export const FLAG_NAMES: Readonly<Record<string, string>> = {
 
 /** What to know instead of a flag that lists need elsewhere. */
 export const LIST_ADVICE: Readonly<Record<string, string>> = {
-  '-a --all -A': 'all are listed without it',
-  '--no-trunc --wide': 'in a pipe no table is cut',
+  '-a --all -A': 'it is not needed: all are listed',
+  '--no-trunc --wide': 'tables are not truncated when the output is piped',
 };
 
 /** The same of commands that run something. */
 export const RUN_ADVICE: Readonly<Record<string, string>> = {
-  '-d --detach': 'synod submit leaves the job to itself',
+  '-d --detach': 'synod submit returns without waiting for the job',
   '-i -t -it -ti --interactive --tty': '--stdin passes the standard input on; there is no terminal',
-  '--rm': 'nothing is left behind without it',
+  '--rm': 'it is not needed: nothing is left behind',
 };

@@ -6,9 +6,9 @@ import { useCli } from '../testing/cli-bench.spec-support.js';
 import { commandLine, COMMAND_WORDS } from '../testing/command-lines.spec-support.js';
 import { output } from '../testing/fake-cluster.spec-support.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
-import { FLAG_NAMES, LETTERS, THINGS } from './alias-tables.js';
+import { FLAG_ALIASES, SHORT_FLAGS, RESOURCES } from './alias-tables.js';
 import { commandOf } from './command-path.js';
-import { typedCommand } from './resolve-aliases.js';
+import { resolveAliases } from './resolve-aliases.js';
 
 const { root } = buildCommands(new FakeIo());
 const JOB = 'j003b5e12garb0000';
@@ -16,7 +16,7 @@ const JOB = 'j003b5e12garb0000';
 /** What a command line is taken for; with a question mark in front, what is suggested for it. */
 function taken(...argv: readonly string[]): string {
   try {
-    return typedCommand(root, argv).join(' ');
+    return resolveAliases(root, argv).join(' ');
   } catch (error) {
     if (error instanceof UsageError) return `?${error.facts.suggestion}`;
     throw error;
@@ -24,31 +24,31 @@ function taken(...argv: readonly string[]): string {
 }
 
 /** As many arguments as the command needs. */
-function argumentsOf(ours: string): string[] {
-  return commandOf(root, ours.split(' '))
+function argumentsOf(canonical: string): string[] {
+  return commandOf(root, canonical.split(' '))
     .registeredArguments.filter(({ required, variadic }) => required || variadic)
     .map((_, index) => `a${index}`);
 }
 
-const ROWS = Object.entries(THINGS).flatMap(([thing, { names, commands }]) =>
-  Object.entries(commands).flatMap(([ours, words]) =>
-    words.split(' ').map((word) => ({ thing, names: [thing, ...names.split(' ')], ours, word })),
+const ROWS = Object.entries(RESOURCES).flatMap(([resource, { names, commands }]) =>
+  Object.entries(commands).flatMap(([canonical, words]) =>
+    words.split(' ').map((word) => ({ resource, names: [resource, ...names.split(' ')], canonical, word })),
   ),
 );
 const isCommand = (word: string): boolean => commandOf(root, [word]) !== root;
 const isName = (word: string): boolean => ROWS.some(({ names }) => names.includes(word));
 
 describe('words of other tools', () => {
-  it.each(ROWS)('$thing $word: $ours', ({ names, ours, word }) => {
+  it.each(ROWS)('$resource $word: $canonical', ({ names, canonical, word }) => {
     const plain = word.replace('?', '');
-    const args = argumentsOf(ours);
+    const args = argumentsOf(canonical);
     const lines = names.flatMap((name) => {
       if (name === '') return [plain];
       return isCommand(plain) || isName(plain) ? [`${name} ${plain}`] : [`${name} ${plain}`, `${plain} ${name}`];
     });
     for (const line of lines) {
       const found = taken(...line.split(' '), ...args);
-      expect([line, found]).toEqual([line, expect.stringContaining([ours, ...args].join(' '))]);
+      expect([line, found]).toEqual([line, expect.stringContaining([canonical, ...args].join(' '))]);
       expect([line, found.startsWith('?')]).toEqual([line, word.endsWith('?')]);
     }
   });
@@ -121,8 +121,8 @@ describe('flags', () => {
   const commands = (command: Command): Command[] => [command, ...command.commands.flatMap(commands)];
   const flags = new Set(commands(root).flatMap(({ options }) => options.map(({ long }) => long)));
 
-  it.each([...Object.keys(LETTERS), ...Object.keys(FLAG_NAMES)])('%s is a flag of ours', (ours) => {
-    expect(flags).toContain(ours.split(' ')[0]);
+  it.each([...Object.keys(SHORT_FLAGS), ...Object.keys(FLAG_ALIASES)])('%s is a flag of ours', (canonical) => {
+    expect(flags).toContain(canonical.split(' ')[0]);
   });
 
   it('no letter stands for two flags of a command', () => {
@@ -151,9 +151,9 @@ describe('a command line from another tool', () => {
     [['run', '-o', 'json', '--', 'true'], 0, '"state": "succeeded"'],
     [['kill', 'j1'], 2, 'did you mean synod job cancel j1'],
     [['jobs', '--json'], 2, 'did you mean --output json?'],
-    [['ps', '-a'], 2, 'all are listed without it'],
+    [['ps', '-a'], 2, 'it is not needed: all are listed'],
     [['cancel', '--all'], 2, 'unknown flag --all; see synod job cancel --help'],
-    [['run', '-d', '--', 'true'], 2, 'synod submit leaves the job to itself'],
+    [['run', '-d', '--', 'true'], 2, 'synod submit returns without waiting for the job'],
     [['jobs', '--format', 'json'], 2, 'did you mean --output?'],
     [['run', '-e', 'A=b', '--', 'env'], 2, 'did you mean --env?'],
     [['run', 'kubectl', 'get', 'pods', '-o', 'json'], 2, 'behind --, as in: synod run -- ls -l'],

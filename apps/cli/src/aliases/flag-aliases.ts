@@ -1,15 +1,15 @@
 import { UsageError } from '@synod/config';
 import type { Command } from 'commander';
 import { FILE_NAME } from '../job-file/job-file.js';
-import { FLAG_NAMES, LETTERS, LIST_ADVICE, RUN_ADVICE } from './alias-tables.js';
+import { FLAG_ALIASES, SHORT_FLAGS, LIST_ADVICE, RUN_ADVICE } from './alias-tables.js';
 import { commandOf, commandPath } from './command-path.js';
-import { typedWords } from './positional-words.js';
+import { positionalWords } from './positional-words.js';
 
 /** Gives flags their letters. Where a command of the user's may stand behind, letters are taken for its own. */
-export function addLetters(command: Command): void {
+export function addShortFlags(command: Command): void {
   if (takesCommand(command)) return;
   for (const option of command.options) {
-    const letter = LETTERS[option.long ?? ''];
+    const letter = SHORT_FLAGS[option.long ?? ''];
     if (letter === undefined || option.short !== undefined) continue;
     if (command.options.some(({ short }) => short === letter)) continue;
     option.short = letter;
@@ -26,14 +26,14 @@ const placeOfCommand = ({ registeredArguments }: Command): number =>
 function foreignFlags(root: Command, argv: readonly string[]): readonly string[] {
   const command = commandOf(root, argv);
   if (!takesCommand(command) || argv.includes('--')) return [];
-  const first = typedWords(root, argv)[commandPath(root, argv).length + placeOfCommand(command)];
+  const first = positionalWords(root, argv)[commandPath(root, argv).length + placeOfCommand(command)];
   if (first === undefined || FILE_NAME.test(first.text)) return [];
   return argv.slice(first.at).filter((word) => word.startsWith('-'));
 }
 
 /** Refuses `run kubectl get pods -o json`, where we have that letter, too. */
-export function refuseForeignLetters(root: Command, argv: readonly string[]): void {
-  const letters = Object.values(LETTERS);
+export function refuseAmbiguousShortFlags(root: Command, argv: readonly string[]): void {
+  const letters = Object.values(SHORT_FLAGS);
   const foreign = foreignFlags(root, argv).find((word) => letters.includes(word.slice(0, 2)));
   if (foreign !== undefined) throw new UsageError({ code: 'unknownFlag', option: foreign }, `unknown flag ${foreign}`);
 }
@@ -52,7 +52,7 @@ export function withFlagAdvice(error: unknown, root: Command, argv: readonly str
 function adviceOn(command: Command, typed: string): string | undefined {
   const flags = [command, ...ancestors(command)].flatMap(({ options }) => options.map(({ long }) => long));
   const isTyped = ([, names]: readonly [string, string]): boolean => names.split(' ').includes(typed);
-  const meant = [...Object.entries(FLAG_NAMES), ...Object.entries(LETTERS)].find(
+  const meant = [...Object.entries(FLAG_ALIASES), ...Object.entries(SHORT_FLAGS)].find(
     (it) => isTyped(it) && flags.includes(it[0].split(' ')[0]),
   );
   if (meant !== undefined) return `did you mean ${meant[0]}?`;

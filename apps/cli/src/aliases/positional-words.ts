@@ -1,16 +1,16 @@
 import type { Command, Option } from 'commander';
-import { FLAG_NAMES } from './alias-tables.js';
+import { FLAG_ALIASES } from './alias-tables.js';
 
 /** A word of the command line that is neither a flag nor the value of one. */
-export interface TypedWord {
+export interface PositionalWord {
   readonly text: string;
   /** Its place in the command line. */
   readonly at: number;
 }
 
 /** All such words before `--`, or before a flag that nobody knows: what follows may be its value. */
-export function typedWords(root: Command, argv: readonly string[]): TypedWord[] {
-  const words: TypedWord[] = [];
+export function positionalWords(root: Command, argv: readonly string[]): PositionalWord[] {
+  const words: PositionalWord[] = [];
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   for (let at = 0; at < end; at += 1) {
     const text = argv[at] ?? '';
@@ -26,10 +26,10 @@ export function typedWords(root: Command, argv: readonly string[]): TypedWord[] 
 
 /** Of all commands, as the one that is meant may stand behind its flags. */
 function optionsCalled(root: Command, flag: string): Option[] {
-  const ours = Object.keys(FLAG_NAMES).find((name) => FLAG_NAMES[name]?.split(' ').includes(flag));
+  const canonical = Object.keys(FLAG_ALIASES).find((name) => FLAG_ALIASES[name]?.split(' ').includes(flag));
   return commandsBelow(root)
     .flatMap((command) => command.options)
-    .filter(({ short, long }) => short === flag || long === flag || long === ours);
+    .filter(({ short, long }) => short === flag || long === flag || long === canonical);
 }
 
 /** Whether the next word is the value of the flag. Values that may be left out are durations. */

@@ -1,9 +1,9 @@
 import { UsageError } from '@synod/config';
 import type { Command } from 'commander';
 import { shellWord } from '../text/shell-word.js';
-import { meaningsOf, type Meaning } from './command-matches.js';
+import { matchCommands, type CommandMatch } from './command-matches.js';
 import { commandOf, commandPath } from './command-path.js';
-import { typedWords } from './positional-words.js';
+import { positionalWords } from './positional-words.js';
 
 const MOST_SUGGESTIONS = 3;
 
@@ -11,35 +11,37 @@ const MOST_SUGGESTIONS = 3;
  * The command line as this program takes it, of one as people type it who know other tools: the command comes first, in our words. What
  * means nothing stays as it is. @throws UsageError with a suggestion, where the words only come near a command
  */
-export function typedCommand(root: Command, argv: readonly string[]): readonly string[] {
-  const all = typedWords(root, argv);
+export function resolveAliases(root: Command, argv: readonly string[]): readonly string[] {
+  const all = positionalWords(root, argv);
   const asksHelp = all[0]?.text === 'help';
   const words = (asksHelp ? all.slice(1) : all).map(({ text }) => text);
-  const { ours, used } = ownCommand(root, words) ?? meantCommand(root, words, asksHelp);
+  const { canonical, used } = ownCommand(root, words) ?? meantCommand(root, words, asksHelp);
   const replaced = all.slice(0, all.length - words.length + used).map(({ at }) => at);
   const rest = argv.filter((_, at) => !replaced.includes(at));
-  return [...ours.split(' ').filter((word) => word !== ''), ...(asksHelp ? ['--help'] : []), ...rest];
+  return [...canonical.split(' ').filter((word) => word !== ''), ...(asksHelp ? ['--help'] : []), ...rest];
 }
 
 /** A command that is called by its name. Words behind one that takes none may mean another one: `jobs show ID`. */
-function ownCommand(root: Command, words: readonly string[]): Meaning | undefined {
+function ownCommand(root: Command, words: readonly string[]): CommandMatch | undefined {
   const { commands, registeredArguments } = commandOf(root, words);
   const own = firstWords(root, words);
   return commands.length > 0 || (registeredArguments.length === 0 && words.length > own.used) ? undefined : own;
 }
 
 /** Of words that name a command, or only the beginning of one. */
-function firstWords(root: Command, words: readonly string[]): Meaning {
+function firstWords(root: Command, words: readonly string[]): CommandMatch {
   const path = commandPath(root, words);
-  return { ours: path.join(' '), used: path.length, isNear: false };
+  return { canonical: path.join(' '), used: path.length, isSuggestion: false };
 }
 
-function meantCommand(root: Command, words: readonly string[], asksHelp: boolean): Meaning {
-  const meanings = meaningsOf(root, words);
-  const [first] = meanings;
-  const same = asksHelp ? first : meanings.find(({ isNear }) => !isNear);
-  if (same !== undefined || first === undefined) return same ?? firstWords(root, words);
-  const lines = meanings.map(({ ours, used }) => ['synod', ours, ...words.slice(used).map(shellWord)].join(' '));
+function meantCommand(root: Command, words: readonly string[], asksHelp: boolean): CommandMatch {
+  const matches = matchCommands(root, words);
+  const [first] = matches;
+  const exact = asksHelp ? first : matches.find(({ isSuggestion }) => !isSuggestion);
+  if (exact !== undefined || first === undefined) return exact ?? firstWords(root, words);
+  const lines = matches.map(({ canonical, used }) =>
+    ['synod', canonical, ...words.slice(used).map(shellWord)].join(' '),
+  );
   const suggestion = [...new Set(lines)].slice(0, MOST_SUGGESTIONS).join(', or ');
   const typed = words.join(' ');
   throw new UsageError(

@@ -11,7 +11,7 @@ export interface RestartModules {
 }
 
 /** What is still waited for; empty when nothing is. */
-type Lack = (status: ClusterStatus) => string;
+type PendingCondition = (status: ClusterStatus) => string;
 
 /** The leader last, so that the lead moves once. Throws when a majority would not be left. */
 export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
@@ -27,10 +27,10 @@ export async function restartInTurn(
   timeoutMs: number,
   modules: RestartModules,
 ): Promise<void> {
-  const until = async (lack: Lack, left: readonly ClusterMember[]): Promise<ClusterStatus> => {
+  const until = async (pending: PendingCondition, left: readonly ClusterMember[]): Promise<ClusterStatus> => {
     for (const endMs = modules.monotonicMs() + timeoutMs; ; await modules.pause()) {
       const status = await modules.status();
-      const why = status === undefined ? 'no coordinator answers' : weakness(status) || lack(status);
+      const why = status === undefined ? 'no coordinator answers' : restartBlocker(status) || pending(status);
       if (status !== undefined && why === '') return status;
       if (modules.monotonicMs() < endMs) continue;
       const rest = left.length === 0 ? '' : `; not restarted: ${left.map(({ id }) => id).join(', ')}`;
@@ -49,7 +49,7 @@ export async function restartInTurn(
 }
 
 /** Why the cluster can't spare a member now; empty when it can. */
-export function weakness({ members, leaderId }: ClusterStatus): string {
+export function restartBlocker({ members, leaderId }: ClusterStatus): string {
   const weak = members.find(
     (it) => it.role === 'unreachable' || it.needsSnapshot || it.damagedSlots > 0 || it.diskState === 'full',
   );

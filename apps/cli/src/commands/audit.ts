@@ -30,30 +30,34 @@ const COLUMNS: readonly Column<AuditRecord>[] = [
   { title: 'time', value: ({ atMs }) => localTime(atMs), narrow: ({ atMs }) => shortLocalTime(atMs) },
   { title: 'who', value: ({ principal }) => principal || '-', shrinks: true },
   { title: 'from', value: ({ address }) => address, dispensable: 0 },
-  { title: 'what', value: deedText, shrinks: true },
+  { title: 'what', value: auditEventText, shrinks: true },
 ];
 
 export function addAuditCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('audit')
-    .summary('list who did what, newest first')
-    .option('--since <time>', 'only from then on: 2026-12-24T18:00Z, or 2h for two hours ago', pastTimeFlag('--since'))
+    .summary('list audit events (who did what), newest first')
+    .option(
+      '--since <time>',
+      'only events since this time: 2026-12-24T18:00Z, or 2h for two hours ago',
+      pastTimeFlag('--since'),
+    )
     .option(
       '--subject <kind>',
-      `only of one kind: ${SUBJECTS.join(', ')}`,
+      `only events about this kind of object: ${SUBJECTS.join(', ')}`,
       checked('--subject', option.choice({ summary: '', choices: SUBJECTS })),
     )
-    .option('--target <id>', 'only of this job, queue, schedule, worker or token')
-    .option('--by <text>', 'only of callers with this in their name, such as the id of a token')
-    .option('--limit <number>', 'most records to list', checked('--limit', number), 100)
+    .option('--target <id>', 'only events about this job, queue, schedule, worker or token')
+    .option('--by <text>', "only events whose caller's name contains this text, such as a token id")
+    .option('--limit <number>', 'maximum number of records to list', checked('--limit', number), 100)
     .option(
       '--former <record>',
-      'print what this record deleted or replaced, as a job file',
+      'print the schedule or queue settings that this record deleted or replaced, as a job file',
       checked('--former', number),
     );
   withExamples(command, [
-    ['synod audit --since 12h', 'what was changed last night'],
-    ['synod audit --former 17 > back.yaml', 'a deleted schedule, which synod submit back.yaml makes again'],
+    ['synod audit --since 12h', "show last night's changes"],
+    ['synod audit --former 17 > back.yaml', 'recover a deleted schedule; recreate it with synod submit back.yaml'],
   ]);
   command.action(async ({ since, subject, target, by, limit, former }: AuditFlags) => {
     if (former !== undefined) return printFormer(session, former);
@@ -105,7 +109,7 @@ async function printFormer(session: CliSession, sequence: number): Promise<void>
   await session.print(exportedFile(queues, schedules) ?? '');
 }
 
-function deedText({ subject, target, action, detail, count }: AuditRecord): string {
+function auditEventText({ subject, target, action, detail, count }: AuditRecord): string {
   if (subject === 'submission') return `submitted ${counted(count, 'job', 'jobs')} to ${target}`;
   if (action === 'requested')
     return `asked for ${detail}${target && ` of ${target}`}${count > 1 ? `, ${count} times` : ''}`;

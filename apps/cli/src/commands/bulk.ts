@@ -29,40 +29,45 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
     addFilterFlags(bulk.command(name))
       .summary(summary)
       .description(
-        `Prints the ids of the jobs that it has ${done}, at most 10,000 at a time. With ids and a filter: those of them that the filter finds.`,
+        `Prints the ids of the jobs that were ${done}, at most 10,000 per call. If you give both ids and a filter, a job must match both.`,
       )
       .option(
         '--ids-from <file>',
-        'only the jobs whose ids stand in this file, as --dry-run prints them; - is the standard input',
+        'only jobs whose ids are in this file, as printed by --dry-run; - reads standard input',
       )
-      .option('--dry-run', 'only print the ids')
+      .option('--dry-run', 'print the ids of the matching jobs and change nothing')
       .action(async (flags: BulkFlags) => {
         const ids = flags.idsFrom ? ((await readText(session.io, flags.idsFrom)).match(/\S+/g) ?? []) : undefined;
         await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
       });
 
-  const cancel = add('cancel', 'cancel the jobs that a filter finds', 'cancelled', (selection, { reason }) =>
+  const cancel = add('cancel', 'cancel the jobs that match a filter', 'cancelled', (selection, { reason }) =>
     session.client.bulk.cancel({ ...selection, reason }),
   );
-  withExamples(cancel.option('--reason <text>', 'why, for those who look at them later'), [
-    ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'look first'],
-    ['synod bulk cancel --state ready --ids-from ids', 'then those, and none that came or started since'],
+  withExamples(cancel.option('--reason <text>', 'reason to record'), [
+    ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'save the ids for review'],
+    ['synod bulk cancel --state ready --ids-from ids', 'cancel the reviewed jobs, except any that have started since'],
   ]);
 
-  const retry = add('retry', 'run jobs again; without --state those that failed or expired', 'retried', (selection) =>
-    session.client.bulk.retry(selection),
+  const retry = add(
+    'retry',
+    'retry jobs that match a filter (default states: failed and expired)',
+    'retried',
+    (selection) => session.client.bulk.retry(selection),
   );
-  withExamples(retry, [['synod bulk retry --worker w3 --since 12h', 'what failed on a bad host']]);
+  withExamples(retry, [['synod bulk retry --worker w3 --since 12h', 'retry the jobs that failed on a bad host']]);
 
-  const change = add('change', 'give waiting jobs another priority or queue', 'changed', (selection, flags) => {
+  const change = add('change', 'change the priority or queue of pending jobs', 'changed', (selection, flags) => {
     if (flags.priority === undefined && flags.toQueue === undefined)
       throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --to-queue or both');
     return session.client.bulk.change({ ...selection, priority: flags.priority, queue: flags.toQueue });
   });
   change
-    .option('--priority <number>', 'from -1000 to 1000, higher is sooner', checked('--priority', priority))
-    .option('--to-queue <name>', 'queue that they go to');
-  withExamples(change, [['synod bulk change --label customer=42 --priority 100', 'before the others']]);
+    .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
+    .option('--to-queue <name>', 'move the jobs to this queue');
+  withExamples(change, [
+    ['synod bulk change --label customer=42 --priority 100', "move one customer's jobs ahead of the others"],
+  ]);
 }
 
 function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): JobSelection {

@@ -16,29 +16,33 @@ const COLUMNS: readonly Column<RefusedCaller>[] = [
 ];
 
 export function addAccessCommand(cluster: UsageCommand, session: CliSession): void {
-  const access = cluster.command('access').summary('whether people and programs need tokens');
-  const report = access.command('report').summary('list who is refused, or would be, since the coordinators started');
-  withExamples(report, [['synod cluster access report', 'who still needs a token before they are demanded']]);
+  const access = cluster.command('access').summary('control whether the cluster requires access tokens');
+  const report = access
+    .command('report')
+    .summary('list callers that were denied, or would be with tokens required, since the coordinators started');
+  withExamples(report, [['synod cluster access report', 'see who still needs a token before you require tokens']]);
   report.action(async () => session.show(await session.client.access.report(), (shown) => reportText(session, shown)));
 
   const tokens = access
     .command('tokens')
-    .summary('demand tokens from now on')
-    .description('Demands tokens from now on, without a pause. If no admin has one, one is made and printed.');
-  withExamples(tokens, [['synod cluster access tokens --output json', 'an object: access, adminToken']]);
+    .summary('require access tokens')
+    .description(
+      'Requires access tokens from now on, without downtime. If there is no admin token, creates and prints one.',
+    );
+  withExamples(tokens, [['synod cluster access tokens --output json', 'print an object with access and adminToken']]);
   tokens.action(() => set(session, 'tokens'));
 
-  const open = access.command('open').summary('let whoever can connect do everything');
-  withExamples(open, [['synod cluster access open', 'the tokens are kept']]);
+  const open = access.command('open').summary('stop requiring tokens: anyone who can connect has full access');
+  withExamples(open, [['synod cluster access open', 'open the cluster; existing tokens are kept']]);
   open.action(() => set(session, 'open'));
 }
 
 async function set(session: CliSession, access: AccessMode): Promise<void> {
   const { adminToken } = await session.client.access.set(access);
-  const said = access === 'open' ? 'the cluster is open' : 'the cluster needs tokens';
-  await session.show({ access, adminToken }, () => `${adminToken || said}\n`);
+  const outcome = access === 'open' ? 'the cluster is open' : 'the cluster needs tokens';
+  await session.show({ access, adminToken }, () => `${adminToken || outcome}\n`);
   if (adminToken !== '' && !session.structured)
-    session.note(`${said}; this is an admin's, shown this once: synod login keeps it`);
+    session.note(`${outcome}; this is an admin's, shown this once: synod login keeps it`);
 }
 
 function reportText(session: CliSession, { access, refused, obstacles, unreachable }: AccessReport): string {

@@ -4,7 +4,7 @@ import { backupPassphrase, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { runCoordinator } from '../cluster-admin/coordinator-process.js';
 import { withExamples } from '../flags/flags.js';
-import { writeWhole } from '../io/atomic-write.js';
+import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
 import { size } from '../output/member-text.js';
 import { localTime } from '../output/times.js';
@@ -22,26 +22,27 @@ export function addBackupCommands(cluster: UsageCommand, session: CliSession, ap
 function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('backup')
-    .summary('write all that the cluster knows into a file')
+    .summary('write a backup of the cluster to a file')
     .description(
-      'Writes jobs, queues, schedules and finished jobs into a file, as they are at one moment, while the cluster goes on. The file appears when it is ' +
-        'whole. The environment variable SYNOD_BACKUP_KEY, or the file that SYNOD_BACKUP_KEY_FILE names, is a passphrase to encrypt it; keep that elsewhere. ' +
-        'Output of jobs is not part of it. Coordinators make backups by themselves, too: see their --backup-dir.',
+      'Writes a consistent backup of jobs, queues, schedules and finished jobs while the cluster keeps running. ' +
+        'The file appears only when it is complete. To encrypt it, set a passphrase in SYNOD_BACKUP_KEY, or in the ' +
+        'file named by SYNOD_BACKUP_KEY_FILE, and store the passphrase apart from the backup. Job output is not ' +
+        'included. Coordinators can also take backups automatically: see their --backup-dir option.',
     )
-    .argument('<file>', 'the file, or - for the standard output');
+    .argument('<file>', 'file to write, or - for standard output');
   withExamples(command, [
-    ['synod cluster backup synod.backup', 'the file, and a line with its size'],
-    ['synod cluster backup - | ssh backup@store "cat > synod.backup"', 'no file on this machine'],
+    ['synod cluster backup synod.backup', 'write the backup and print its size'],
+    ['synod cluster backup - | ssh backup@store "cat > synod.backup"', 'stream the backup to another host'],
   ]);
   command.action(async (file: string) => {
     const { SYNOD_BACKUP_KEY: backupKey, SYNOD_BACKUP_KEY_FILE: keyFile = '' } = session.io.env;
     const backupKeyFile = keyFile === '' ? undefined : keyFile;
-    const parts = session.client.backup(backupPassphrase({ backupKey, backupKeyFile }));
+    const chunks = session.client.backup(backupPassphrase({ backupKey, backupKeyFile }));
     if (file === '-') {
-      for await (const part of parts) await writeOut(session.io.stdout, part);
+      for await (const chunk of chunks) await writeOut(session.io.stdout, chunk);
       return;
     }
-    const bytes = await writeWhole(resolve(file), parts, 'the backup');
+    const bytes = await writeAtomically(resolve(file), chunks, 'the backup');
     await session.show({ file, bytes }, (shown) => `${shown.file} holds the cluster: ${size(bytes)}\n`);
   });
 }
@@ -49,19 +50,20 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
 function addRestoreCommand(cluster: UsageCommand, session: CliSession, appsDir: string): void {
   const command = cluster
     .command('restore')
-    .summary('make a new cluster of a backup')
+    .summary('create a new cluster from a backup')
     .description(
-      'Runs a coordinator, in the foreground, that begins a new cluster with what the backup holds; all options behind the file are the coordinator’s. ' +
-        'The cluster can be looked at, and starts nothing before `synod cluster release`. From the next start on, run the coordinator as always. ' +
-        'The passphrase of the backup is taken from SYNOD_BACKUP_KEY, or from the file that SYNOD_BACKUP_KEY_FILE names.',
+      'Runs a coordinator in the foreground that starts a new cluster from the backup. All options after the file ' +
+        'are passed to the coordinator. You can inspect the restored cluster, but it starts no jobs until you run ' +
+        '`synod cluster release`. On later starts, run the coordinator as usual. The backup passphrase is read from ' +
+        'SYNOD_BACKUP_KEY, or from the file named by SYNOD_BACKUP_KEY_FILE.',
     )
-    .argument('<file>', 'the backup, or - for the standard input')
-    .argument('[options...]', 'options of the coordinator: --id, --listen, --data, …')
+    .argument('<file>', 'backup file, or - for standard input')
+    .argument('[options...]', 'coordinator options: --id, --listen, --data, …')
     .allowUnknownOption();
   withExamples(command, [
     [
       'synod cluster restore synod.backup --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod',
-      'others join it as any cluster',
+      'restore the first coordinator; others then join as usual',
     ],
   ]);
   command.action(async (file: string) => {
@@ -71,7 +73,7 @@ function addRestoreCommand(cluster: UsageCommand, session: CliSession, appsDir: 
         `the backup comes before ${file}: synod cluster restore FILE --id ID --data DIR`,
       );
     }
-    const options = wordsBehind(session, 'restore').filter((word, index, all) => index !== all.indexOf(file));
+    const options = argumentsAfter(session, 'restore').filter((word, index, all) => index !== all.indexOf(file));
     session.exitStatus = await runCoordinator(session.io, appsDir, ['--restore', file, ...options]);
   });
 }
@@ -79,43 +81,54 @@ function addRestoreCommand(cluster: UsageCommand, session: CliSession, appsDir: 
 function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: string): void {
   const command = cluster
     .command('recover')
-    .summary('make a new cluster of one coordinator that is left')
+    .summary('create a new cluster from a surviving coordinator')
     .description(
-      'For when a majority of the coordinators is gone for good. Runs the one that is left, in the foreground, as a cluster of its own, with all that it ' +
-        'knows; what only the others knew is lost. Takes the coordinator’s options, as it was started with. If several are left, stop them, copy their ' +
-        'data directories here, and name each with --survivor: what they know is kept, too. Never start the others again: let new ones join. From the next start on, run the coordinator as always.',
+      'Use this when a majority of the coordinators is permanently lost. Runs the surviving coordinator in the ' +
+        'foreground as a new cluster of one, with all of its data. Writes that only the lost coordinators had are ' +
+        'gone. Pass the options that the coordinator normally runs with. If several coordinators survived, stop ' +
+        'them, copy their data directories to this host, and name each with --survivor to keep their data too. ' +
+        'Never start the other coordinators again: let new ones join instead. On later starts, run the coordinator ' +
+        'as usual.',
     )
-    .argument('[options...]', 'options of the coordinator: --id, --listen, --data, …')
+    .argument('[options...]', 'coordinator options: --id, --listen, --data, …')
     .allowUnknownOption();
   withExamples(command, [
-    ['synod cluster recover --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod', 'c1 leads alone, and jobs run'],
+    [
+      'synod cluster recover --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod',
+      'c1 becomes the only coordinator, and jobs run again',
+    ],
     [
       'synod cluster recover --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod --survivor /copies/c2',
-      'the same, with all that c2 had, too',
+      'also keep the data of c2',
     ],
   ]);
   command.action(async () => {
-    session.exitStatus = await runCoordinator(session.io, appsDir, ['--recover', ...wordsBehind(session, 'recover')]);
+    session.exitStatus = await runCoordinator(session.io, appsDir, [
+      '--recover',
+      ...argumentsAfter(session, 'recover'),
+    ]);
   });
 }
 
 /** As they were typed: options that the coordinator and this program share are the coordinator's here. */
-function wordsBehind({ argv }: CliSession, name: string): readonly string[] {
+function argumentsAfter({ argv }: CliSession, name: string): readonly string[] {
   return argv.slice(argv.indexOf(name) + 1);
 }
 
 function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('release')
-    .summary('let a restored cluster go on')
+    .summary('let a restored cluster start jobs')
     .description(
-      'Lets a cluster go on that was made of a backup: from then on it starts jobs. It says first what that does, and waits until no worker can still run a job of the cluster before; ' +
-        'Ctrl-C leaves all as it is. Jobs that may run at most once, and may have started since the backup, fail; schedules go on from now.',
+      'Lets a cluster that was restored from a backup start jobs. First prints what will happen, then waits until ' +
+        'no worker can still be running a job of the old cluster. Ctrl-C during the wait changes nothing. ' +
+        'At-most-once jobs that may have started since the backup are marked as failed. Schedules resume from the ' +
+        'current time.',
     )
-    .option('--dry-run', 'only says what it would do');
+    .option('--dry-run', 'print what would happen and change nothing');
   withExamples(command, [
-    ['synod cluster release --dry-run', 'how many jobs would start, and how many fail'],
-    ['synod cluster release', 'the same, and then it is done'],
+    ['synod cluster release --dry-run', 'show how many jobs would start and how many would fail'],
+    ['synod cluster release', 'show the same summary, then release the cluster'],
   ]);
   command.action(async ({ dryRun }: { readonly dryRun?: boolean }) => {
     const plan = await session.client.releaseCluster({ dryRun: true });

@@ -3,11 +3,11 @@ import type { ClusterStatus, Schedule } from '@synod/client';
 import { VERSION } from '@synod/base';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
-import { writeWhole } from '../io/atomic-write.js';
+import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
 import { exportedFile } from '../job-file/exported-file.js';
 import { isKnown } from '../job-file/exported-tasks.js';
-import { hiddenParts } from '../output/secret-text.js';
+import { secretFieldNames } from '../output/secret-text.js';
 import type { CliSession } from '../session/session.js';
 
 const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
@@ -15,15 +15,20 @@ const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
 export function addExportCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('export')
-    .summary('write queues and schedules as a job file')
+    .summary('export queues and schedules as a job file')
     .description(
-      'Writes schedules, and what is set of queues, as YAML that `synod submit` takes: to review it, or to move it to another cluster. ' +
-        'What the file can’t hold is said on stderr; a schedule that is left out for that makes the exit status 1. It has the commands and environments of jobs, without the values that are marked as secret. Jobs and notifications are in a backup only.',
+      'Writes schedules and queue settings as YAML that `synod submit` accepts, for review or for moving them to ' +
+        'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
+        'as secret. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
+        'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
     )
-    .argument('[file]', 'the file; default: the standard output');
+    .argument('[file]', 'file to write (default: standard output)');
   withExamples(command, [
-    ['synod cluster export | diff production.yaml -', 'what somebody has changed by hand'],
-    ['synod cluster export all.yaml && SYNOD_ADDRESS=new:7401 synod submit all.yaml', 'the same on another cluster'],
+    ['synod cluster export | diff production.yaml -', 'show what was changed by hand'],
+    [
+      'synod cluster export all.yaml && SYNOD_ADDRESS=new:7401 synod submit all.yaml',
+      'copy queues and schedules to another cluster',
+    ],
   ]);
   command.action(async (file?: string) => {
     const { client, io } = session;
@@ -46,13 +51,13 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     }
     if (isPrinted) await writeOut(io.stdout, text);
     else {
-      await writeWhole(resolve(file), [Buffer.from(text)], 'the export');
+      await writeAtomically(resolve(file), [Buffer.from(text)], 'the export');
       const shown = { file, queues: queues.length, schedules: schedules.length };
       await session.show(shown, () => `${file} holds ${schedules.length} schedules, and what is set of queues\n`);
     }
     for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
     for (const { scheduleId, spec } of schedules) {
-      const hidden = hiddenParts(spec.job).join(', ');
+      const hidden = secretFieldNames(spec.job).join(', ');
       if (hidden !== '')
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }

@@ -20,24 +20,29 @@ export function addMemberCommands(cluster: UsageCommand, session: CliSession): v
 function addInviteCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('invite')
-    .summary('print a word with which others may join')
+    .summary('create a join token for a new coordinator or host')
     .description(
-      'Prints a word for --join-token. A coordinator joins at its first start, with --join and the address of any member; it gets its vote when it ' +
-        'has caught up. With --role the word brings a certificate along, by `synod setup join` or `synod tls join`; for that a coordinator needs ' +
-        '--tls-ca-key.',
+      'Prints a join token. A new coordinator joins on its first start, with --join-token and with --join set to ' +
+        'the address of any member. It becomes a voter once it has caught up. With --role, the token can also be ' +
+        'exchanged for a certificate by `synod setup join` or `synod tls join`; this requires a coordinator that ' +
+        'runs with --tls-ca-key.',
     )
     .option(
       '--ttl <duration>',
-      'how long the word is good, such as 30m; default 1h, at most 7d',
+      'lifetime of the token, such as 30m (default 1h, at most 7d)',
       checked('--ttl', lifetime),
     )
-    .option('--role <role>', `of the certificate: ${PROCESS_ROLES.join(', ')}`, checked('--role', roles))
-    .option('--uses <n>', 'for how many certificates; default 1', checked('--uses', count))
-    .option('--name <name>', 'the one name that they may have; that of agents may end in *. Default: any');
+    .option('--role <role>', `role of the certificate: ${PROCESS_ROLES.join(', ')}`, checked('--role', roles))
+    .option(
+      '--uses <n>',
+      'number of certificates that the token can be exchanged for (default 1)',
+      checked('--uses', count),
+    )
+    .option('--name <name>', 'only issue certificates for this name; an agent name may end in * (default: any name)');
   withExamples(command, [
-    ['synod cluster invite', 'the word; below it, on a terminal, how a coordinator joins with it'],
-    ['synod cluster invite --ttl 10m --output json', 'an object: token, expiresAtMs'],
-    ['synod cluster invite --role agent --uses 20', 'twenty hosts get the certificate of an agent with it'],
+    ['synod cluster invite', 'print the token and, on a terminal, the command to join with it'],
+    ['synod cluster invite --ttl 10m --output json', 'print an object with token and expiresAtMs'],
+    ['synod cluster invite --role agent --uses 20', 'let twenty hosts get an agent certificate'],
   ]);
   command.action(async ({ ttl, role, ...limits }: Partial<CertificateGrant> & { ttl?: number }) => {
     if (role !== undefined) return inviteWithCertificate(session, { role, ...limits }, ttl);
@@ -57,8 +62,8 @@ async function inviteWithCertificate(
   const invitation = await session.client.inviteMember(ttlMs, { certificate });
   await session.show(invitation, ({ token }) => {
     if (session.io.stdout.isTTY !== true) return `${token}\n`;
-    const service = certificate.role === 'client' ? '' : 'To start its service on a host:  synod setup join WORD\n';
-    return `${token}\n\n${service}To get the certificate as files: synod tls join WORD --out DIR\n`;
+    const service = certificate.role === 'client' ? '' : 'To start its service on a host:  synod setup join TOKEN\n';
+    return `${token}\n\n${service}To get the certificate as files: synod tls join TOKEN --out DIR\n`;
   });
 }
 
@@ -74,13 +79,14 @@ function inviteText({ token }: Invitation, addresses: readonly string[], isForPe
 function addRemoveCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('remove')
-    .summary('take a coordinator out of the cluster')
+    .summary('remove a coordinator from the cluster')
     .description(
-      'Takes a coordinator out of the cluster, whether it runs or not. When this ends with 0, its data directory is needed no more. Safe to repeat. ' +
-        'Exits with 1 when nothing could be decided without it.',
+      'Removes a coordinator from the cluster, whether or not it is running. After exit status 0, its data ' +
+        'directory is no longer needed. Safe to repeat. Exits with 1 if the remaining coordinators would have no ' +
+        'quorum.',
     )
-    .argument('<id>', 'the coordinator, as `synod cluster status` names it');
-  withExamples(command, [['synod cluster remove c2', 'c2 is out, c1 and c3 go on']]);
+    .argument('<id>', 'id of the coordinator, as shown by `synod cluster status`');
+  withExamples(command, [['synod cluster remove c2', 'remove c2; c1 and c3 keep running']]);
   command.action(async (id: string) => {
     const removal = await session.client.removeMember(id, { deadlineMs: REMOVAL_DEADLINE_MS });
     await session.show(removal, () => removalText(id, removal));

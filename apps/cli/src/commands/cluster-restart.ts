@@ -2,29 +2,40 @@ import { spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClientError, type ClusterMember } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { restartInTurn, restartOrder, weakness } from '../cluster-admin/rolling-restart.js';
+import { restartInTurn, restartOrder, restartBlocker } from '../cluster-admin/rolling-restart.js';
 import { CliError } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
 import { shellWord } from '../text/shell-word.js';
 
-const patience = option.durationMs({ summary: '', minMs: 1_000, maxMs: 86_400_000 });
+const timeoutOption = option.durationMs({ summary: '', minMs: 1_000, maxMs: 86_400_000 });
 const DEFAULT_TIMEOUT_MS = 300_000;
-const LOOK_INTERVAL_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 export function addRestartCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('restart')
-    .summary('restart the coordinators one after the other')
+    .summary('restart the coordinators one at a time (rolling restart)')
     .description(
-      'Runs a command of yours on this host for each coordinator, the leader last. It does so only while all coordinators take part, and goes on ' +
-        'when the restarted one is back and has caught up. Stops at the first command that fails.',
+      'Runs your restart command on this host once for each coordinator, the leader last. Each restart waits ' +
+        'until all coordinators are available and the previous one is back and has caught up. Stops at the first ' +
+        'command that fails.',
     )
-    .argument('<command...>', 'behind --: restarts one coordinator, for which {host} or {id} stands')
-    .option('--timeout <duration>', 'how long to wait for each; default 5m', checked('--timeout', patience))
-    .option('--dry-run', 'print the commands, and run none');
+    .argument(
+      '<command...>',
+      'command that restarts one coordinator, after --; {host} and {id} are replaced by its host and id',
+    )
+    .option(
+      '--timeout <duration>',
+      'how long to wait for each coordinator (default 5m)',
+      checked('--timeout', timeoutOption),
+    )
+    .option('--dry-run', 'print the commands without running them');
   withExamples(command, [
-    ['synod cluster restart -- ssh {host} systemctl restart synod-coordinator', 'jobs are taken and run all the while'],
+    [
+      'synod cluster restart -- ssh {host} systemctl restart synod-coordinator',
+      'the cluster keeps accepting and running jobs throughout',
+    ],
   ]);
   command.action(async (words: string[], flags: { timeout?: number; dryRun?: boolean }) => {
     if (!words.some((word) => /\{(host|id)\}/.test(word)))
@@ -33,11 +44,11 @@ export function addRestartCommand(cluster: UsageCommand, session: CliSession): v
     const members = restartOrder(status);
     const steps = members.map((member) => ({ id: member.id, command: filled(words, member) }));
     if (flags.dryRun === true) return session.show(steps, (all) => all.map((it) => `${lineOf(it.command)}\n`).join(''));
-    if (weakness(status) !== '') session.note(`waiting, as ${weakness(status)}`);
+    if (restartBlocker(status) !== '') session.note(`waiting, as ${restartBlocker(status)}`);
     await restartInTurn(members, flags.timeout ?? DEFAULT_TIMEOUT_MS, {
       status: () => session.client.clusterStatus().catch(unlessUnanswered),
       restart: (member) => run(session, filled(words, member)),
-      pause: () => pause(LOOK_INTERVAL_MS),
+      pause: () => pause(POLL_INTERVAL_MS),
       monotonicMs: () => performance.now(),
     });
     return session.show(steps, (all) => `restarted, and caught up: ${all.map(({ id }) => id).join(', ')}\n`);

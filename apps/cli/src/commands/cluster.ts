@@ -16,20 +16,20 @@ import { addMemberCommands } from './cluster-members.js';
 import { addRestartCommand } from './cluster-restart.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
-  const cluster = root.command('cluster').summary('look at the coordinators, change them, back the cluster up');
+  const cluster = root.command('cluster').summary('inspect, manage and back up the cluster');
   addTransferCommand(cluster, session);
   const command = cluster
     .command('status')
-    .summary('show the coordinators, their roles and what they have applied')
+    .summary("show the cluster's health and the state of each coordinator")
     .description(
-      'Says first whether all is well, or what is wrong, then shows the coordinators, as one of them sees it by asking the others. ' +
-        'Exits with 4 when no majority answers.',
+      'Prints a health summary, then a table of the coordinators, collected by the coordinator that answers. ' +
+        'Exits with 4 if no majority of the coordinators is reachable.',
     );
   withExamples(command, [
-    ['synod cluster status', 'whether all is well, a table, and what to do about each problem'],
+    ['synod cluster status', 'show the health summary, the coordinators and advice for each problem'],
     [
       'synod cluster status --output json',
-      'an object: verdict, leaderId, members[] with id, address, role, unfitReason, …',
+      'print an object with verdict, leaderId, and members[] with id, address, role, unfitReason, …',
     ],
   ]);
   addWatchFlag(command).action(async (flags: WatchFlags) =>
@@ -55,13 +55,14 @@ function isMajorityThere({ members }: ClusterStatus): boolean {
 function addTransferCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('transfer')
-    .summary('hand the lead to another coordinator')
+    .summary('transfer leadership to another coordinator')
     .description(
-      'Hands the lead to the coordinator that --to names, or to the one that is furthest; for maintenance of the one that leads. ' +
-        'Submissions wait for a moment, and nothing is lost. Exits with 1 when that coordinator cannot lead now.',
+      'Transfers leadership to the coordinator named by --to, or to the most up-to-date one. Use it before ' +
+        'maintenance on the leader. Submissions pause briefly, and nothing is lost. Exits with 1 if the target ' +
+        'cannot lead right now.',
     )
-    .option('--to <id>', 'coordinator that shall lead');
-  withExamples(command, [['synod cluster transfer --to c2', 'c2 leads']]);
+    .option('--to <id>', 'id of the new leader');
+  withExamples(command, [['synod cluster transfer --to c2', 'make c2 the leader']]);
   command.action(async ({ to }: { to?: string }) => {
     const transfer = await session.client.transferLeadership(to ?? '');
     await session.show(transfer, transferText);
@@ -94,7 +95,7 @@ function statusText(session: CliSession, status: ClusterStatus): string {
     { title: 'role', value: (member: ClusterMember) => paintState(paint, roleOf(member)) },
     { title: 'applied', value: (member: ClusterMember) => since(member.appliedSlot), align: 'right' as const },
     {
-      title: 'image',
+      title: 'checkpoint',
       value: (member: ClusterMember) => since(member.imageSlot),
       align: 'right' as const,
       dispensable: 2,

@@ -9,14 +9,14 @@ const shells = option.choice({ summary: '', choices: SHELLS });
 export function addCompletionCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('completion')
-    .summary('print a script that completes commands and flags in your shell')
+    .summary('print a shell completion script')
     .description(
-      'Prints a script for bash, zsh or fish that completes the commands, flags and choices of this version.',
+      'Prints a script for bash, zsh or fish that completes the commands, flags and flag values of this version.',
     )
     .argument('<shell>', SHELLS.join(', '), checked('the shell', shells));
   withExamples(command, [
-    ['source <(synod completion bash)', 'in ~/.bashrc; for zsh the same in ~/.zshrc'],
-    ['synod completion fish > ~/.config/fish/completions/synod.fish', 'for fish'],
+    ['source <(synod completion bash)', 'add this to ~/.bashrc; for zsh, add the same with zsh to ~/.zshrc'],
+    ['synod completion fish > ~/.config/fish/completions/synod.fish', 'install completion for fish'],
   ]);
   command.action(async (shell: (typeof SHELLS)[number]) => session.print(completionScript(shell, commandTree(root))));
 }

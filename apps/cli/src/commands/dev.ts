@@ -50,51 +50,52 @@ export const REAL_MODULES: DevCommandModules = { appsDir: resolve(__dirname, '..
 export function addDevCommand(root: UsageCommand, session: CliSession, modules: DevCommandModules): void {
   const command = root
     .command('dev')
-    .summary('run a whole cluster on this machine, in the foreground')
+    .summary('run a development cluster on this machine, in the foreground')
     .description(
-      'Starts a registry (at the base port B), coordinators (at B+1, B+2, …; HTTP at B+101, B+102, …) and agents as processes of their own, prints ' +
-        'the line "ready" when a leader serves and all agents are registered, and stops all of them at Ctrl-C (a second one ' +
-        'kills them). State stays in --data and is there again at the next start; logs are in its folder logs; its ' +
-        'cluster.json names the processes: {"processes": [{"role", "id", "pid", "address"}]}. They end with dev, also when it is ' +
-        'killed by SIGKILL. A terminal that closes ends none of them: stop dev by SIGTERM then.',
+      'Starts a registry (on the base port B), coordinators (on B+1, B+2, …; HTTP on B+101, B+102, …) and agents ' +
+        'as separate processes. Prints the line "ready" once there is a leader and all agents are registered. ' +
+        'Ctrl-C stops all processes, and a second Ctrl-C kills them. State is kept in the --data directory across ' +
+        'restarts, with logs in its logs folder. Its cluster.json lists the processes: {"processes": [{"role", ' +
+        '"id", "pid", "address"}]}. The processes exit when dev does, even if dev is killed with SIGKILL. Closing ' +
+        'the terminal does not stop them: in that case, send SIGTERM to dev.',
     )
-    .option('--coordinators <number>', 'coordinators, 1 to 9', checked('--coordinators', coordinators), 3)
-    .option('--agents <number>', 'worker agents, 0 to 100', checked('--agents', agents), 2)
-    .option('--data <dir>', 'directory of the cluster', '.synod')
+    .option('--coordinators <number>', 'number of coordinators, 1 to 9', checked('--coordinators', coordinators), 3)
+    .option('--agents <number>', 'number of worker agents, 0 to 100', checked('--agents', agents), 2)
+    .option('--data <dir>', 'data directory of the cluster', '.synod')
     .option('--base-port <port>', 'port of the registry', checked('--base-port', basePort), 7_400)
-    .option('--capacity <number>', 'attempts at the same time of each agent', checked('--capacity', capacity))
+    .option('--capacity <number>', 'maximum concurrent attempts per agent', checked('--capacity', capacity))
     .option(
       '--node-store <choice>',
-      'who keeps the list of nodes: embedded, consul or zookeeper',
+      'service discovery backend: embedded, consul or zookeeper',
       checked('--node-store', nodeStore),
       'embedded',
     )
     .option(
       '--consul <url>',
-      'Consul agent, for --node-store consul',
+      'URL of the Consul agent, for --node-store consul',
       checked('--consul', consul),
       'http://127.0.0.1:8500',
     )
-    .option('--zookeeper <servers>', 'ZooKeeper, for --node-store zookeeper', '127.0.0.1:2181')
-    .option('--task-store <url>', 'Redis or Valkey that gets the records of all finished jobs')
-    .option('--record-cache <url>', 'memcached before it: memcached://host:port,…')
+    .option('--zookeeper <servers>', 'ZooKeeper servers, for --node-store zookeeper', '127.0.0.1:2181')
+    .option('--task-store <url>', 'Redis or Valkey server that stores the records of all finished jobs')
+    .option('--record-cache <url>', 'memcached servers that cache the task store: memcached://host:port,…')
     .option('--smtp <url>', 'mail server for notifications: smtp://host:port')
-    .option('--mail-from <address>', 'sender of those mails')
-    .option('--console-url <url>', 'where people open the console, for the links in notifications')
-    .option('--otlp-endpoint <url>', 'collector of OpenTelemetry that gets a trace of each job')
-    .option('--output-bytes <size>', 'what agents keep of each stream of output, such as 1GiB')
-    .option('--secrets <dir>', 'directory with the secrets that jobs may name, a file for each')
+    .option('--mail-from <address>', 'sender address of notification emails')
+    .option('--console-url <url>', 'public URL of the console, for links in notifications')
+    .option('--otlp-endpoint <url>', 'OpenTelemetry collector that receives a trace of each job')
+    .option('--output-bytes <size>', 'how much of each output stream the agents keep, such as 1GiB')
+    .option('--secrets <dir>', 'directory of secrets that jobs can use, one file per secret')
     .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
     .option(
       '--access <choice>',
-      'of a new cluster: open (default), or tokens, with an adminToken in cluster.json',
+      'access mode of a new cluster: open (default) or tokens; with tokens, cluster.json holds an adminToken',
       checked('--access', access),
     )
-    .option('--restart', 'start a process that has ended again, after a pause that grows');
+    .option('--restart', 'restart processes that exit, with exponential backoff');
   withExamples(command, [
-    ['synod dev', 'three coordinators and two agents, state in .synod'],
-    ['synod dev --data /tmp/try --base-port 8400 --agents 4', 'another one beside it'],
-    ['synod dev --node-store consul --consul http://127.0.0.1:8500', 'workers register in Consul'],
+    ['synod dev', 'start three coordinators and two agents, with state in .synod'],
+    ['synod dev --data /tmp/try --base-port 8400 --agents 4', 'start a second cluster on the same machine'],
+    ['synod dev --node-store consul --consul http://127.0.0.1:8500', 'use Consul for service discovery'],
   ]);
   command.action(async (flags: DevFlags) => runDev(session, flags, modules, command));
 }
@@ -111,7 +112,7 @@ async function runDev(
     throw new UsageError({ code: 'invalidCombination', option }, `${option} needs --node-store ${store}`);
   }
   const { taskStore, recordCache, smtp, mailFrom, consoleUrl, otlpEndpoint, outputBytes } = flags;
-  const ofCoordinators = handedOn({
+  const coordinatorArgs = toFlags({
     taskStore,
     recordCache,
     access: flags.access,
@@ -125,19 +126,19 @@ async function runDev(
     flags.jobUser ??
     session.io.env['SYNOD_JOB_USER'] ??
     (flags.secrets === undefined && process.getuid?.() === 0 ? '0' : undefined);
-  const ofAgents = handedOn({ secrets: flags.secrets && resolve(flags.secrets), jobUser, outputBytes });
+  const agentArgs = toFlags({ secrets: flags.secrets && resolve(flags.secrets), jobUser, outputBytes });
   const cluster = new DevCluster(
     {
       ...flags,
-      ofCoordinators,
-      ofAgents,
+      coordinatorArgs,
+      agentArgs,
       data: resolve(flags.data),
       capacity: flags.capacity,
       restart: flags.restart === true,
     },
     { ...modules, env: session.io.env, note: (line) => session.note(line) },
   );
-  session.io.beService();
+  session.io.runAsService();
   let stopping = false;
   let stopped: () => void = () => undefined;
   const stopAsked = new Promise<void>((resolve) => (stopped = resolve));
@@ -163,7 +164,7 @@ async function runDev(
   }
 }
 
-function handedOn(values: Readonly<Record<string, string | undefined>>): readonly string[] {
+function toFlags(values: Readonly<Record<string, string | undefined>>): readonly string[] {
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${kebabCase(name)}`, value],
   );

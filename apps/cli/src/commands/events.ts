@@ -23,23 +23,26 @@ interface EventsFlags {
 export function addEventsCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('events')
-    .summary('watch what happens to jobs and workers')
+    .summary('stream job and worker events')
     .description(
-      'Prints events as they happen, until Ctrl-C: one line each, or one object a line with --output json (a document each with yaml).',
+      'Prints events as they happen, until Ctrl-C: one line per event, one object per line with --output json, or ' +
+        'one document per event with --output yaml.',
     )
     .option('--job <id,…>', 'only events of these jobs', words)
     .option('--type <type,…>', 'only these types, such as jobFinished or attemptAssigned', words)
     .option('--queue <name>', 'only events of this queue and its jobs')
     .option('--schedule <id>', 'only events of this schedule and its jobs')
-    .option('--parent <id>', 'only events of this workflow or array and its parts')
+    .option('--parent <id>', 'only events of this workflow or array and its steps or array tasks')
     .option(
       '--every <duration>',
-      'merge the changes of this time: the last event of each job, and 50 at most',
+      'coalesce events over this interval: only the last event of each job, and at most 50',
       checked('--every', every),
     )
-    .option('--cursor <cursor>', 'go on behind this event (its cursor in the JSON); default: from now')
-    .option('--limit <number>', 'stop after so many', checked('--limit', limit));
-  withExamples(command, [['synod events --type jobFinished --output json', 'every end of a job, for a program']]);
+    .option('--cursor <cursor>', 'resume after the event with this cursor, from the JSON output (default: start now)')
+    .option('--limit <number>', 'exit after this many events', checked('--limit', limit));
+  withExamples(command, [
+    ['synod events --type jobFinished --output json', 'stream a JSON object for each job that finishes'],
+  ]);
   command.action(async (flags: EventsFlags) => watch(session, flags));
 }
 

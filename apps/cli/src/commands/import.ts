@@ -49,51 +49,54 @@ const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS
 const retries = option.integer({ summary: '', min: 0, max: RETRY_ATTEMPTS_MAX - 1, unit: 'further attempts' });
 
 export function addImportCommand(root: UsageCommand, session: CliSession): void {
-  const imports = root.command('import').summary('take over what another scheduler did');
+  const imports = root.command('import').summary('import jobs from another scheduler');
   const command = imports
     .command('crontab')
-    .summary('make a schedule of each line of a crontab')
+    .summary('create a schedule for each line of a crontab')
     .description(
-      'Keeps SHELL, PATH and other settings, CRON_TZ, the user (--system: of the column, else whoever imports), the home directory, and ' +
-        'what follows % as standard input; MAILTO becomes a notification, which mails when a job fails. Jobs start whatever else runs, and missed ones are ' +
-        'not made up for, as cron does it. The same file again changes only what differs, and keeps what was changed of a schedule since; ' +
-        'schedules of lines that are gone are named, and go on unless --prune deletes them. Lines that can’t be taken over are listed with ' +
-        'their numbers; the others are imported, and the exit status is 1. Take the lines out of the crontab then: else both run them.',
+      'Preserves SHELL, PATH and other variables, CRON_TZ, the user (from the user column with --system, ' +
+        'otherwise the importing user), the home directory, and the text after % as standard input. MAILTO becomes ' +
+        'a notification that sends email when a job fails. As in cron, runs may overlap and missed runs are not ' +
+        'caught up. Importing the same file again updates only what differs, and keeps changes made to the ' +
+        'schedules since. Schedules whose lines were removed are listed, and keep running unless you pass --prune. ' +
+        'Lines that cannot be imported are listed by number; the rest are imported, and the exit status is 1. ' +
+        'Afterwards, remove the imported lines from the crontab, or both cron and Synod will run them.',
     )
-    .argument(
-      '<file>',
-      'the crontab, or - for the standard input, as in: crontab -l | synod import crontab - --pin any',
-    )
-    .option('--system', 'with a user column, as /etc/crontab and /etc/cron.d have')
-    .option('--no-system', 'without one, though a command begins with the name of a user')
-    .option('--user <name>', 'without a user column: run the jobs as this user (default: whoever imports)')
-    .option('--no-user', 'without a user column: run the jobs as the user of the worker agent')
-    .option('--host <name>', 'with --pin host: another host than this one')
-    .option('--prefix <text>', 'in front of the ids of the schedules (default: host if pinned, and name of the file)')
-    .option('--time-zone <name>', 'zone of the times where no CRON_TZ says (default: of this host)')
-    .option('--queue <name>', 'queue of the jobs')
+    .argument('<file>', 'crontab file, or - for standard input, as in: crontab -l | synod import crontab - --pin any')
+    .option('--system', 'the file has a user column, like /etc/crontab and /etc/cron.d')
+    .option('--no-system', 'the file has no user column, even if a command starts with a user name')
+    .option('--user <name>', 'for files without a user column: run the jobs as this user (default: the importing user)')
+    .option('--no-user', "for files without a user column: run the jobs as the worker agent's user")
+    .option('--host <name>', 'with --pin host: pin to this host name instead of the local one')
+    .option('--prefix <text>', 'prefix of the schedule ids (default: the host if pinned, then the file name)')
+    .option('--time-zone <name>', "time zone for lines without CRON_TZ (default: this host's zone)")
+    .option('--queue <name>', 'queue to run the jobs in')
     .option(
       '--timeout <duration>',
-      'time that a job may run, such as 1h (default: no limit)',
+      'maximum run time of a job, such as 1h (default: no limit)',
       checked('--timeout', timeout),
     )
-    .option('--retries <count>', 'run a job again so often when it fails (default 0)', checked('--retries', retries))
-    .option('--prune', 'delete the schedules whose lines have gone from the file')
-    .option('--dry-run', 'only show what would be made');
+    .option('--retries <count>', 'number of retries after a failure (default 0)', checked('--retries', retries))
+    .option('--prune', 'delete schedules whose lines were removed from the file')
+    .option('--dry-run', 'print what would change and change nothing');
   command.addOption(
-    new Option('--overlap <policy>', 'when the last job of a line still runs (default allowAll, as cron does)').choices(
-      Object.keys(WORDS.OverlapPolicy),
-    ),
+    new Option(
+      '--overlap <policy>',
+      "what to do if a line's previous job is still running (default allowAll, like cron)",
+    ).choices(Object.keys(WORDS.OverlapPolicy)),
   );
   command.addOption(
-    new Option('--pin <where>', 'host: only on workers with the label host=<this host>; any: on every worker').choices([
-      'host',
-      'any',
-    ]),
+    new Option(
+      '--pin <where>',
+      'where the jobs run: host (only on workers with the label host=<this host>) or any (on any worker)',
+    ).choices(['host', 'any']),
   );
   withExamples(command, [
-    ['crontab -l | synod import crontab - --pin host --dry-run', 'what would be made of this user’s crontab'],
-    ['synod import crontab /etc/cron.d/backup --system --pin any', 'for all workers to share'],
+    ['crontab -l | synod import crontab - --pin host --dry-run', 'preview the import of your own crontab'],
+    [
+      'synod import crontab /etc/cron.d/backup --system --pin any',
+      'import a system crontab and let any worker run its jobs',
+    ],
   ]);
   command.action(async (file: string, flags: ImportFlags) => {
     await importCrontab(session, file, await readText(session.io, file), flags);
@@ -124,9 +127,10 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
     detail: message,
   }));
   const mailed = dryRun ? { schedules, notes: [] } : await setMails(session.client, schedules);
-  for (const schedule of mailed.schedules) lines.push(await take(session, schedule, sourceText(file), dryRun));
+  for (const schedule of mailed.schedules)
+    lines.push(await importSchedule(session, schedule, sourceText(file), dryRun));
   lines.sort((left, right) => (left.line ?? 0) - (right.line ?? 0));
-  for (const scheduleId of result.left) lines.push(await leave(session, scheduleId, flags));
+  for (const scheduleId of result.left) lines.push(await handleRemovedLine(session, scheduleId, flags));
   if (problems.length > 0) session.exitStatus = 1;
   const columns = [
     { title: 'line', value: (it: ImportedLine) => `${it.line ?? '-'}`, align: 'right' as const },
@@ -160,7 +164,7 @@ async function knownSchedules(session: CliSession, dryRun: boolean): Promise<Sch
   return known;
 }
 
-async function take(
+async function importSchedule(
   session: CliSession,
   schedule: ImportedSchedule,
   file: string,
@@ -169,14 +173,18 @@ async function take(
   const { line, scheduleId, spec, isForeign } = schedule;
   const about = { line, scheduleId, detail: detailOf(schedule), spec };
   if (isForeign)
-    return { ...about, change: 'kept', detail: `made anew since the import, and left as it is: ${about.detail}` };
+    return { ...about, change: 'kept', detail: `recreated since the import, and left as it is: ${about.detail}` };
   if (dryRun) return { ...about, change: 'planned' };
   const { change } = await session.client.schedules.set(scheduleId, spec, { file });
   return { ...about, change };
 }
 
 /** A schedule whose line has gone from the file. */
-async function leave(session: CliSession, scheduleId: string, { prune, dryRun }: ImportFlags): Promise<ImportedLine> {
+async function handleRemovedLine(
+  session: CliSession,
+  scheduleId: string,
+  { prune, dryRun }: ImportFlags,
+): Promise<ImportedLine> {
   const about = { line: null, scheduleId };
   if (prune !== true) {
     const detail = `not in the file any more, and still runs: synod schedule delete ${scheduleId}, or --prune`;

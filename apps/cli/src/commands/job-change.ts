@@ -8,7 +8,7 @@ const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'h
 const revision = option.integer({ summary: '', min: 1, max: Number.MAX_SAFE_INTEGER, unit: 'as job show has it' });
 const IF_REVISION = [
   '--if-revision <number>',
-  'only if the job has this revision still, as job show has it: else nothing changes, and the status is not 0',
+  'fail and change nothing unless the job is still at this revision (see job show)',
   checked('--if-revision', revision),
 ] as const;
 
@@ -23,13 +23,14 @@ export function addJobChangeCommands(job: UsageCommand, session: CliSession): vo
 function addRetry(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('retry')
-    .summary('run a job again that has ended, or start one that waits')
+    .summary('retry a finished job, or start a waiting job now')
     .description(
-      'Runs a job again under its id: its attempts go on. A job that waits, for its time or its next try, waits no longer.',
+      'Runs a job again under the same id; attempt numbers continue. A job that is waiting for its start time or ' +
+        'its next retry becomes ready at once.',
     )
     .argument('<id>', 'id of the job')
     .option(...IF_REVISION);
-  withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'and watch it']]);
+  withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output']]);
   command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
     await session.client.retry(jobId, flags);
     await session.show({ jobId }, () => `job ${jobId} is ready to run\n`);
@@ -39,10 +40,10 @@ function addRetry(job: UsageCommand, session: CliSession): void {
 function addResubmit(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('resubmit')
-    .summary('submit a new job like this one, and print its id')
-    .argument('<id>', 'id of the job, which may have ended long ago')
-    .option('--idempotency-key <key>', 'the same key again gives the same job');
-  withExamples(command, [['synod job resubmit ID', 'the old job and its output stay as they are']]);
+    .summary('submit a copy of a job and print the new id')
+    .argument('<id>', 'id of the job to copy; it may have finished long ago')
+    .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
+  withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
     const { jobId } = await session.client.resubmit(likeId, flags);
     await session.show({ jobId }, () => `${jobId}\n`);
@@ -58,12 +59,12 @@ interface ChangeFlags {
 function addChange(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('change')
-    .summary('give a job that no worker has another priority or queue')
+    .summary('change the priority or queue of a pending job')
     .argument('<id>', 'id of the job')
-    .option('--priority <number>', 'from -1000 to 1000, higher is sooner', checked('--priority', priority))
-    .option('--queue <name>', 'queue that it goes to')
+    .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
+    .option('--queue <name>', 'move the job to this queue')
     .option(...IF_REVISION);
-  withExamples(command, [['synod job change ID --priority 100', 'before the others of its queue']]);
+  withExamples(command, [['synod job change ID --priority 100', 'move the job ahead in its queue']]);
   command.action(async (jobId: string, flags: ChangeFlags) => {
     if (flags.priority === undefined && flags.queue === undefined) {
       throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue or both');
@@ -77,9 +78,11 @@ function addChange(job: UsageCommand, session: CliSession): void {
 function addExplain(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('explain')
-    .summary('say why a job does not run, and what would start it')
+    .summary('show why a job is pending and what would start it')
     .argument('<id>', 'id of the job');
-  withExamples(command, [['synod job explain ID', 'its place, what holds it, and what would take that away']]);
+  withExamples(command, [
+    ['synod job explain ID', 'show the queue position, the pending reasons and a remedy for each'],
+  ]);
   command.action(async (jobId: string) => {
     const found = await session.client.explain(jobId);
     await session.show({ jobId, ...found }, explanationText);

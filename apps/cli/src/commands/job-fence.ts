@@ -7,18 +7,19 @@ import type { CliSession } from '../session/session.js';
 export function addCheckFence(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('check-fence')
-    .summary('ask whether a fencing token may still write')
+    .summary('check whether a fencing token is still current')
     .description(
-      "Asks the cluster whether a fencing token is that of the job's newest attempt, and that attempt has not ended. Exits with " +
-        '0 when it is, and with 1 when a newer attempt has taken its place or it has ended: then its holder must not write. For ' +
-        'scripts that guard a resource which cannot compare tokens itself.',
+      "Checks that a fencing token belongs to the job's newest attempt and that this attempt has not ended. Exits " +
+        'with 0 if so. Exits with 1 if the attempt has ended or a newer one has replaced it: the holder of the ' +
+        'token must then stop writing. Use it in scripts that protect a resource which cannot compare tokens ' +
+        'itself.',
     )
     .argument('<id>', 'id of the job')
-    .argument('<token>', 'the token, as the job has it in SYNOD_FENCING_TOKEN');
+    .argument('<token>', "fencing token, from the job's SYNOD_FENCING_TOKEN");
   withExamples(command, [
     [
       'synod job check-fence "$SYNOD_JOB_ID" "$SYNOD_FENCING_TOKEN" && publish',
-      'inside a job: only if it still counts',
+      'inside a job: publish only if this attempt is still the current one',
     ],
   ]);
   command.action(async (jobId: string, fencingToken: string) => {

@@ -13,27 +13,30 @@ const DEFAULT_LINES = 200;
 export function addLines(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('lines')
-    .summary('search the output of a job, or print a part of it')
+    .summary("search a job's output, or print a range of lines")
     .description(
-      'Prints lines of a long output without fetching all of it. --output json has their places, and the size of each stream.',
+      'Prints lines from a long output without downloading all of it. --output json adds the byte position of ' +
+        'each line and the size of each stream.',
     )
     .argument('<id>', 'id of the job')
-    .option('--search <text>', 'only lines with this text, in upper or lower case')
+    .option('--search <text>', 'only lines that contain this text (case-insensitive)')
     .option(
       '--limit <lines>',
-      `the first lines from the place on (default ${DEFAULT_LINES})`,
+      `number of lines to print from the position onward (default ${DEFAULT_LINES})`,
       checked('--limit', count),
     )
-    .option('--tail <lines>', 'the last lines before the place', checked('--tail', count))
-    .option('--attempt <number>', 'output of this attempt (default: the last)', checked('--attempt', attempt))
+    .option('--tail <lines>', 'number of lines to print before the position', checked('--tail', count))
+    .option('--attempt <number>', 'attempt to read (default: the latest)', checked('--attempt', attempt))
     .option('--stream <name>', 'only stdout or stderr', checked('--stream', stream))
     .option(
       '--stdout-position <bytes>',
-      'the place in stdout (default: its start, or with --tail its end)',
+      'byte position in stdout (default: the start, or the end with --tail)',
       checked('--stdout-position', bytes),
     )
-    .option('--stderr-position <bytes>', 'the same in stderr', checked('--stderr-position', bytes));
-  withExamples(command, [['synod job lines ID --search error --tail 5', 'its last five complaints']]);
+    .option('--stderr-position <bytes>', 'byte position in stderr (same default)', checked('--stderr-position', bytes));
+  withExamples(command, [
+    ['synod job lines ID --search error --tail 5', 'print the last five lines that contain "error"'],
+  ]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
     await session.show(found, ({ lines }) =>

@@ -26,24 +26,25 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .command('logs')
     .summary('print the output of a job')
     .description(
-      "Prints the output of a job's last attempt: its stdout to stdout, its stderr to stderr, byte for byte. With --output " +
-        'json one object a line: {"attempt","stream","position","data","truncated","times"}, data as base64; position + the ' +
-        'length of data is where --stdout-position and --stderr-position go on. Of long output the worker keeps the last part: ' +
-        'a line on stderr says what is gone.',
+      "Prints the output of a job's latest attempt, byte for byte: its stdout to stdout and its stderr to stderr. " +
+        'With --output json, prints one object per line: ' +
+        '{"attempt","stream","position","data","truncated","times"}, with data in base64. To resume, pass position ' +
+        'plus the length of data to --stdout-position or --stderr-position. Workers keep only the end of a long ' +
+        'output; a line on stderr reports what was dropped.',
     )
     .argument('<id>', 'id of the job')
-    .option('--follow', 'go on with what is still to come, through all attempts, until the job ends')
-    .option('--tail <lines>', 'of what is there only the last lines', checked('--tail', lines))
-    .option('--attempt <number>', 'output of this attempt', checked('--attempt', attempt))
-    .option('--stdout', 'only its stdout')
-    .option('--stderr', 'only its stderr')
-    .option('--timestamps', 'before each line, when it arrived at the worker')
-    .option('--stdout-position <bytes>', 'pass over so much of its stdout', checked('--stdout-position', bytes))
-    .option('--stderr-position <bytes>', 'pass over so much of its stderr', checked('--stderr-position', bytes));
+    .option('--follow', 'stream new output, across attempts, until the job finishes')
+    .option('--tail <lines>', 'show only this many lines from the end of the existing output', checked('--tail', lines))
+    .option('--attempt <number>', 'attempt to read', checked('--attempt', attempt))
+    .option('--stdout', 'only stdout')
+    .option('--stderr', 'only stderr')
+    .option('--timestamps', 'prefix each line with the time at which the worker received it')
+    .option('--stdout-position <bytes>', 'skip this many bytes of stdout', checked('--stdout-position', bytes))
+    .option('--stderr-position <bytes>', 'skip this many bytes of stderr', checked('--stderr-position', bytes));
   withExamples(command, [
-    ['synod job logs ID --follow --timestamps', 'watch it work'],
-    ['synod job logs ID --tail 20 --follow', 'the same from the last 20 lines on'],
-    ['synod job logs ID --attempt 1 --stderr', 'what the first attempt complained about'],
+    ['synod job logs ID --follow --timestamps', 'follow the output, with timestamps'],
+    ['synod job logs ID --tail 20 --follow', 'print the last 20 lines, then follow'],
+    ['synod job logs ID --attempt 1 --stderr', "print the first attempt's stderr"],
   ]);
   command.action(async (jobId: string, flags: LogsFlags) => printLogs(session, jobId, flags));
 }
@@ -73,7 +74,9 @@ export async function printLogs(
   }
   const parts = isEmpty ? (await client.get(jobId)).parts : undefined;
   if (parts !== undefined)
-    session.note(`each part has its own output, such as: synod job logs ${jobId}.${parts.steps[0]?.name ?? 0}`);
+    session.note(
+      `each step or array task has its own output, such as: synod job logs ${jobId}.${parts.steps[0]?.name ?? 0}`,
+    );
 }
 
 async function printChunk(

@@ -5,7 +5,7 @@ import { CliError, describeFailure, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
-import { tellEnd } from '../waiting/outcome.js';
+import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
@@ -17,9 +17,7 @@ import { addLogs } from './job-logs.js';
 const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
 export function addJobCommand(root: UsageCommand, session: CliSession): void {
-  const job = root
-    .command('job')
-    .summary('look at one job, its output, why it waits; cancel, retry, change it, wait for it');
+  const job = root.command('job').summary('inspect, cancel, retry, change or wait for a job');
   addShow(job, session);
   addLogs(job, session);
   addLines(job, session);
@@ -31,7 +29,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
 
 function addShow(job: UsageCommand, session: CliSession): void {
   const command = job.command('show').summary('show a job and its attempts').argument('<id>', 'id of the job');
-  withExamples(command, [['synod job show ID --output json', 'the same as an object: jobId, state, attempts[], …']]);
+  withExamples(command, [['synod job show ID --output json', 'print an object with jobId, state, attempts[], …']]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.get(jobId);
@@ -46,12 +44,12 @@ function addCancel(job: UsageCommand, session: CliSession): void {
     .command('cancel')
     .summary('cancel jobs')
     .description(
-      'Cancels jobs: what runs gets SIGTERM, and SIGKILL after its grace. One that has ended stays as it is. Of several, each is ' +
-        'tried, and --output json shows a list.',
+      'Cancels jobs. A running job gets SIGTERM, then SIGKILL after its grace period. Finished jobs are left ' +
+        'unchanged. With several ids, each job is tried, and --output json prints a list.',
     )
     .argument('<id...>', 'ids of the jobs')
-    .option('--reason <text>', 'why, for those who look at it later');
-  withExamples(command, [['synod job cancel ID --reason "wrong input"', 'cancel, and say why']]);
+    .option('--reason <text>', 'reason to record');
+  withExamples(command, [['synod job cancel ID --reason "wrong input"', 'cancel a job and record the reason']]);
   command.action(async (jobIds: string[], { reason = '' }: { readonly reason?: string }) => {
     const cancelled: Cancelled[] = [];
     for (const jobId of jobIds) {
@@ -81,18 +79,20 @@ function cancelledText({ jobId, alreadyFinal }: Cancelled): string {
 function addWait(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('wait')
-    .summary('wait for the end of a job')
+    .summary('wait for a job to finish')
     .description(
-      "Waits for the end of a job and prints its state. Exits as synod run does: with the command's own status; with 124 when " +
-        'the time of --timeout is over first.',
+      "Waits for a job to finish and prints its state. Like synod run, exits with the exit status of the job's " +
+        'command. Exits with 124 if --timeout expires first.',
     )
     .argument('<id>', 'id of the job')
-    .option('--timeout <duration>', 'wait no longer than this, such as 30s', checked('--timeout', timeout));
-  withExamples(command, [['synod job wait ID --timeout 10m', 'the status tells how it ended']]);
+    .option('--timeout <duration>', 'maximum time to wait, such as 30s', checked('--timeout', timeout));
+  withExamples(command, [
+    ['synod job wait ID --timeout 10m', 'wait up to ten minutes; the exit status gives the result'],
+  ]);
   command.action(async (jobId: string, flags: { readonly timeout?: number }) => {
     const found = await waited(session, jobId, flags.timeout);
     await session.show(found, () => `${found.state}\n`);
-    session.exitStatus = tellEnd(session, found);
+    session.exitStatus = reportOutcomeAndTail(session, found);
   });
 }
 

@@ -19,15 +19,18 @@ interface JobsFlags extends WatchFlags, FilterFlags {
 export function addJobsCommand(root: UsageCommand, session: CliSession): void {
   const command = addFilterFlags(root.command('jobs'))
     .summary('list jobs, newest first')
-    .description('Lists jobs, newest first: a table, or an array with --output json.')
-    .option('--parent <id>', 'the steps of this workflow, or the indexes of this array, in their order')
-    .option('--limit <number>', 'most jobs to list (default 50)', checked('--limit', limit), 50);
+    .description('Lists jobs, newest first, as a table, or as an array with --output json.')
+    .option('--parent <id>', 'list the steps of this workflow or the tasks of this array, in order')
+    .option('--limit <number>', 'maximum number of jobs to list (default 50)', checked('--limit', limit), 50);
   withExamples(command, [
-    ['synod jobs --state running,assigned', 'what is being done now'],
-    ['synod jobs --state running --watch', 'the same again each 2 s, until Ctrl-C'],
-    ['synod jobs --worker w1 --since 2026-12-24T02:00 --until 2026-12-24T03:00', 'what a host had to do that night'],
-    ['synod jobs --state failed --since 2h', 'what went wrong lately'],
-    ['synod jobs --queue night --limit 10 --output json', 'the ten newest of a queue, for a program'],
+    ['synod jobs --state running,assigned', 'list the jobs in progress'],
+    ['synod jobs --state running --watch', 'refresh every 2 s until Ctrl-C'],
+    [
+      'synod jobs --worker w1 --since 2026-12-24T02:00 --until 2026-12-24T03:00',
+      "list a worker's jobs that were submitted during one hour",
+    ],
+    ['synod jobs --state failed --since 2h', 'list recent failures'],
+    ['synod jobs --queue night --limit 10 --output json', "print a queue's ten newest jobs as JSON"],
   ]);
   addWatchFlag(command).action(async (flags: JobsFlags) =>
     watching(session, flags, async () => session.showList(await list(session, flags), columns(session), 'no jobs')),

@@ -17,37 +17,47 @@ export function addLoginCommands(root: UsageCommand, session: CliSession): void 
     .command('login')
     .summary('save the address, certificates and token of a cluster')
     .description(
-      'Checks the token, and saves it with the flags of the connection as a context in ~/.config/synod, which later commands use. ' +
-        'Without --token and SYNOD_TOKEN it is asked for, or read from standard input.',
+      'Verifies the token and saves it, with the connection flags, as a context in ~/.config/synod. Later ' +
+        'commands use that context. If neither --token nor SYNOD_TOKEN is set, prompts for the token or reads it ' +
+        'from standard input.',
     )
-    .argument('[name]', 'of the context; default: the one in use for these addresses, else default', contextName);
+    .argument(
+      '[name]',
+      'name of the context (default: the context in use for these addresses, otherwise "default")',
+      contextName,
+    );
   withExamples(login, [
-    ['synod login prod --address a:7401 --tls-ca ca.pem --tls-cert ann.pem --tls-key ann.key', 'asks for the token'],
+    [
+      'synod login prod --address a:7401 --tls-ca ca.pem --tls-cert ann.pem --tls-key ann.key',
+      'prompt for the token and save the context prod',
+    ],
   ]);
   login.action((name?: string) => logIn(root, session, name));
 
   const logout = root
     .command('logout')
-    .summary('forget a context; its token stays valid')
-    .argument('[name]', 'default: the current one');
-  withExamples(logout, [['synod logout', 'commands go to the cluster on this machine again']]);
+    .summary('remove a saved context; its token stays valid')
+    .argument('[name]', 'name of the context (default: the current one)');
+  withExamples(logout, [['synod logout', 'later commands use the local cluster again']]);
   logout.action(async (given?: string) => {
     const name = given ?? session.globals.context ?? session.contexts.current() ?? 'default';
     session.contexts.remove(name);
     await session.show({ context: name }, () => `the context ${name} is forgotten\n`);
   });
 
-  const whoami = root.command('whoami').summary('show who the cluster takes you for');
-  withExamples(whoami, [['synod whoami --output json', 'an object: access, principal, token with role and queues']]);
+  const whoami = root.command('whoami').summary('show your identity and role in the cluster');
+  withExamples(whoami, [
+    ['synod whoami --output json', 'print an object with access, principal, and token (with role and queues)'],
+  ]);
   whoami.action(async () => session.show(await session.client.access.caller(), callerText));
 
   addContextCommand(root, session);
 }
 
 function addContextCommand(root: UsageCommand, session: CliSession): void {
-  const context = root.command('context').summary('choose among the clusters that login has saved');
-  const list = context.command('list').summary('list them');
-  withExamples(list, [['synod context list', 'the current one has a star']]);
+  const context = root.command('context').summary('list and switch between the clusters saved by login');
+  const list = context.command('list').summary('list saved contexts');
+  withExamples(list, [['synod context list', 'the current context is marked with *']]);
   list.action(async () => {
     const { contexts } = session;
     const rows = contexts.names().map((name) => ({
@@ -64,8 +74,8 @@ function addContextCommand(root: UsageCommand, session: CliSession): void {
       'no contexts: synod login makes one',
     );
   });
-  const use = context.command('use').summary('make one the current one').argument('<name>', 'of the context');
-  withExamples(use, [['synod context use prod', 'from now on; for one command, add --context prod to it']]);
+  const use = context.command('use').summary('set the current context').argument('<name>', 'name of the context');
+  withExamples(use, [['synod context use prod', 'switch to prod; for a single command, pass --context prod instead']]);
   use.action(async (name: string) => {
     await session.contexts.use(name);
     await session.show({ context: name }, () => `the context is ${name}\n`);

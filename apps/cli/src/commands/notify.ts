@@ -30,13 +30,14 @@ const TEST_COLUMNS: readonly Column<Tested>[] = [
 export function addNotifyCommand(root: UsageCommand, session: CliSession): void {
   const notify = root
     .command('notify')
-    .summary('who is told when something is wrong')
+    .summary('manage alert notifications')
     .description(
-      'Mail, Slack and webhooks. They are made in job files, under notifications: see docs/notifications.md',
+      'Notifications send alerts by email, Slack and webhook. Define them in a job file, under notifications: see ' +
+        'docs/notifications.md',
     );
 
-  const list = notify.command('list').summary('list notifications, their incidents, and what has not arrived');
-  withExamples(list, [['synod notify list --output json', 'with each incident and dead letter']]);
+  const list = notify.command('list').summary('list notifications with their incidents and undelivered messages');
+  withExamples(list, [['synod notify list --output json', 'include every incident and dead letter']]);
   list.action(async () => {
     const all = await session.client.notifications.list();
     await session.showList(all, COLUMNS, NONE);
@@ -47,8 +48,8 @@ export function addNotifyCommand(root: UsageCommand, session: CliSession): void 
   const test = notify
     .command('test')
     .summary('send a test message to each receiver')
-    .argument('[name]', 'of the notification; default: all');
-  withExamples(test, [['synod notify test ops', 'the status is 1 when one of them did not take it']]);
+    .argument('[name]', 'name of the notification (default: all)');
+  withExamples(test, [['synod notify test ops', 'exits with 1 if a receiver rejects the message']]);
   test.action(async (given?: string) => {
     const { notifications } = session.client;
     const names = given === undefined ? (await notifications.list()).map(({ name }) => name) : [given];
@@ -60,16 +61,19 @@ export function addNotifyCommand(root: UsageCommand, session: CliSession): void 
 
   const redrive = notify
     .command('redrive')
-    .summary('send again what has not arrived')
-    .argument('<name>', 'of the notification');
-  withExamples(redrive, [['synod notify redrive ops', 'when its receiver is mended']]);
+    .summary('resend undelivered messages')
+    .argument('<name>', 'name of the notification');
+  withExamples(redrive, [['synod notify redrive ops', 'resend after the receiver has been fixed']]);
   redrive.action(async (name: string) => {
     const redriven = await session.client.notifications.redrive(name);
     await session.show({ name, redriven }, () => `${counted(redriven, 'message is', 'messages are')} sent again\n`);
   });
 
-  const remove = notify.command('delete').summary('delete a notification').argument('<name>', 'of the notification');
-  withExamples(remove, [['synod notify delete ops', 'what it has not sent yet goes with it']]);
+  const remove = notify
+    .command('delete')
+    .summary('delete a notification')
+    .argument('<name>', 'name of the notification');
+  withExamples(remove, [['synod notify delete ops', 'its undelivered messages are deleted too']]);
   remove.action(async (name: string) => {
     await session.client.notifications.delete(name);
     await session.show({ name }, () => `notification ${name} is deleted\n`);

@@ -31,7 +31,7 @@ interface SimulateFlags extends PolicyFlags {
 }
 
 export function addPlacementCommand(root: UsageCommand, session: CliSession): void {
-  const placement = root.command('placement').summary('see who owns what, and what a change would move');
+  const placement = root.command('placement').summary('inspect and simulate job placement');
   addShow(placement, session);
   addSimulate(placement, session);
 }
@@ -39,20 +39,24 @@ export function addPlacementCommand(root: UsageCommand, session: CliSession): vo
 function addShow(placement: UsageCommand, session: CliSession): void {
   const command = placement
     .command('show')
-    .argument('<key>', 'placement key of jobs')
-    .summary('show the owner of a key, and where a job of it would go now')
+    .argument('<key>', 'placement key to look up')
+    .summary('show which worker owns a key, and where a job with that key would run now')
     .option('--queue <name>', 'queue of the job (default "default")')
     .option(
       '--worker-label <key=value>',
-      'label that the worker must have; may be repeated',
+      'consider only workers with this label; may be repeated',
       keyValue('--worker-label'),
     )
     .option('--handler <name>', 'handler that the job runs (default: a command)')
-    .option('--count <workers>', 'workers of the preference list, up to 1000 (default 5)', checked('--count', howMany));
-  addPolicyFlags(command, 'by which the job would be placed (default consistentHash)');
+    .option(
+      '--count <workers>',
+      'number of workers to show from the preference list, up to 1000 (default 5)',
+      checked('--count', howMany),
+    );
+  addPolicyFlags(command, 'placement policy to use (default consistentHash)');
   withExamples(command, [
-    ['synod placement show customer-17', 'its owner, and who comes next when that is full or away'],
-    ['synod placement show customer-17 --policy boundedHash', 'where it would go with bounded loads'],
+    ['synod placement show customer-17', 'show the owner, and the fallbacks for when the owner is full or unreachable'],
+    ['synod placement show customer-17 --policy boundedHash', 'show where the job would run with bounded loads'],
   ]);
   command.action(async (key: string, flags: ShowFlags) => {
     const { queue, policy, workerLabel, handler, count } = flags;
@@ -72,17 +76,23 @@ function addShow(placement: UsageCommand, session: CliSession): void {
 function addSimulate(placement: UsageCommand, session: CliSession): void {
   const command = placement
     .command('simulate')
-    .summary('show what a change of workers or policy would move, without making it')
-    .option('--queue <name>', 'queue whose jobs and keys are looked at (default "default")')
-    .option('--add <workers>', 'so many workers join, like the first online one', checked('--add', howMany))
-    .option('--add-capacity <attempts>', 'capacity of each that joins', checked('--add-capacity', capacity))
-    .option('--add-label <key=value>', 'label of those that join; may be repeated', keyValue('--add-label'))
-    .option('--remove <worker>', 'this worker leaves; may be repeated', words);
-  addPolicyFlags(command, 'all jobs of the queue are placed so');
+    .summary('preview how a change of workers or policy would move keys and jobs')
+    .option('--queue <name>', 'queue to simulate (default "default")')
+    .option('--add <workers>', 'add this many workers, modelled on the first online worker', checked('--add', howMany))
+    .option('--add-capacity <attempts>', 'capacity of each added worker', checked('--add-capacity', capacity))
+    .option('--add-label <key=value>', 'label of the added workers; may be repeated', keyValue('--add-label'))
+    .option('--remove <worker>', 'remove this worker; may be repeated', words);
+  addPolicyFlags(command, 'place all jobs of the queue with this policy');
   withExamples(command, [
-    ['synod placement simulate --queue mail --add 3', 'what three workers more would take, and from whom'],
-    ['synod placement simulate --queue mail --remove w1', 'who would take over what w1 has'],
-    ['synod placement simulate --queue mail --policy spread --spread-label zone', 'where its ready jobs would go'],
+    [
+      'synod placement simulate --queue mail --add 3',
+      'show what three more workers would take over, and from which workers',
+    ],
+    ['synod placement simulate --queue mail --remove w1', 'show which workers would take over from w1'],
+    [
+      'synod placement simulate --queue mail --policy spread --spread-label zone',
+      "show where the queue's ready jobs would run",
+    ],
   ]);
   command.action(async (flags: SimulateFlags) => {
     const { queue, policy, add, addCapacity, addLabel, remove } = flags;
@@ -102,13 +112,17 @@ function addSimulate(placement: UsageCommand, session: CliSession): void {
 function addPolicyFlags(command: UsageCommand, what: string): void {
   command.addOption(new Option('--policy <policy>', what).choices(Object.keys(WORDS.PlacementPolicy)));
   command
-    .option('--choices <count>', 'powerOfChoices: workers that are drawn (default 2)', checked('--choices', howMany))
+    .option(
+      '--choices <count>',
+      'for powerOfChoices: number of workers to sample (default 2)',
+      checked('--choices', howMany),
+    )
     .option(
       '--load-factor <percent>',
-      'boundedHash: most load in percent of the mean',
+      'for boundedHash: maximum load of a worker, in percent of the mean',
       checked('--load-factor', howMany),
     )
-    .option('--spread-label <name>', 'spread: label of workers to spread over, such as zone');
+    .option('--spread-label <name>', 'for spread: worker label to spread jobs over, such as zone');
 }
 
 function shownText(

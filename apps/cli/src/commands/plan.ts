@@ -24,18 +24,21 @@ const COLUMNS = [
 export function addPlanCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('plan')
-    .summary('say what a submission would do, and submit nothing')
+    .summary('preview a submission without submitting it (dry run)')
     .description(
-      'Checks jobs as synod submit does, and says of each job or step how often it would run, how many workers fit, and whether it ' +
-        'would start, wait or be refused. Each is judged as if it came alone. The status is 1 if one would be refused.',
+      'Validates jobs as synod submit does. For each job or step, shows how many times it would run, how many ' +
+        'workers fit, and whether it would start, wait or be refused. Each is evaluated on its own, ignoring the ' +
+        'others. Exits with 1 if any would be refused.',
     )
     .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
-    .argument('[command...]', 'the command and its arguments, behind --')
-    .option('--handler <name>', 'handler of an SDK worker to run instead of a command')
-    .option('-f, --file <file>', 'the jobs of this file, or of the standard input with -');
+    .argument('[command...]', 'the command and its arguments, after --')
+    .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
+    .option('-f, --file <file>', 'plan the jobs in this file; - reads standard input');
   addJobFlags(addHttpFlags(command));
   addSecretFlags(command, session.io.env);
-  withExamples(command, [['synod plan --resource gpu=1 --array 100 -- ./train.sh', 'how many would start at once']]);
+  withExamples(command, [
+    ['synod plan --resource gpu=1 --array 100 -- ./train.sh', 'show how many array tasks would start at once'],
+  ]);
   command.action(async (words: string[], flags: SubmitFlags) => {
     const files = filesOf(words, flags);
     if (files !== undefined && Object.keys(flags).some((flag) => flag !== 'file')) {

@@ -30,7 +30,7 @@ interface SetFlags {
 export function addQueueCommand(root: UsageCommand, session: CliSession): void {
   const queue = root
     .command('queue')
-    .summary('look at queues; set limits, pause and resume them, run failed jobs again');
+    .summary('inspect, configure, pause and resume queues, and retry their failed jobs');
   addList(queue, session);
   addShow(queue, session);
   addSet(queue, session);
@@ -42,8 +42,8 @@ export function addQueueCommand(root: UsageCommand, session: CliSession): void {
 function addList(queue: UsageCommand, session: CliSession): void {
   const command = queue.command('list').summary('list the queues that have jobs or limits');
   withExamples(command, [
-    ['synod queue list', 'what waits where'],
-    ['synod queue list --watch', 'the same again each 2 s, until Ctrl-C'],
+    ['synod queue list', 'show the job counts of each queue'],
+    ['synod queue list --watch', 'refresh every 2 s until Ctrl-C'],
   ]);
   addWatchFlag(command).action(async (flags: WatchFlags) => {
     const columns = [
@@ -55,9 +55,9 @@ function addList(queue: UsageCommand, session: CliSession): void {
       { title: 'dead letters', value: (it: Queue) => String(it.deadLetters), align: 'right' as const, dispensable: 3 },
       { title: 'limits', value: (it: Queue) => limitsText(it.settings), shrinks: true, dispensable: 1 },
     ];
-    const look = async () =>
+    const printQueues = async () =>
       session.showList(await session.client.queues.list(), columns, 'no queue has jobs or limits');
-    await watching(session, flags, look);
+    await watching(session, flags, printQueues);
   });
 }
 
@@ -82,8 +82,8 @@ function rateText({ tokens, perMs, burst = tokens }: RateLimit): string {
 }
 
 function addShow(queue: UsageCommand, session: CliSession): void {
-  const command = queue.command('show').summary('show a queue').argument('<queue>', 'its name');
-  withExamples(command, [['synod queue show mail --output json', 'as an object, with its revision']]);
+  const command = queue.command('show').summary('show a queue').argument('<queue>', 'name of the queue');
+  withExamples(command, [['synod queue show mail --output json', 'print the queue as an object, with its revision']]);
   addWatchFlag(command).action(async (name: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.queues.get(name);
@@ -119,30 +119,42 @@ function addSet(queue: UsageCommand, session: CliSession): void {
     .command('set')
     .summary('set limits and defaults of a queue')
     .description(
-      'Sets what the flags say, and leaves the rest as it is. What runs already goes on, also above a lower limit.',
+      'Changes the given settings and leaves the others unchanged. Running jobs continue, even if they exceed a ' +
+        'new, lower limit.',
     )
-    .argument('<queue>', 'its name')
-    .option('--max-running <count>', 'attempts at the same time; 0: no limit', checked('--max-running', maxRunning))
+    .argument('<queue>', 'name of the queue')
+    .option(
+      '--max-running <count>',
+      'maximum concurrent attempts; 0 means no limit',
+      checked('--max-running', maxRunning),
+    )
     .option(
       '--max-running-per-key <count>',
-      'the same for jobs with one --limit-key; 0: no limit',
+      'maximum concurrent attempts per --limit-key; 0 means no limit',
       checked('--max-running-per-key', maxRunningPerKey),
     )
-    .option('--rate <rate>', 'starts in a time, such as 10/1s, with a burst 10/1s/20, or none', rateFlag('--rate'))
+    .option(
+      '--rate <rate>',
+      'rate limit on job starts, such as 10/1s, or 10/1s/20 with a burst of 20; none removes it',
+      rateFlag('--rate'),
+    )
     .option(
       '--lost-after <duration>',
-      'for jobs that say none of their own: 3s to 24h',
+      "default --lost-after for the queue's jobs: 3s to 24h",
       checked('--lost-after', lostAfter),
     )
     .addOption(
       new Option(
         '--placement <policy>',
-        'how workers are chosen for jobs that leave it open; none: leastLoaded',
+        "default placement policy for the queue's jobs; none resets it to leastLoaded",
       ).choices([...Object.keys(WORDS.PlacementPolicy), 'none']),
     );
   withExamples(command, [
-    ['synod queue set mail --max-running 4 --rate 100/1m', 'four at a time, a hundred a minute'],
-    ['synod queue set import --max-running-per-key 2', 'two at a time for each customer: submit --limit-key CUSTOMER'],
+    ['synod queue set mail --max-running 4 --rate 100/1m', 'run four jobs at a time, and start at most 100 per minute'],
+    [
+      'synod queue set import --max-running-per-key 2',
+      'run two jobs at a time per customer; submit them with --limit-key CUSTOMER',
+    ],
   ]);
   command.action(async (name: string, flags: SetFlags) => {
     if (Object.keys(flags).length === 0) {
@@ -178,16 +190,18 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
 function addPause(queue: UsageCommand, session: CliSession): void {
   const pause = queue
     .command('pause')
-    .summary('start nothing of a queue any more; what runs goes on')
-    .argument('<queue>', 'its name')
-    .option('--reason <text>', 'why, for those who wonder');
-  withExamples(pause, [['synod queue pause mail --reason "server moves"', 'until synod queue resume mail']]);
+    .summary("stop starting a queue's jobs; running jobs continue")
+    .argument('<queue>', 'name of the queue')
+    .option('--reason <text>', 'reason to record');
+  withExamples(pause, [
+    ['synod queue pause mail --reason "server moves"', 'pause until you run synod queue resume mail'],
+  ]);
   pause.action(async (name: string, { reason = '' }: { readonly reason?: string }) => {
     await session.client.queues.pause(name, { reason });
     await session.show({ queue: name, paused: true }, () => `queue ${name} is paused\n`);
   });
-  const resume = queue.command('resume').summary('start jobs of a paused queue again').argument('<queue>', 'its name');
-  withExamples(resume, [['synod queue resume mail', 'what waits is started']]);
+  const resume = queue.command('resume').summary('resume a paused queue').argument('<queue>', 'name of the queue');
+  withExamples(resume, [['synod queue resume mail', 'pending jobs start again']]);
   resume.action(async (name: string) => {
     await session.client.queues.resume(name);
     await session.show({ queue: name, paused: false }, () => `queue ${name} is active\n`);
@@ -198,8 +212,8 @@ function addReset(queue: UsageCommand, session: CliSession): void {
   const command = queue
     .command('reset')
     .summary('remove all limits and defaults of a queue, and resume it')
-    .argument('<queue>', 'its name');
-  withExamples(command, [['synod queue reset mail', 'its jobs stay']]);
+    .argument('<queue>', 'name of the queue');
+  withExamples(command, [['synod queue reset mail', "the queue's jobs are kept"]]);
   command.action(async (name: string) => {
     await session.client.queues.reset(name);
     await session.show({ queue: name, revision: 0 }, () => `nothing is set of queue ${name} any more\n`);
@@ -212,10 +226,10 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   const list = queue
     .command('dead-letters')
     .summary('list failed and expired jobs of a queue, newest first')
-    .argument('<queue>', 'its name')
-    .option('--limit <count>', 'at most so many (default 100)', checked('--limit', limit));
+    .argument('<queue>', 'name of the queue')
+    .option('--limit <count>', 'maximum number of jobs to list (default 100)', checked('--limit', limit));
   withExamples(list, [
-    ['synod queue dead-letters mail', 'look at one with synod job show ID, run it again with synod job retry ID'],
+    ['synod queue dead-letters mail', 'then inspect a job with synod job show ID, or retry it with synod job retry ID'],
   ]);
   list.action(async (name: string, { limit: most = 100 }: { readonly limit?: number }) => {
     const jobs: Job[] = [];
@@ -236,10 +250,10 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
   });
   const redrive = queue
     .command('redrive')
-    .summary('run failed and expired jobs of a queue again, those that ended first')
-    .argument('<queue>', 'its name')
-    .option('--limit <count>', 'at most so many (default: all)', checked('--limit', limit));
-  withExamples(redrive, [['synod queue redrive mail --limit 1', 'try one first']]);
+    .summary("retry a queue's failed and expired jobs, oldest first")
+    .argument('<queue>', 'name of the queue')
+    .option('--limit <count>', 'maximum number of jobs to retry (default: all)', checked('--limit', limit));
+  withExamples(redrive, [['synod queue redrive mail --limit 1', 'retry a single job first']]);
   redrive.action(async (name: string, { limit: most = Infinity }: { readonly limit?: number }) => {
     let redriven = 0;
     for (let more = true; more && redriven < most;) {

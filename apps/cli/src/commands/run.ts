@@ -11,38 +11,39 @@ import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-opti
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
-import { SilenceLimit } from '../waiting/idle-timeout.js';
-import { tellOutcome } from '../waiting/outcome.js';
-import { jobStanding, tellWhile } from '../waiting/waiting.js';
+import { IdleTimeout } from '../waiting/idle-timeout.js';
+import { reportOutcome } from '../waiting/outcome.js';
+import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 import { goneText } from './job-logs.js';
 
 /** After the job's end, how long nothing may come of output that is still on its way: longer than it takes to notice a dead host. */
-const SILENCE_MS = 15_000;
+const OUTPUT_IDLE_TIMEOUT_MS = 15_000;
 /** After Ctrl-C or SIGTERM: for the cluster to take the cancellation. */
-const UNHEARD_MS = 3_000;
+const CANCEL_TIMEOUT_MS = 3_000;
 const NOTHING = new Uint8Array(0);
 
 export function addRunCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('run')
-    .summary('run a command, or a request, as a job and follow it')
+    .summary('run a command or HTTP request as a job and stream its output')
     .description(
-      "Submits a command as a job, follows its output on stdout and stderr, and exits with the command's own status " +
-        '(128 + N when signal N ended it, 1 when it ended otherwise, with a line on stderr). Ctrl-C cancels the job and waits ' +
-        'for its end; a second Ctrl-C leaves at once. With --output json or yaml, stdout holds nothing but the final job as an ' +
-        "object; the command's stdout and stderr both go to stderr. With --http it makes a request instead, and prints the " +
-        'body of the answer; the status is 0 when the answer was as expected, else 1.',
+      "Submits a command as a job, streams its stdout and stderr, and exits with the command's exit status. If " +
+        'signal N killed the command, the status is 128 + N; if the job ended without an exit status, it is 1, with ' +
+        'the reason on stderr. Ctrl-C cancels the job and waits for it to end; a second Ctrl-C exits immediately. ' +
+        "With --output json or yaml, stdout holds only the finished job as an object, and both of the command's " +
+        'streams go to stderr. With --http, sends a request instead and prints the response body; exits with 0 if ' +
+        'the response status was expected, otherwise with 1.',
     )
     .usage('[options] -- <command> [arguments…]  |  --http <url>')
-    .argument('[command...]', 'the command and its arguments, behind --')
-    .option('--stdin', 'passes the standard input to the command (read to its end first)');
+    .argument('[command...]', 'the command and its arguments, after --')
+    .option('--stdin', 'read standard input to its end and pass it to the command');
   addJobFlags(addHttpFlags(command));
   addSecretFlags(command, session.io.env);
   withExamples(command, [
-    ["synod run -- sh -c 'echo hello; exit 3'", 'prints hello and exits with 3'],
-    ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'ends it after 30 seconds'],
-    ['synod run --http https://example.org/health', 'makes a request from a worker and prints the answer'],
-    ['tar c . | synod run --stdin -- tar t', 'passes the standard input on'],
+    ["synod run -- sh -c 'echo hello; exit 3'", 'print hello and exit with 3'],
+    ['synod run --timeout 30s --env STAGE=test -- ./build.sh', 'stop the command after 30 seconds'],
+    ['synod run --http https://example.org/health', 'send a request from a worker and print the response'],
+    ['tar c . | synod run --stdin -- tar t', 'pass standard input to the command'],
   ]);
   command.action(async (words: string[], flags: JobFlags & HttpFlags & { readonly stdin?: boolean }) => {
     refuseDataFile(words);
@@ -57,7 +58,7 @@ class JobRun {
   private readonly leaving = new AbortController();
   private jobId = '';
   private interrupts = 0;
-  private unheard: NodeJS.Timeout | undefined;
+  private cancelTimer: NodeJS.Timeout | undefined;
   /** To exit with, once output can't be written any more. */
   private lossStatus: number | undefined;
   /** Whether a part of the output was not to be had. */
@@ -76,27 +77,29 @@ class JobRun {
       const { jobId } = await client.submit(spec, { signal: this.leaving.signal, ...key });
       this.jobId = jobId;
       if (spec.array !== undefined || spec.broadcast)
-        this.session.note(`each index has its own output: synod job logs ${jobId}.0`);
+        this.session.note(`each array task has its own output: synod job logs ${jobId}.0`);
       if (this.interrupts > 0) this.cancel();
       return await this.follow();
     } catch (error) {
       if (this.leaving.signal.aborted) return EXIT.interrupted;
       throw error;
     } finally {
-      clearTimeout(this.unheard);
+      clearTimeout(this.cancelTimer);
       for (const stop of stopListening) stop();
     }
   }
 
   private async follow(): Promise<number> {
     const { client, structured } = this.session;
-    const silence = new SilenceLimit(SILENCE_MS);
-    const output = this.copyOutput(silence);
+    const idleTimeout = new IdleTimeout(OUTPUT_IDLE_TIMEOUT_MS);
+    const output = this.copyOutput(idleTimeout);
     const ended = client.wait(this.jobId, { signal: this.leaving.signal });
-    const job = await tellWhile(this.session, ended, () => jobStanding(this.session, this.jobId, () => this.hasOutput));
-    silence.set();
+    const job = await reportWhileWaiting(this.session, ended, () =>
+      jobStatusLine(this.session, this.jobId, () => this.hasOutput),
+    );
+    idleTimeout.set();
     await output;
-    silence.clear();
+    idleTimeout.clear();
     if (structured) await this.session.print(this.session.document(job));
     else await this.printAnswer(job);
     return this.statusOf(job);
@@ -107,7 +110,7 @@ class JobRun {
     const answer = job.spec.http === undefined ? undefined : readHttpResult(job.attempts.at(-1)?.result ?? NOTHING);
     if (answer === undefined || this.lossStatus !== undefined) return;
     await writeOut(this.session.io.stdout, answer.body);
-    if (answer.truncated) this.tellMissing(`only the first ${answer.body.length} bytes of the answer are kept`);
+    if (answer.truncated) this.reportMissing(`only the first ${answer.body.length} bytes of the answer are kept`);
   }
 
   private statusOf(job: Job): number {
@@ -119,18 +122,18 @@ class JobRun {
       return EXIT.interrupted;
     }
     const missesOutput = this.isIncomplete || job.attempts.at(-1)?.errorType === OUTPUT_LOST;
-    const status = tellOutcome(this.session, job, missesOutput);
+    const status = reportOutcome(this.session, job, missesOutput);
     return status === EXIT.ok && missesOutput ? EXIT.failure : status;
   }
 
-  private tellMissing(what: string): void {
+  private reportMissing(what: string): void {
     this.isIncomplete = true;
     this.session.note(what);
   }
 
-  private async copyOutput(silence: SilenceLimit): Promise<void> {
+  private async copyOutput(idleTimeout: IdleTimeout): Promise<void> {
     const { io, client, structured } = this.session;
-    const signal = AbortSignal.any([silence.signal, this.leaving.signal]);
+    const signal = AbortSignal.any([idleTimeout.signal, this.leaving.signal]);
     let attempt = 1;
     try {
       for await (const chunk of client.logs(this.jobId, { follow: true, lossless: true, signal })) {
@@ -138,13 +141,15 @@ class JobRun {
         this.hasOutput = true;
         if (chunk.attempt !== attempt) this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
         attempt = chunk.attempt;
-        if (chunk.truncated) this.tellMissing(goneText(chunk));
-        await silence.during(writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, chunk.data));
+        if (chunk.truncated) this.reportMissing(goneText(chunk));
+        await idleTimeout.during(
+          writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, chunk.data),
+        );
       }
     } catch (error) {
       if (this.leaving.signal.aborted || this.lossStatus !== undefined) return;
       if (!(error instanceof SynodClientError)) throw error;
-      this.tellMissing(`the end of the output is missing; see: synod job logs ${this.jobId}`);
+      this.reportMissing(`the end of the output is missing; see: synod job logs ${this.jobId}`);
     }
   }
 
@@ -156,7 +161,7 @@ class JobRun {
       this.leaving.abort();
       return;
     }
-    this.unheard = setTimeout(() => this.leaveUnheard(), UNHEARD_MS);
+    this.cancelTimer = setTimeout(() => this.leaveWithoutAnswer(), CANCEL_TIMEOUT_MS);
     if (this.jobId === '') this.session.note('cancelling; press Ctrl-C again to leave at once');
     else {
       this.session.note(`cancelling job ${this.jobId}; press Ctrl-C again to leave at once`);
@@ -165,7 +170,7 @@ class JobRun {
   }
 
   /** No coordinator answers: whoever ends this process doesn't want to wait for one. */
-  private leaveUnheard(): void {
+  private leaveWithoutAnswer(): void {
     const what =
       this.jobId === ''
         ? 'a job that was submitted runs on; look for it with: synod jobs'
@@ -189,6 +194,6 @@ class JobRun {
         if (this.leaving.signal.aborted) return;
         this.session.note(`the job can't be cancelled: ${error instanceof Error ? error.message : String(error)}`);
       })
-      .finally(() => clearTimeout(this.unheard));
+      .finally(() => clearTimeout(this.cancelTimer));
   }
 }

@@ -23,11 +23,21 @@ const COLUMNS: readonly Column<Time>[] = [
 export function addCalendar(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('calendar')
-    .summary('past and coming times of all schedules, in order')
-    .argument('[id]', 'only of this schedule')
-    .option('--from <time>', 'a time, or 12h for twelve hours ago (default 24h)', pastTimeFlag('--from'))
-    .option('--to <time>', 'a time, or 12h for twelve hours from now (default 24h)', comingTimeFlag('--to'));
-  withExamples(command, [['synod schedule calendar --from 12h --to 1h', 'how last night went, and what comes next']]);
+    .summary('list past and upcoming firings of all schedules, in time order')
+    .argument('[id]', 'show only this schedule')
+    .option(
+      '--from <time>',
+      'start of the period: a time, or 12h for twelve hours ago (default 24h)',
+      pastTimeFlag('--from'),
+    )
+    .option(
+      '--to <time>',
+      'end of the period: a time, or 12h for twelve hours from now (default 24h)',
+      comingTimeFlag('--to'),
+    );
+  withExamples(command, [
+    ['synod schedule calendar --from 12h --to 1h', "show last night's results and the next hour's firings"],
+  ]);
   command.action(
     async (scheduleId: string | undefined, { from, to }: { readonly from?: number; readonly to?: number }) => {
       const rows: CalendarRow[] = [];

@@ -8,26 +8,30 @@ import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds, noTiming, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
-import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
+import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
 export function addCreate(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('create')
-    .summary('make a schedule, or replace the one of this id')
+    .summary('create a schedule, or replace the one with this id')
     .description(
-      'Makes a schedule. One that is there becomes what the flags say, as if it were new, and what it had besides is named. It keeps what follows ' +
-        'its failures, and stays paused if it was. To change single things: synod schedule edit.',
+      'Creates a schedule. If the id exists, the schedule is replaced by what the flags specify, and the settings ' +
+        'that it loses are listed. It keeps its on-failure job, and stays paused if it was paused. To change ' +
+        'individual settings, use synod schedule edit.',
     )
     .usage('[options] <id> -- <command> [arguments…]  |  <id> --http <url>  |  <id> --handler <name>')
-    .option('--paused', 'make it paused');
-  addDefinitionFlags(command, 'only if it is at this revision; 0: only if it does not exist');
+    .option('--paused', 'create the schedule paused');
+  addDefinitionFlags(command, 'fail unless the schedule is at this revision; 0 means that it must not exist');
   addSecretFlags(command, session.io.env);
   withExamples(command, [
     [
       'synod schedule create backup --cron "30 2 * * *" --time-zone Europe/Berlin -- /usr/local/bin/backup',
-      'each night',
+      'run every night at 02:30',
     ],
-    ['synod schedule create poll --every 30s --overlap bufferOne -- ./poll.sh', 'each half minute, one at a time'],
+    [
+      'synod schedule create poll --every 30s --overlap bufferOne -- ./poll.sh',
+      'run every 30 seconds, one job at a time',
+    ],
   ]);
   command.action(
     async (id: string, words: string[], flags: DefinitionFlags & RevisionFlags & { readonly paused?: boolean }) => {
@@ -36,7 +40,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
       for (const line of doubtfulBounds(flags)) session.note(line);
-      const before = await found(session, id);
+      const before = await findSchedule(session, id);
       const onFailure = job.onFailure ?? before?.spec.job.onFailure;
       const spec: ScheduleSpec = { timing, job: { ...job, ...(onFailure && { onFailure }) }, ...rulesOf(flags) };
       const { ifRevision, paused = false } = flags;
@@ -44,7 +48,14 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
         paused,
         ...(ifRevision === undefined ? {} : { ifRevision }),
       });
-      await tell(session, id, set, before?.spec, spec, '; to change single things: synod schedule edit');
+      await reportScheduleChange(
+        session,
+        id,
+        set,
+        before?.spec,
+        spec,
+        '; to change single things: synod schedule edit',
+      );
       if (before?.paused === true) session.note(`${id} is still paused: synod schedule resume ${id}`);
       else if (before !== undefined && paused) session.note(`${id} was there, and goes on: synod schedule pause ${id}`);
     },
@@ -60,7 +71,7 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
 }
 
 /** Undefined: there is none. */
-async function found(session: CliSession, id: string): Promise<Schedule | undefined> {
+async function findSchedule(session: CliSession, id: string): Promise<Schedule | undefined> {
   try {
     return await session.client.schedules.get(id);
   } catch (error) {

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 import { checked } from '../flags/flags.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
-import { takenAway } from '../schedule-options/removed-settings.js';
+import { removedSettings } from '../schedule-options/removed-settings.js';
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { addRulesFlags, addTimingFlags } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
@@ -19,9 +19,9 @@ const revision = option.integer({ summary: '', min: 0, max: Number.MAX_SAFE_INTE
 export function addDefinitionFlags(command: UsageCommand, ifRevision: string): void {
   command
     .argument('<id>', 'id of the schedule')
-    .argument('[command...]', 'the command and its arguments, behind --')
-    .option('--handler <name>', 'handler of an SDK worker to run instead of a command')
-    .option('--payload <text>', 'what the handler is given');
+    .argument('[command...]', 'the command and its arguments, after --')
+    .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
+    .option('--payload <text>', 'input for the handler');
   command.addOption(new Option('--if-revision <n>', ifRevision).argParser(checked('--if-revision', revision)));
   addTimingFlags(command);
   addRulesFlags(command);
@@ -29,7 +29,7 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
 }
 
 /** What became of it, and what it had before without anybody speaking of it now. `advice` goes on from there. */
-export async function tell(
+export async function reportScheduleChange(
   session: CliSession,
   id: string,
   set: { readonly change: string; readonly revision: number },
@@ -39,7 +39,7 @@ export async function tell(
 ): Promise<void> {
   await session.show({ scheduleId: id, ...set }, () => `${id} is ${set.change} (revision ${set.revision})\n`);
   if (before === undefined || set.change !== 'updated') return;
-  const gone = takenAway(before, spec, (await session.client.schedules.get(id)).spec);
+  const gone = removedSettings(before, spec, (await session.client.schedules.get(id)).spec);
   if (gone.length > 0) session.note(`${id} no longer has ${gone.join(', ')}${advice}`);
 }
 

@@ -7,23 +7,23 @@ import { withoutFlags } from '../schedule-options/removed-settings.js';
 import { edited, editsOf, type DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
-import { addDefinitionFlags, refuseKey, tell, type RevisionFlags } from './schedule-definition.js';
+import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
 export function addEdit(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('edit')
-    .summary('change what the flags say of a schedule, and nothing else')
+    .summary('change individual settings of a schedule')
     .description(
-      'Changes what the flags say. Labels, variables and headers join those that are there. A command behind -- takes the place of the old one, and ' +
-        'keeps its environment and limits.',
+      'Changes only the given settings. Labels, environment variables and headers are merged with the existing ' +
+        'ones. A command after -- replaces the old command, and keeps its environment and limits.',
     )
     .usage('[options] <id> [-- <command> [arguments…]]')
-    .option('--unset <flags>', 'take away what these flags had said, such as timeout,until', listed);
-  addDefinitionFlags(command, 'only if it is still at this revision');
+    .option('--unset <flags>', 'remove the settings of these flags, such as timeout,until', listed);
+  addDefinitionFlags(command, 'fail unless the schedule is still at this revision');
   addSecretFlags(command, session.io.env);
   withExamples(command, [
-    ['synod schedule edit backup --cron "30 4 * * *"', 'at another time, in the same zone'],
-    ['synod schedule edit backup --retries 3 --unset timeout', 'three more tries, and as long as it takes'],
+    ['synod schedule edit backup --cron "30 4 * * *"', 'change the time and keep the time zone'],
+    ['synod schedule edit backup --retries 3 --unset timeout', 'retry three times, and remove the timeout'],
   ]);
   command.action(
     async (id: string, words: string[], flags: DefinitionFlags & RevisionFlags & { readonly unset?: string[] }) => {
@@ -45,7 +45,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             ifRevision: ifRevision ?? before.revision,
             file: before.file,
           });
-          return await tell(session, id, set, left, spec);
+          return await reportScheduleChange(session, id, set, left, spec);
         } catch (error) {
           // Somebody else has changed it meanwhile: what the flags say goes for that, too.
           const isLate = error instanceof SynodClientError && error.code === 'aborted';

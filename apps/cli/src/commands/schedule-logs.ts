@@ -14,19 +14,20 @@ interface ScheduleLogsFlags extends Pick<LogsFlags, 'stdout' | 'stderr' | 'times
 export function addScheduleLogs(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('logs')
-    .summary('print the output of its newest runs')
+    .summary("print the output of a schedule's latest runs")
     .description(
-      'Prints the output of the newest runs of a schedule, the newest last, as synod job logs does. Before each a line on stderr says which job ' +
-        'it is, for which time, and how it stands. With --output json each object has the jobId, too.',
+      "Prints the output of a schedule's latest runs, oldest first, as synod job logs does. Before each run, a " +
+        'line on stderr gives its job id, scheduled time and state. With --output json, each object also has the ' +
+        'jobId.',
     )
     .argument('<id>', 'id of the schedule')
-    .option('--limit <number>', 'most runs to print', checked('--limit', limit), 3)
-    .option('--stdout', 'only their stdout')
-    .option('--stderr', 'only their stderr')
-    .option('--timestamps', 'before each line, when it arrived at the worker');
+    .option('--limit <number>', 'maximum number of runs to print', checked('--limit', limit), 3)
+    .option('--stdout', 'only stdout')
+    .option('--stderr', 'only stderr')
+    .option('--timestamps', 'prefix each line with the time at which the worker received it');
   withExamples(command, [
-    ['synod schedule logs backup --limit 1', 'what the last backup said'],
-    ['synod schedule logs backup --limit 7 --stderr', 'what the last seven complained about'],
+    ['synod schedule logs backup --limit 1', 'print the output of the last run'],
+    ['synod schedule logs backup --limit 7 --stderr', 'print the stderr of the last seven runs'],
   ]);
   command.action(async (scheduleId: string, flags: ScheduleLogsFlags) => {
     const runs = await newestRuns(session, scheduleId, flags.limit);

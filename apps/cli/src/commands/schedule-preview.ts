@@ -16,15 +16,19 @@ interface PreviewFlags extends TimingFlags {
 export function addPreview(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('preview')
-    .summary('the next times of a schedule, or of a timing that is none yet')
-    .argument('[id]', 'id of the schedule; else say when with --cron or --every');
-  command.addOption(new Option('-n, --count <n>', 'how many (default 10)').argParser(checked('--count', previewCount)));
-  command.addOption(new Option('--after <time>', 'after this time (default now)').argParser(timeFlag('--after')));
+    .summary('show the next firing times of a schedule, cron expression or interval')
+    .argument('[id]', 'id of the schedule; omit it to preview --cron or --every');
+  command.addOption(
+    new Option('-n, --count <n>', 'number of times to show (default 10)').argParser(checked('--count', previewCount)),
+  );
+  command.addOption(
+    new Option('--after <time>', 'show times after this one (default now)').argParser(timeFlag('--after')),
+  );
   addTimingFlags(command);
   withExamples(command, [
     [
       'synod schedule preview --cron "30 2 * * *" --time-zone Europe/Berlin --after 2027-03-26',
-      'over a change of the clock',
+      'preview across a daylight saving change',
     ],
   ]);
   command.action(async (id: string | undefined, flags: PreviewFlags) => {

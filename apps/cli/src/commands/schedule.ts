@@ -26,11 +26,12 @@ interface RevisionFlags {
 export function addScheduleCommand(root: UsageCommand, session: CliSession): void {
   const schedule = root
     .command('schedule')
-    .summary('jobs that are submitted again and again')
+    .summary('manage recurring jobs')
     .description(
-      'Jobs that are submitted again and again: by a cron expression in a time zone, or at even intervals. Each time is decided once, ' +
-        'whoever leads, and the ledger says what became of it. Files of schedules: synod submit FILE.yaml; a crontab: synod import crontab. ' +
-        'All about them: docs/schedules.md',
+      'A schedule submits a job repeatedly, by a cron expression in a time zone or at a fixed interval. Each ' +
+        "scheduled time is handled exactly once, even if the leader changes, and the schedule's ledger records the " +
+        'outcome. To define schedules in a file, use synod submit FILE.yaml; to import a crontab, use synod import ' +
+        'crontab. See docs/schedules.md',
     );
   addCreate(schedule, session);
   addEdit(schedule, session);
@@ -48,7 +49,7 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
 
 function addList(schedule: UsageCommand, session: CliSession): void {
   const command = schedule.command('list').summary('list the schedules');
-  withExamples(command, [['synod schedule list', 'when each is due next, and how often it fired']]);
+  withExamples(command, [['synod schedule list', 'show when each schedule fires next, and how often it has fired']]);
   addWatchFlag(command).action(async (flags: WatchFlags) => watching(session, flags, () => showSchedules(session)));
 }
 
@@ -79,8 +80,11 @@ const next = (show: (timeMs: number | undefined) => string) => (it: Schedule) =>
 function addShow(schedule: UsageCommand, session: CliSession): void {
   const command = schedule.command('show').summary('show one schedule').argument('<id>', 'id of the schedule');
   withExamples(command, [
-    ['synod schedule show backup --output json', 'as an object, with its job and its revision'],
-    ['synod schedule show backup --output yaml > backup.yaml', 'to change it there, and synod submit backup.yaml'],
+    ['synod schedule show backup --output json', 'print the schedule as an object, with its job and revision'],
+    [
+      'synod schedule show backup --output yaml > backup.yaml',
+      'save it to a file that you can edit and pass to synod submit',
+    ],
   ]);
   addWatchFlag(command).action(async (id: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
@@ -94,10 +98,15 @@ function addShow(schedule: UsageCommand, session: CliSession): void {
 function addLedger(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('ledger')
-    .summary('what became of its last nominal times')
-    .description('One line for each nominal time, or for several in a row that met the same end: each is decided once.')
+    .summary("show the outcomes of a schedule's recent firing times")
+    .description(
+      'Prints one line per scheduled time. Consecutive times with the same outcome share a line. Each time is ' +
+        'handled exactly once.',
+    )
     .argument('<id>', 'id of the schedule');
-  withExamples(command, [['synod schedule ledger backup', 'which times fired, were skipped or missed, and why']]);
+  withExamples(command, [
+    ['synod schedule ledger backup', 'show which times fired, were skipped or were missed, and why'],
+  ]);
   addWatchFlag(command).action(async (id: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const { ledger } = await session.client.schedules.get(id);
@@ -108,18 +117,18 @@ function addLedger(schedule: UsageCommand, session: CliSession): void {
 
 function addPause(schedule: UsageCommand, session: CliSession): void {
   const pause = withRevision(schedule.command('pause'))
-    .summary('fire no more until it is resumed')
+    .summary('stop a schedule from firing until it is resumed')
     .argument('<id>', 'id of the schedule')
-    .option('--reason <text>', 'why; shown with the schedule');
-  withExamples(pause, [['synod schedule pause backup --reason "disk is being replaced"', 'what runs goes on']]);
+    .option('--reason <text>', 'reason to show with the schedule');
+  withExamples(pause, [['synod schedule pause backup --reason "disk is being replaced"', 'running jobs continue']]);
   pause.action(async (id: string, flags: RevisionFlags & { readonly reason?: string }) => {
     await session.client.schedules.pause(id, { ...condition(flags), reason: flags.reason ?? '' });
     await session.show({ scheduleId: id, paused: true }, () => `${id} is paused\n`);
   });
   const resume = withRevision(schedule.command('resume'))
-    .summary('go on; times that passed meanwhile are not made up for')
+    .summary('resume a paused schedule; times that passed while it was paused are not caught up')
     .argument('<id>', 'id of the schedule');
-  withExamples(resume, [['synod schedule resume backup', 'the next time fires again']]);
+  withExamples(resume, [['synod schedule resume backup', 'the schedule fires again at its next time']]);
   resume.action(async (id: string, flags: RevisionFlags) => {
     await session.client.schedules.resume(id, condition(flags));
     await session.show({ scheduleId: id, paused: false }, () => `${id} goes on\n`);
@@ -127,11 +136,14 @@ function addPause(schedule: UsageCommand, session: CliSession): void {
 }
 
 function addTrigger(schedule: UsageCommand, session: CliSession): void {
-  const command = schedule.command('trigger').summary('fire now, paused or not').argument('<id>', 'id of the schedule');
-  addOverlap(command, "in place of the schedule's own");
+  const command = schedule
+    .command('trigger')
+    .summary('fire a schedule now, even if it is paused')
+    .argument('<id>', 'id of the schedule');
+  addOverlap(command, "default: the schedule's own policy");
   withExamples(command, [
-    ['synod schedule trigger backup', 'prints the id of the job'],
-    ['synod schedule trigger backup --overlap allowAll', 'also while the last one still runs'],
+    ['synod schedule trigger backup', 'fire now and print the job id'],
+    ['synod schedule trigger backup --overlap allowAll', 'fire even if the previous job is still running'],
   ]);
   command.action(async (id: string, { overlap }: { readonly overlap?: OverlapPolicy }) => {
     const fired = await session.client.schedules.trigger(id, overlap === undefined ? {} : { overlap });
@@ -144,13 +156,13 @@ function addTrigger(schedule: UsageCommand, session: CliSession): void {
 function addBackfill(schedule: UsageCommand, session: CliSession): void {
   const command = schedule
     .command('backfill')
-    .summary('fire for past times, whatever became of them')
+    .summary('fire a schedule for past times, even if they already ran')
     .argument('<id>', 'id of the schedule')
-    .requiredOption('--from <time>', 'first time, such as 2026-11-01 or 2026-11-01T06:00Z', timeFlag('--from'))
-    .requiredOption('--to <time>', 'last time; at the latest now', timeFlag('--to'));
-  addOverlap(command, 'default bufferAll: one after another');
+    .requiredOption('--from <time>', 'start of the range, such as 2026-11-01 or 2026-11-01T06:00Z', timeFlag('--from'))
+    .requiredOption('--to <time>', 'end of the range, inclusive; must not be in the future', timeFlag('--to'));
+  addOverlap(command, 'default bufferAll: run one after another');
   withExamples(command, [
-    ['synod schedule backfill report --from 2026-11-01 --to 2026-11-05T23:59:59', 'five days again, one after another'],
+    ['synod schedule backfill report --from 2026-11-01 --to 2026-11-05T23:59:59', 'rerun five days, one after another'],
   ]);
   command.action(
     async (id: string, flags: { readonly from: number; readonly to: number; readonly overlap?: OverlapPolicy }) => {
@@ -167,9 +179,9 @@ function addBackfill(schedule: UsageCommand, session: CliSession): void {
 
 function addDelete(schedule: UsageCommand, session: CliSession): void {
   const command = withRevision(schedule.command('delete'))
-    .summary('delete it; its jobs go on')
+    .summary('delete a schedule; its existing jobs continue')
     .argument('<id>', 'id of the schedule');
-  withExamples(command, [['synod schedule delete backup', 'it fires no more']]);
+  withExamples(command, [['synod schedule delete backup', 'the schedule stops firing']]);
   command.action(async (id: string, flags: RevisionFlags) => {
     await session.client.schedules.delete(id, condition(flags));
     await session.show({ scheduleId: id, deleted: true }, () => `${id} is deleted\n`);
@@ -177,7 +189,7 @@ function addDelete(schedule: UsageCommand, session: CliSession): void {
 }
 
 function withRevision(command: UsageCommand): UsageCommand {
-  const flag = new Option('--if-revision <n>', 'only if it is still at this revision');
+  const flag = new Option('--if-revision <n>', 'fail unless the schedule is still at this revision');
   command.addOption(flag.argParser(checked('--if-revision', revision)));
   return command;
 }
@@ -188,7 +200,7 @@ function condition({ ifRevision }: RevisionFlags): { ifRevision?: number } {
 
 function addOverlap(command: UsageCommand, what: string): void {
   command.addOption(
-    new Option('--overlap <policy>', `while a job of an earlier firing runs; ${what}`).choices(
+    new Option('--overlap <policy>', `what to do if an earlier job is still running; ${what}`).choices(
       Object.keys(WORDS.OverlapPolicy),
     ),
   );

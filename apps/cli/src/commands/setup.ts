@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { checked, withExamples, words } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
-import { givenWord, WORD_HELP } from '../tls/read-join-token.js';
+import { readJoinToken, JOIN_TOKEN_HELP } from '../tls/read-join-token.js';
 import { NAME_HELP } from '../tls/tls-subject.js';
 
 const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/synod-coordinator | synod login --config ${ADMIN_CONFIG}`;
@@ -12,29 +12,34 @@ const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/sy
 export function addSetupCommand(root: UsageCommand, session: CliSession): void {
   const setup = root
     .command('setup')
-    .summary('make this host part of a cluster, with TLS, under systemd')
+    .summary('set up this host as a cluster node, with TLS and systemd')
     .description(
-      'Writes certificate and options of a service to /etc/synod, and starts its unit of systemd. For root.',
+      "Writes a service's certificate and configuration to /etc/synod, and starts its systemd unit. Run it as root.",
     );
   const init = setup
     .command('init')
-    .summary('found a cluster on this host')
+    .summary('create a new cluster on this host')
     .description(
-      `Makes an authority, and starts the first coordinator, which keeps the authority’s key. ${ADMIN_CONFIG} is for --config of this command line.`,
+      `Creates a certificate authority (CA) and starts the first coordinator, which keeps the CA key. To connect, pass ${ADMIN_CONFIG} to synod as --config.`,
     );
-  withExamples(init, [['synod setup init --host a.example.org', 'a cluster of one, which others can join']]);
+  withExamples(init, [
+    ['synod setup init --host a.example.org', 'create a single-coordinator cluster that other hosts can join'],
+  ]);
   withHostFlags(init).action(async (flags: SetupFlags) => {
     await session.show(await setUpFirst(flags), (outcome) => `${outcomeText(outcome)}To log in:\n  ${LOGIN}\n`);
   });
   const join = setup
     .command('join')
-    .summary('join a cluster with a word')
-    .description('Gets a certificate for the word, and starts the coordinator, agent or registry that the word is for.')
-    .argument('<word>', WORD_HELP)
-    .option('--replaces <id>', 'the member in whose place a coordinator joins');
-  withExamples(join, [['synod setup join WORD', 'with a word of the role agent, this host runs jobs']]);
-  withHostFlags(join).action(async (word: string, flags: SetupFlags) => {
-    await session.show(await setUpJoining(await givenWord(word, session.io), flags), outcomeText);
+    .summary('join a cluster with a join token')
+    .description(
+      'Exchanges the join token for a certificate, then starts a coordinator, agent or registry, according to the ' +
+        "token's role.",
+    )
+    .argument('<join-token>', JOIN_TOKEN_HELP)
+    .option('--replaces <id>', 'id of the member that the new coordinator replaces');
+  withExamples(join, [['synod setup join TOKEN', 'with a join token for the agent role, this host runs jobs']]);
+  withHostFlags(join).action(async (joinToken: string, flags: SetupFlags) => {
+    await session.show(await setUpJoining(await readJoinToken(joinToken, session.io), flags), outcomeText);
   });
 }
 
@@ -43,11 +48,11 @@ function withHostFlags(command: Command): Command {
     .option('--name <name>', NAME_HELP)
     .option(
       '--host <host,…>',
-      'names and IP addresses of a coordinator or registry, of which others use the first; default: the name of this host',
+      "DNS names and IP addresses of a coordinator or registry; the first is advertised (default: this host's name)",
       words,
     )
-    .option('--consul <url>', 'this host’s Consul agent', checked('--consul', CONSUL_OPTIONS.consul))
-    .option('--no-start', 'only write the files, so that options can be added first');
+    .option('--consul <url>', "URL of this host's Consul agent", checked('--consul', CONSUL_OPTIONS.consul))
+    .option('--no-start', 'write the files without starting the service, so that you can add options first');
 }
 
 function outcomeText({ unit, id, config, started }: SetupOutcome): string {

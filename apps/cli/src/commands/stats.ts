@@ -18,7 +18,7 @@ interface StatsFlags extends WatchFlags {
   readonly queue?: string;
 }
 
-const figure = (
+const numberColumn = (
   title: string,
   value: (point: StatsPoint) => string | number,
   dispensable?: number,
@@ -31,25 +31,31 @@ const figure = (
 
 const STATS_COLUMNS: readonly Column<StatsPoint>[] = [
   { title: 'from', value: ({ startMs }) => (startMs === 0 ? 'all' : shortLocalTime(startMs)) },
-  figure('succeeded', ({ succeeded }) => succeeded),
-  figure('failed', ({ failed }) => failed),
-  figure('cancelled', ({ cancelled }) => cancelled, 2),
-  figure('expired', ({ expired }) => expired, 3),
-  figure('wait p50', ({ wait }) => duration(0, wait?.p50Ms), 0),
-  figure('wait p95', ({ wait }) => duration(0, wait?.p95Ms)),
-  figure('took p50', (point) => duration(0, point.duration?.p50Ms), 1),
-  figure('took p95', (point) => duration(0, point.duration?.p95Ms)),
+  numberColumn('succeeded', ({ succeeded }) => succeeded),
+  numberColumn('failed', ({ failed }) => failed),
+  numberColumn('cancelled', ({ cancelled }) => cancelled, 2),
+  numberColumn('expired', ({ expired }) => expired, 3),
+  numberColumn('wait p50', ({ wait }) => duration(0, wait?.p50Ms), 0),
+  numberColumn('wait p95', ({ wait }) => duration(0, wait?.p95Ms)),
+  numberColumn('took p50', (point) => duration(0, point.duration?.p50Ms), 1),
+  numberColumn('took p95', (point) => duration(0, point.duration?.p95Ms)),
 ];
 
 /** `synod count` and `synod stats`. */
-export function addFigureCommands(root: UsageCommand, session: CliSession): void {
+export function addStatsCommands(root: UsageCommand, session: CliSession): void {
   const table = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string =>
     renderTable(columns, rows, session.io.stdout, session.paint);
 
   const count = addFilterFlags(root.command('count'))
-    .summary('count jobs, in history too')
-    .option('--group-by <field>', 'a count for each state, queue, schedule or worker', checked('--group-by', grouping));
-  withExamples(count, [['synod count --state failed --since 24h --group-by worker', 'is it one host?']]);
+    .summary('count jobs, including finished ones')
+    .option(
+      '--group-by <field>',
+      'group the counts by state, queue, schedule or worker',
+      checked('--group-by', grouping),
+    );
+  withExamples(count, [
+    ['synod count --state failed --since 24h --group-by worker', 'see whether failures come from one host'],
+  ]);
   count.action(async ({ groupBy, ...flags }: FilterFlags & { readonly groupBy?: JobGrouping }) => {
     const counts = await session.client.bulk.count(filterOf(flags), { groupBy });
     const columns: readonly Column<JobCounts['groups'][number]>[] = [
@@ -62,15 +68,15 @@ export function addFigureCommands(root: UsageCommand, session: CliSession): void
 
   const stats = root
     .command('stats')
-    .summary('outcomes, waits and durations of the jobs that ended')
-    .option('--since <time>', 'from when, within the last 24 hours (default 1h)', pastTimeFlag('--since'))
+    .summary('show outcomes, wait times and run times of finished jobs')
+    .option('--since <time>', 'start of the period, within the last 24 hours (default 1h)', pastTimeFlag('--since'))
     .option(
       '--step <duration>',
-      'of each line, in whole minutes (default 5m, and 1h beyond three hours)',
+      'interval per row, in whole minutes (default 5m, or 1h for periods over three hours)',
       checked('--step', step),
     )
     .option('--queue <name>', 'only jobs of this queue');
-  withExamples(stats, [['synod stats --since 24h --queue mail', 'a day of one queue, hour by hour']]);
+  withExamples(stats, [['synod stats --since 24h --queue mail', "show one queue's last day, hour by hour"]]);
   addWatchFlag(stats).action(async (flags: StatsFlags) =>
     watching(session, flags, async () => {
       const isLong = (flags.since ?? Infinity) < Date.now() - 3 * HOUR_MS;

@@ -8,8 +8,8 @@ import { keyOptions } from '../job-options/job-options.js';
 import { toJson } from '../output/json.js';
 import type { CliSession } from '../session/session.js';
 import { plainName, violationsText } from '../text/field-names.js';
-import { tellEnd, tellOutcome } from '../waiting/outcome.js';
-import { jobStanding, tellWhile } from '../waiting/waiting.js';
+import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
+import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
 export interface FilesFlags {
   readonly idempotencyKey?: string;
@@ -76,18 +76,18 @@ async function setUp(
     session.note(`queue ${queue} is set`);
   }
   // Before the schedules, so that their first failure is told of.
-  for (const { place, name: its, spec } of notifications) {
-    const set = session.client.notifications.set(its, spec);
+  for (const { place, name: notificationName, spec } of notifications) {
+    const set = session.client.notifications.set(notificationName, spec);
     const { change, signingKey, warnings } = await placed(set, (field) => String(place.field(plainName(field))));
-    session.note(`notification ${its} is ${change}`);
+    session.note(`notification ${notificationName} is ${change}`);
     if (signingKey !== '')
       session.note(`its webhooks are signed with this key, which is shown this once: ${signingKey}`);
-    for (const warning of warnings) session.note(`notification ${its}: ${warning}`);
+    for (const warning of warnings) session.note(`notification ${notificationName}: ${warning}`);
     const { schedule } = spec;
     if (schedule !== undefined && !ofFile.some(({ scheduleId }) => scheduleId === schedule))
       await schedules
         .get(schedule)
-        .catch((error: unknown) => session.note(`notification ${its}: ${describeFailure(error).line}`));
+        .catch((error: unknown) => session.note(`notification ${notificationName}: ${describeFailure(error).line}`));
   }
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
     const placeOf = (field: string) => String(placeInStep(spec.job, field) ?? place.field(plainName(field)));
@@ -120,15 +120,15 @@ async function waitForAll(session: CliSession, jobIds: readonly string[]): Promi
   const waitOneByOne = async () => {
     for (let jobId = rest.shift(); jobId !== undefined; jobId = rest.shift()) {
       const job = await session.client.wait(jobId);
-      const status = failures < MOST_QUOTED ? tellEnd(session, job) : tellOutcome(session, job);
+      const status = failures < MOST_QUOTED ? reportOutcomeAndTail(session, job) : reportOutcome(session, job);
       statuses.set(jobId, status);
       if (status !== 0) failures += 1;
-      bar.update(statuses.size, failures === 0 ? '' : `${failures} not well`);
+      bar.update(statuses.size, failures === 0 ? '' : `${failures} unsuccessful`);
     }
   };
-  await tellWhile(session, Promise.all(Array.from({ length: WAITS_AT_ONCE }, waitOneByOne)), async () => {
+  await reportWhileWaiting(session, Promise.all(Array.from({ length: WAITS_AT_ONCE }, waitOneByOne)), async () => {
     const first = jobIds.find((jobId) => !statuses.has(jobId));
-    const standing = first === undefined ? undefined : await jobStanding(session, first);
+    const standing = first === undefined ? undefined : await jobStatusLine(session, first);
     if (standing === undefined || bar.isShown) return standing;
     return `${statuses.size} of ${jobIds.length} jobs have ended; ${standing}`;
   });

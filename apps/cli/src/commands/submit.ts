@@ -9,7 +9,7 @@ import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-opti
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
-import { tellEnd } from '../waiting/outcome.js';
+import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
 
@@ -27,34 +27,42 @@ const FLAGS_OF_FILES: readonly string[] = ['file', 'wait', 'idempotencyKey', 'id
 export function addSubmitCommand(root: UsageCommand, session: CliSession): void {
   const command = root
     .command('submit')
-    .summary('submit a job, or many from a file, and print its id')
+    .summary('submit a job, or the jobs in a file, and print the ids')
     .description(
-      'Submits a command (behind --), a request (--http), a handler job (--handler), or the jobs of YAML or JSON files (-f, ' +
-        'or just their names; all of them or none, after the queues and schedules that they set), and prints one id a line; with ' +
-        '--output json {"jobId"}, or {"jobIds"} for a file. A job is safe when its id is printed. With --wait it also waits ' +
-        'for the end, and exits as synod run does.',
+      'Submits a command (after --), an HTTP request (--http), a handler job (--handler), or the jobs in YAML or ' +
+        'JSON files (-f, or just the file names). The queues and schedules in the files are applied first; then ' +
+        'either all of their jobs are submitted or none. Prints one job id per line; with --output json, prints ' +
+        '{"jobId"}, or {"jobIds"} for files. Once its id is printed, a job is stored durably. With --wait, also ' +
+        'waits for the jobs to finish, and exits as synod run does.',
     )
     .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
-    .argument('[command...]', 'the command and its arguments, behind --')
-    .option('--handler <name>', 'handler of an SDK worker to run instead of a command')
-    .option('--payload <text>', 'what the handler is given')
-    .option('--payload-file <file>', 'the same from a file, or from the standard input with -')
-    .option('--stdin', 'passes the standard input to the command (read to its end first)')
-    .option('-f, --file <file>', 'submit the jobs of this file, or of the standard input with -')
-    .option('--wait', 'wait for the end');
+    .argument('[command...]', 'the command and its arguments, after --')
+    .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
+    .option('--payload <text>', 'input for the handler')
+    .option('--payload-file <file>', "read the handler's input from this file; - reads standard input")
+    .option('--stdin', 'read standard input to its end and pass it to the command')
+    .option('-f, --file <file>', 'submit the jobs in this file; - reads standard input')
+    .option('--wait', 'wait for the jobs to finish');
   addJobFlags(addHttpFlags(command));
   addSecretFlags(command, session.io.env);
   withExamples(command, [
-    ["synod submit -- sh -c 'echo hello'", 'prints the id of the job'],
-    ['synod submit --memory 512m --ulimit nofile=1024 --umask 027 -- ./build.sh', 'a command that is held to limits'],
+    ["synod submit -- sh -c 'echo hello'", 'submit a command and print the job id'],
+    [
+      'synod submit --memory 512m --ulimit nofile=1024 --umask 027 -- ./build.sh',
+      'submit a command with resource limits',
+    ],
     [
       'synod submit --http https://example.org/hook --body \'{"n": 1}\' --header "Content-Type: application/json"',
-      'a POST',
+      'submit a POST request',
     ],
-    ['synod submit --handler resize --payload \'{"image": 7}\' --wait', 'a handler job, and wait for its end'],
+    [
+      'synod submit --handler resize --payload \'{"image": 7}\' --wait',
+      'submit a handler job and wait for it to finish',
+    ],
     [
       'synod submit -f jobs.yaml',
-      'many at once; jobs.yaml: [{exec: "echo 1"}, {exec: [ls, -l], queue: night, timeout: 30s}, {http: "http://x/y"}]',
+      'submit several jobs; jobs.yaml: [{exec: "echo 1"}, {exec: [ls, -l], queue: night, timeout: 30s}, {http: ' +
+        '"http://x/y"}]',
     ],
   ]);
   command.action(async (words: string[], flags: SubmitFlags) => {
@@ -107,5 +115,5 @@ async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags)
   const { jobId } = await session.client.submit(spec, keyOptions(flags));
   await session.show({ jobId }, () => `${jobId}\n`);
   if (flags.wait !== true) return;
-  session.exitStatus = tellEnd(session, await jobEnd(session, jobId, session.client.wait(jobId)));
+  session.exitStatus = reportOutcomeAndTail(session, await jobEnd(session, jobId, session.client.wait(jobId)));
 }

@@ -2,11 +2,11 @@ import type { UsageCommand } from '@synod/config';
 import { withExamples, words } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
 import { orderCertificate } from '../tls/order-certificate.js';
-import { givenWord, WORD_HELP } from '../tls/read-join-token.js';
+import { readJoinToken, JOIN_TOKEN_HELP } from '../tls/read-join-token.js';
 import {
   certificateFiles,
   flagsOf,
-  makeDirectory,
+  ensureDirectory,
   refuseOther,
   subjectsIn,
   writeCertificate,
@@ -22,30 +22,33 @@ interface JoinFlags {
 export function addTlsJoinCommand(tls: UsageCommand, session: CliSession): void {
   const command = tls
     .command('join')
-    .summary('get a certificate from a cluster, for a join word')
+    .summary('exchange a join token for a certificate')
     .description(
-      'Makes a key on this host, and has the coordinator that gave the word sign a certificate for it, good for a year. Where --out has one ' +
-        'certificate of the word’s role, that one is renewed, with its name and hosts.',
+      'Generates a private key on this host, and asks the coordinator that issued the join token to sign a ' +
+        "certificate for it, valid for one year. If --out holds exactly one certificate for the token's role, that " +
+        'certificate is renewed with the same name and hosts.',
     )
-    .argument('<word>', WORD_HELP)
-    .requiredOption('--out <dir>', 'where the files go; made if it isn’t there')
+    .argument('<join-token>', JOIN_TOKEN_HELP)
+    .requiredOption('--out <dir>', 'output directory; created if missing')
     .option('--name <name>', NAME_HELP)
     .option(
       '--host <host,…>',
-      'at which others reach a coordinator or registry; default: the name of this host',
+      "DNS names and IP addresses of a coordinator or registry (default: this host's name)",
       words,
     );
-  withExamples(command, [['synod tls join WORD --name w1 --out tls', 'tls/w1.pem, tls/w1.key, tls/ca.pem']]);
+  withExamples(command, [['synod tls join TOKEN --name w1 --out tls', 'write tls/w1.pem, tls/w1.key and tls/ca.pem']]);
   command.action(async (text: string, { out, name, host }: JoinFlags) => {
-    const word = await givenWord(text, session.io);
+    const joinToken = await readJoinToken(text, session.io);
     // All that can fail here does so before a use of the word is spent.
-    await makeDirectory(out);
-    const there = (await subjectsIn(out)).filter((it) => it.role === word.role && it.name === (name ?? it.name));
-    const renewed = there.length === 1 ? there[0] : undefined;
-    const subject = subjectHere(word.role, name ?? renewed?.name, host ?? renewed?.hosts);
+    await ensureDirectory(out);
+    const existing = (await subjectsIn(out)).filter(
+      (it) => it.role === joinToken.role && it.name === (name ?? it.name),
+    );
+    const renewed = existing.length === 1 ? existing[0] : undefined;
+    const subject = subjectHere(joinToken.role, name ?? renewed?.name, host ?? renewed?.hosts);
     const files = certificateFiles(out, subject.name);
     await refuseOther(files.cert, subject);
-    const delivery = await orderCertificate(word, subject);
+    const delivery = await orderCertificate(joinToken, subject);
     await writeCertificate(files, delivery);
     const { expiresAtMs, coordinators } = delivery;
     await session.show({ ...files, ...subject, expiresAtMs, coordinators }, flagsOf);

@@ -24,8 +24,8 @@ const role = option.choice({ summary: '', choices: PROCESS_ROLES });
 export function addTlsCommand(root: UsageCommand, session: CliSession): void {
   const tls = root
     .command('tls')
-    .summary('make certificates')
-    .description('Makes the certificates with which the processes of a cluster know each other.');
+    .summary('create TLS certificates')
+    .description('Creates the certificates that the processes of a cluster use to authenticate each other.');
   addInitCommand(tls, session);
   addIssueCommand(tls, session);
   addTlsJoinCommand(tls, session);
@@ -34,13 +34,14 @@ export function addTlsCommand(root: UsageCommand, session: CliSession): void {
 function addInitCommand(tls: UsageCommand, session: CliSession): void {
   const command = tls
     .command('init')
-    .summary('make an authority')
+    .summary('create a certificate authority (CA)')
     .description(
-      'Makes an authority, good for ten years: ca.pem, which every process gets, and ca.key, which signs certificates. Whoever has ca.key can be ' +
-        'any process of the cluster: keep it away from the hosts that run jobs.',
+      'Creates a certificate authority (CA), valid for ten years: ca.pem, which every process needs, and ca.key, ' +
+        'which signs certificates. Anyone with ca.key can impersonate any process in the cluster, so keep it off ' +
+        'the hosts that run jobs.',
     )
-    .requiredOption('--out <dir>', 'where the files go; made if it isn’t there');
-  withExamples(command, [['synod tls init --out ca', 'ca/ca.pem and ca/ca.key']]);
+    .requiredOption('--out <dir>', 'output directory; created if missing');
+  withExamples(command, [['synod tls init --out ca', 'write ca/ca.pem and ca/ca.key']]);
   command.action(async ({ out }: { out: string }) => {
     const cert = join(out, 'ca.pem');
     const key = join(out, 'ca.key');
@@ -50,8 +51,8 @@ function addInitCommand(tls: UsageCommand, session: CliSession): void {
     const { createAuthority } = await import('@synod/certificates');
     const authority = await createAuthority(AUTHORITY_LIFETIME_MS);
     await writeFiles(out, { 'ca.key': authority.key, 'ca.pem': authority.cert });
-    const made = { cert, key, expiresAtMs: authority.expiresAtMs };
-    await session.show(made, () => `${cert} is for every process; ${key} signs certificates: keep it secret\n`);
+    const created = { cert, key, expiresAtMs: authority.expiresAtMs };
+    await session.show(created, () => `${cert} is for every process; ${key} signs certificates: keep it secret\n`);
   });
 }
 
@@ -67,31 +68,36 @@ interface IssueFlags {
 function addIssueCommand(tls: UsageCommand, session: CliSession): void {
   const command = tls
     .command('issue')
-    .summary('make the certificate of a process')
+    .summary('issue a certificate for a process or user')
     .description(
-      'Makes a certificate and its key, and puts the authority beside them: what --tls-cert, --tls-key and --tls-ca want. The certificate says what the ' +
-        'process is and which, and others take it for nothing else. Run it again before the certificate ends: processes that run read the new files.',
+      'Writes a certificate, its private key and a copy of the CA certificate: the files for --tls-cert, ' +
+        '--tls-key and --tls-ca. The certificate states the role and name of the process, and is accepted for no ' +
+        'other identity. To renew it, run the command again before it expires; running processes reload the files.',
     )
-    .requiredOption('--ca <dir>', 'the directory of `synod tls init`')
+    .requiredOption('--ca <dir>', 'directory created by `synod tls init`')
     .requiredOption(
       '--role <role>',
-      `${PROCESS_ROLES.join(', ')} (people, and programs that submit jobs)`,
+      `role of the certificate: ${PROCESS_ROLES.join(', ')} (for users, and programs that submit jobs)`,
       checked('--role', role),
     )
     .requiredOption(
       '--name <name>',
-      'its --id; for a client any name. An agent’s may end in *, for all workers whose names begin so',
+      "the process's --id, or any name for a client; an agent name may end in * to cover all workers with that " +
+        'prefix',
     )
-    .option('--host <host,…>', 'names and IP addresses at which others reach a coordinator or registry', words)
-    .requiredOption('--out <dir>', 'where the files go; made if it isn’t there')
-    .option('--ttl <duration>', 'how long it is good; default 365d', checked('--ttl', lifetime));
+    .option('--host <host,…>', 'DNS names and IP addresses of a coordinator or registry', words)
+    .requiredOption('--out <dir>', 'output directory; created if missing')
+    .option('--ttl <duration>', 'lifetime of the certificate (default 365d)', checked('--ttl', lifetime));
   withExamples(command, [
     [
       'synod tls issue --ca ca --role coordinator --name c1 --host a.example.org,10.0.0.1 --out a',
-      'a/c1.pem, a/c1.key, a/ca.pem',
+      'write a/c1.pem, a/c1.key and a/ca.pem',
     ],
-    ['synod tls issue --ca ca --role agent --name w1 --out a', 'an agent listens on nothing, and needs no --host'],
-    ['synod tls issue --ca ca --role client --name ann --out ann', 'for the command line of a person'],
+    [
+      'synod tls issue --ca ca --role agent --name w1 --out a',
+      'an agent accepts no connections, so it needs no --host',
+    ],
+    ['synod tls issue --ca ca --role client --name ann --out ann', 'issue a certificate for a CLI user'],
   ]);
   command.action(async (flags: IssueFlags) => {
     const subject = checkedSubject(flags.role, flags.name, flags.host);

@@ -27,25 +27,29 @@ const COLUMNS: readonly Column<AccessToken>[] = [
 ];
 
 export function addTokenCommand(root: UsageCommand, session: CliSession): void {
-  const token = root.command('token').summary('make, list and revoke the tokens of people and programs');
+  const token = root.command('token').summary('create, list and revoke access tokens');
   const create = token
     .command('create')
-    .summary('make a token, and print it once')
+    .summary('create an access token and print it once')
     .description(
-      'A reader looks. A submitter also submits and changes jobs and schedules. An operator also sets queues, drains workers and reads the audit. ' +
-        'An admin also has tokens, members and backups. A worker runs handlers, and nothing else.',
+      'Creates an access token. A reader has read-only access. A submitter can also submit and change jobs and ' +
+        'schedules. An operator can also configure queues, drain workers and read the audit log. An admin can also ' +
+        'manage tokens, members and backups. A worker can only run handlers.',
     )
     .requiredOption('--role <role>', Object.keys(WORDS.TokenRole).join(', '), checked('--role', role))
-    .option('--name <name>', 'what the audit calls it; default: its role')
-    .option('--queue <name,…>', 'only for these queues; default: for all', words)
+    .option('--name <name>', 'name of the token in the audit log (default: its role)')
+    .option('--queue <name,…>', 'restrict the token to these queues (default: all queues)', words)
     .option(
       '--ttl <duration>',
-      'how long it counts, such as 90d; default: until it is revoked',
+      'lifetime of the token, such as 90d (default: valid until revoked)',
       checked('--ttl', lifetime),
     );
   withExamples(create, [
-    ['synod token create --role submitter --name deploy --queue builds --ttl 90d', 'for a program'],
-    ['synod token create --role reader --output json', 'an object: token, id'],
+    [
+      'synod token create --role submitter --name deploy --queue builds --ttl 90d',
+      'create a token for a deployment script',
+    ],
+    ['synod token create --role reader --output json', 'print an object with token and id'],
   ]);
   create.action(async ({ role, name, queue, ttl }: CreateFlags) => {
     // An empty variable of a script must not make a token for all queues.
@@ -55,32 +59,37 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
 
   const bootstrap = token
     .command('bootstrap')
-    .summary('make an admin’s token without having one')
+    .summary('create an admin token without an existing token')
     .description(
-      'For the first token, or when all are lost. Run it on the host of a running coordinator, as a user who can write its data directory. The audit records it.',
+      'Use this for the first token, or when all tokens are lost. Run it on the host of a running coordinator, as ' +
+        'a user who can write to its data directory. The action is recorded in the audit log.',
     )
-    .requiredOption('--data <dir>', 'data directory of that coordinator');
-  withExamples(bootstrap, [['synod token bootstrap --data .synod/c1 | synod login', 'and keep it for later commands']]);
+    .requiredOption('--data <dir>', 'data directory of the coordinator');
+  withExamples(bootstrap, [
+    ['synod token bootstrap --data .synod/c1 | synod login', 'create a token and save it for later commands'],
+  ]);
   bootstrap.action(async ({ data }: { readonly data: string }) =>
     showOnce(session, await session.client.access.bootstrapToken(data)),
   );
 
   const list = token.command('list').summary('list tokens, without their secrets');
-  withExamples(list, [['synod token list', 'also those that have ended']]);
+  withExamples(list, [['synod token list', 'includes expired and revoked tokens']]);
   list.action(async () => session.showList(await session.client.access.tokens(), COLUMNS, 'no tokens'));
 
   const revoke = token
     .command('revoke')
-    .summary('end a token at once; its jobs and schedules go on')
-    .argument('<id>', 'as `synod token list` shows it');
-  withExamples(revoke, [['synod token revoke ID', 'then synod audit --by ID shows what it did']]);
+    .summary('revoke a token immediately; its jobs and schedules continue')
+    .argument('<id>', 'id of the token, as shown by `synod token list`');
+  withExamples(revoke, [
+    ['synod token revoke ID', 'afterwards, synod audit --by ID shows what the token was used for'],
+  ]);
   revoke.action(async (id: string) => {
     await session.client.access.revokeToken(id);
     await session.show({ id }, () => `token ${id} is revoked\n`);
   });
 }
 
-async function showOnce(session: CliSession, made: NewToken): Promise<void> {
-  await session.show(made, ({ token }) => `${token}\n`);
-  if (!session.structured) session.note(`its id is ${made.id}; the token is shown this once`);
+async function showOnce(session: CliSession, created: NewToken): Promise<void> {
+  await session.show(created, ({ token }) => `${token}\n`);
+  if (!session.structured) session.note(`its id is ${created.id}; the token is shown this once`);
 }

@@ -6,13 +6,13 @@ import { checked, withExamples } from '../flags/flags.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
-import { jobStanding, tellWhile } from '../waiting/waiting.js';
+import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
 const deadline = option.durationMs({ summary: '', minMs: 0, maxMs: 30 * 86_400_000 });
 const wait = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
 /** Between two looks at a worker that is waited for. */
-const LOOK_AGAIN_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 interface DrainFlags {
   readonly deadline?: number;
@@ -29,26 +29,27 @@ export function addSchedulingCommands(worker: UsageCommand, session: CliSession)
 function addDrain(worker: UsageCommand, session: CliSession): void {
   const command = worker
     .command('drain')
-    .summary('give a worker no more work, and let what runs end')
+    .summary('stop assigning jobs to a worker and let its running jobs finish')
     .description(
-      'Gives a worker no new attempts and lets what runs end by itself. With --deadline what still runs then is ended, with its ' +
-        'grace, and runs again elsewhere, which does not count as lost; jobs that run at most once are left to finish. Holds ' +
-        'over restarts of the worker until synod worker undrain.',
+      'Stops assigning new attempts to a worker and lets the running ones finish. With --deadline, attempts that ' +
+        'are still running at the deadline are stopped, with their grace period, and rescheduled elsewhere; they do ' +
+        'not count as lost. At-most-once jobs are always left to finish. The drain persists across worker restarts ' +
+        'until synod worker undrain.',
     )
     .argument('<id>', 'id of the worker')
     .option(
       '--deadline <duration>',
-      'how long what runs has, such as 10m (default: for ever)',
+      'time that running attempts get to finish, such as 10m (default: no limit)',
       checked('--deadline', deadline),
     )
-    .option('--reason <text>', 'why, for those who look at it later')
+    .option('--reason <text>', 'reason to record')
     .option(
       '--wait [duration]',
-      'wait until nothing runs there any more; no longer than this, else exit with 124',
+      'wait until the worker is idle; with a duration, exit with 124 if that takes longer',
       (text) => checked('--wait', wait)(text),
     );
   withExamples(command, [
-    ['synod worker drain w1 --deadline 10m --reason "new kernel" --wait', 'returns when the host can be taken away'],
+    ['synod worker drain w1 --deadline 10m --reason "new kernel" --wait', 'return when the host can be shut down'],
   ]);
   command.action(async (workerId: string, flags: DrainFlags) => {
     await change(session, workerId, {
@@ -58,7 +59,7 @@ function addDrain(worker: UsageCommand, session: CliSession): void {
     });
     if (flags.wait !== undefined) {
       const idle = untilIdle(session, workerId, flags.wait === true ? Infinity : flags.wait);
-      await tellWhile(session, idle, () => whatRuns(session, workerId));
+      await reportWhileWaiting(session, idle, () => drainStatus(session, workerId));
     }
     await show(session, workerId);
   });
@@ -67,13 +68,16 @@ function addDrain(worker: UsageCommand, session: CliSession): void {
 function addCordon(worker: UsageCommand, session: CliSession): void {
   const command = worker
     .command('cordon')
-    .summary('give a worker no more work; what runs goes on')
+    .summary('mark a worker as unschedulable; running jobs continue')
     .description(
-      'Gives a worker no new attempts; what runs goes on. Holds over restarts of the worker until synod worker undrain.',
+      'Stops assigning new attempts to a worker. Running attempts continue. The cordon persists across worker ' +
+        'restarts until synod worker undrain.',
     )
     .argument('<id>', 'id of the worker')
-    .option('--reason <text>', 'why, for those who look at it later');
-  withExamples(command, [['synod worker cordon w1 --reason "looks slow"', 'keeps new work away while you look']]);
+    .option('--reason <text>', 'reason to record');
+  withExamples(command, [
+    ['synod worker cordon w1 --reason "looks slow"', 'keep new jobs off the worker while you investigate'],
+  ]);
   command.action(async (workerId: string, { reason }: DrainFlags) => {
     await change(session, workerId, { scheduling: 'cordoned', ...(reason === undefined ? {} : { reason }) });
     await show(session, workerId);
@@ -84,10 +88,13 @@ function addUndrain(worker: UsageCommand, session: CliSession): void {
   const command = worker
     .command('undrain')
     .alias('uncordon')
-    .summary('give a drained or cordoned worker work again')
-    .description('Ends a drain or a cordon: the worker may be given work again. What was not ended yet goes on.')
+    .summary('make a drained or cordoned worker schedulable again')
+    .description(
+      'Ends a drain or cordon, so that the worker receives jobs again. Attempts that the drain has not stopped ' +
+        'yet continue.',
+    )
     .argument('<id>', 'id of the worker');
-  withExamples(command, [['synod worker undrain w1', 'w1 is given work again']]);
+  withExamples(command, [['synod worker undrain w1', 'let w1 receive jobs again']]);
   command.action(async (workerId: string) => {
     await change(session, workerId, { scheduling: 'active' });
     await show(session, workerId);
@@ -108,8 +115,8 @@ function attemptsThere(count: number): string {
   return `${counted(count, 'attempt runs', 'attempts run')} there`;
 }
 
-async function untilIdle(session: CliSession, workerId: string, patienceMs: number): Promise<void> {
-  const untilMs = performance.now() + patienceMs;
+async function untilIdle(session: CliSession, workerId: string, timeoutMs: number): Promise<void> {
+  const untilMs = performance.now() + timeoutMs;
   for (;;) {
     const { activeAttempts } = await session.client.worker(workerId);
     if (activeAttempts === 0) return;
@@ -119,24 +126,24 @@ async function untilIdle(session: CliSession, workerId: string, patienceMs: numb
       const advice = 'wait on with --wait, or end them with --deadline';
       throw new CliError('waitedTooLong', `${what}; ${advice}`, EXIT.timedOut);
     }
-    await new Promise((resolve) => setTimeout(resolve, Math.min(LOOK_AGAIN_MS, leftMs)));
+    await new Promise((resolve) => setTimeout(resolve, Math.min(POLL_INTERVAL_MS, leftMs)));
   }
 }
 
 /** How many attempts a worker has still, and how the job of one of them stands. */
-async function whatRuns(session: CliSession, workerId: string): Promise<string | undefined> {
+async function drainStatus(session: CliSession, workerId: string): Promise<string | undefined> {
   const { activeAttempts, evictAtMs } = await session.client.worker(workerId);
   if (activeAttempts === 0) return undefined;
   const until = evictAtMs === undefined ? '' : `, until ${localTime(evictAtMs)} at the latest`;
   const text = `worker ${workerId}: ${attemptsThere(activeAttempts)} still${until}`;
-  const standing = await standingOfOne(session, workerId);
-  return standing === undefined ? text : `${text}; ${standing}`;
+  const status = await statusOfOneJob(session, workerId);
+  return status === undefined ? text : `${text}; ${status}`;
 }
 
-async function standingOfOne(session: CliSession, workerId: string): Promise<string | undefined> {
+async function statusOfOneJob(session: CliSession, workerId: string): Promise<string | undefined> {
   const filter = { worker: workerId, states: ['running', 'assigned'] } as const;
   for await (const { jobId, attempts } of session.client.list(filter))
     // One that was lost here may run elsewhere.
-    if (attempts.at(-1)?.workerId === workerId) return jobStanding(session, jobId);
+    if (attempts.at(-1)?.workerId === workerId) return jobStatusLine(session, jobId);
   return undefined;
 }

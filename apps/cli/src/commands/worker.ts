@@ -3,23 +3,24 @@ import type { UsageCommand } from '@synod/config';
 import { LOSS_IS_NEWS_MS } from '@synod/wire';
 import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
-import { heard, runs, workerText } from '../output/worker-text.js';
+import { lastSeenText, runs, workerText } from '../output/worker-text.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { addSchedulingCommands } from './worker-scheduling.js';
 
 export function addWorkerCommand(root: UsageCommand, session: CliSession): void {
-  const worker = root.command('worker').summary('look at the workers, drain them');
+  const worker = root.command('worker').summary('inspect, drain and cordon workers');
   addShow(worker, session);
   addSchedulingCommands(worker, session);
   const command = worker
     .command('list')
     .summary('list the workers')
     .description(
-      'Lists the workers that are there, and those that were lost in the last day; with --output json only those that are there.',
+      'Lists online workers and workers that were lost in the last day. With --output json, lists only online ' +
+        'workers.',
     )
-    .option('--all', 'also those that were lost before, or have left');
-  withExamples(command, [['synod worker list --all', 'who is there, and who was']]);
+    .option('--all', 'include workers that were lost earlier or have left');
+  withExamples(command, [['synod worker list --all', 'list current and former workers']]);
   addWatchFlag(command).action(async (flags: WatchFlags & { readonly all?: boolean }) =>
     watching(session, flags, async () => {
       const all = await session.client.workers({ includeGone: flags.all === true || !session.structured });
@@ -39,7 +40,7 @@ function isShown({ state, lostAtMs = 0 }: Worker): boolean {
 function addShow(worker: UsageCommand, session: CliSession): void {
   const command = worker.command('show').summary('show one worker').argument('<id>', 'id of the worker');
   withExamples(command, [
-    ['synod worker show w1 --output json', 'the same as an object: workerId, state, scheduling, load, …'],
+    ['synod worker show w1 --output json', 'print an object with workerId, state, scheduling, load, …'],
   ]);
   addWatchFlag(command).action(async (workerId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
@@ -66,7 +67,7 @@ function columns(session: CliSession) {
     { title: 'runs', value: (worker: Worker) => runs(worker), shrinks: true, dispensable: 4 },
     { title: 'labels', value: (worker: Worker) => labels(worker).join(',') || '-', shrinks: true, dispensable: 3 },
     { title: 'coordinator', value: (worker: Worker) => worker.coordinatorId, dispensable: 1 },
-    { title: 'heard', value: (worker: Worker) => heard(worker), align: 'right' as const, dispensable: 5 },
+    { title: 'last seen', value: (worker: Worker) => lastSeenText(worker), align: 'right' as const, dispensable: 5 },
     { title: 'host', value: (worker: Worker) => worker.host, shrinks: true, dispensable: 2 },
   ];
 }

@@ -9,7 +9,7 @@ import { addWatchFlag, watching } from '../waiting/watch.js';
 import type { WatchFlags } from '../waiting/watch.js';
 
 export function addWorkflowCommand(root: UsageCommand, session: CliSession): void {
-  const workflow = root.command('workflow').summary('draw a workflow, run its failed steps again');
+  const workflow = root.command('workflow').summary('draw a workflow, or retry its failed steps');
   addGraph(workflow, session);
   addRetry(workflow, session);
 }
@@ -19,10 +19,10 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
     .command('graph')
     .summary('draw the steps of a workflow, with the state of each')
     .argument('<id>', 'id of the workflow')
-    .option('--svg', 'print it as SVG');
+    .option('--svg', 'print the graph as SVG');
   withExamples(command, [
-    ['synod workflow graph ID --watch', 'see it move'],
-    ['synod workflow graph ID --svg', 'a picture, to be sent into a file'],
+    ['synod workflow graph ID --watch', 'redraw the graph as the workflow runs'],
+    ['synod workflow graph ID --svg', 'print an image that you can redirect to a file'],
   ]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags & { readonly svg?: boolean }) =>
     watching(session, flags, async () => {
@@ -45,13 +45,17 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
 function addRetry(workflow: UsageCommand, session: CliSession): void {
   const command = workflow
     .command('retry')
-    .summary('run again what did not succeed')
+    .summary('retry the steps or array tasks that did not succeed')
     .description(
-      'Runs the steps of a workflow that did not succeed, and all behind them; of an array, those indexes. It must have ended. Results of the other steps stay.',
+      'Retries the steps of a workflow that did not succeed, and all steps downstream of them. For an array, ' +
+        'retries the array tasks that did not succeed. The workflow or array must have finished. The results of the ' +
+        'other steps are kept.',
     )
     .argument('<id>', 'id of the workflow or array')
-    .option('--from <step>', 'this step and all behind it instead');
-  withExamples(command, [['synod workflow retry ID --from load', 'without extracting again']]);
+    .option('--from <step>', 'instead, rerun this step and all steps downstream of it');
+  withExamples(command, [
+    ['synod workflow retry ID --from load', 'rerun from the step load, without repeating the steps before it'],
+  ]);
   command.action(async (jobId: string, { from }: { readonly from?: string }) => {
     const { state, revision } = await session.client.get(jobId);
     if (from === undefined && state === 'succeeded') {

@@ -40,7 +40,7 @@ async function listening(server: Server): Promise<string> {
 const webServer = () => listening(createWebServer((_request, response) => response.end('hello')));
 
 /** A gRPC server that has no services of a coordinator, as a registry has not. */
-async function strange(security: RpcSecurity): Promise<string> {
+async function nonCoordinator(security: RpcSecurity): Promise<string> {
   const server: RpcServer = createRpcServer({ security, reflection: false });
   closing.push(() => server.stop(0));
   return server.listen('127.0.0.1:0');
@@ -66,7 +66,7 @@ function breaksOff(address: string): Promise<string> {
 }
 
 /** The line on stderr; that there is one, status 4 and nothing on stdout is asserted here. */
-async function saidBy(argv: readonly string[], env: Record<string, string>): Promise<string> {
+async function errorLineOf(argv: readonly string[], env: Record<string, string>): Promise<string> {
   const io = new FakeIo(env);
   const status = await runCli(argv, io);
   expect({ argv, status, stdout: io.stdout.text }).toEqual({ argv, status: 4, stdout: '' });
@@ -104,15 +104,15 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   'a coordinator whose connections break amid calls': {
     // No call gets through, so any gRPC server does behind it.
-    at: async () => breaksOff(await strange({ insecure: false })),
+    at: async () => breaksOff(await nonCoordinator({ insecure: false })),
     says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
   },
   'a gRPC server that is no coordinator': {
-    at: () => strange({ insecure: false }),
+    at: () => nonCoordinator({ insecure: false }),
     says: () => 'does not know this request: give the --address of a coordinator',
   },
   'TLS, and the caller has none': {
-    at: () => strange({ ...certificate('wanted', 'IP:127.0.0.1'), insecure: false }),
+    at: () => nonCoordinator({ ...certificate('wanted', 'IP:127.0.0.1'), insecure: false }),
     says: (address) => `no coordinator reachable: ${address} wants TLS; give --tls-ca FILE`,
     needsTls: true,
   },
@@ -138,13 +138,13 @@ const RARER_FAULTS: Readonly<Record<string, Fault>> = {
     says: () => 'not the gRPC port of a coordinator; nothing listens at 127.0.0.1:1; give that port',
   },
   'TLS where there is none': {
-    at: () => strange({ insecure: false }),
+    at: () => nonCoordinator({ insecure: false }),
     env: () => ({ SYNOD_TLS_CA: certificate('own', 'IP:127.0.0.1').tlsCertFile }),
     says: (address) => `${address} does not speak TLS; leave the --tls flags`,
     needsTls: true,
   },
   'a certificate of another authority': {
-    at: () => strange({ ...certificate('theirs', 'IP:127.0.0.1'), insecure: false }),
+    at: () => nonCoordinator({ ...certificate('theirs', 'IP:127.0.0.1'), insecure: false }),
     env: () => ({ SYNOD_TLS_CA: certificate('ours', 'IP:127.0.0.1').tlsCertFile }),
     says: (address) => `the certificate of ${address} is not of an authority that is trusted here; give --tls-ca FILE`,
     needsTls: true,
@@ -155,13 +155,13 @@ const RARER_FAULTS: Readonly<Record<string, Fault>> = {
     says: (address) => `the certificate of ${address} has expired; put a new one in its place there`,
   },
   'a certificate for another name': {
-    at: () => strange({ ...certificate('elsewhere', 'DNS:elsewhere.example'), insecure: false }),
+    at: () => nonCoordinator({ ...certificate('elsewhere', 'DNS:elsewhere.example'), insecure: false }),
     env: () => ({ SYNOD_TLS_CA: pem('elsewhere') }),
     says: (address) => `the certificate of ${address} is for other names; give --address with a name that is in it`,
     needsTls: true,
   },
   'a coordinator that wants a certificate of its callers': {
-    at: () => strange({ ...certificate('mutual', 'IP:127.0.0.1'), tlsCaFile: pem('mutual'), insecure: false }),
+    at: () => nonCoordinator({ ...certificate('mutual', 'IP:127.0.0.1'), tlsCaFile: pem('mutual'), insecure: false }),
     env: () => ({ SYNOD_TLS_CA: pem('mutual') }),
     says: (address) => `${address} refuses callers without a certificate of its authority; give --tls-cert FILE and`,
     needsTls: true,
@@ -176,30 +176,30 @@ describe('where no coordinator is, one line says what is there instead and what 
    * Resolves with what was told otherwise. The commands run beside each other, as each tries for some seconds. Eight share a server:
    * one for all, in this busy process, would take their connections too late.
    */
-  const toldOtherwise = async ({ at, says, env }: Fault, commands: readonly string[]) => {
+  const unexpectedMessages = async ({ at, says, env }: Fault, commands: readonly string[]) => {
     const servers: (Promise<string> | string)[] = [];
-    const told = commands.map(async (command, index) => {
+    const results = commands.map(async (command, index) => {
       const address = await (servers[Math.floor(index / 8)] ??= at());
-      const text = await saidBy(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
+      const text = await errorLineOf(commandLine(command), { ...env?.(), SYNOD_ADDRESS: address });
       return { command, text, wanted: says(address.split(',')[0] ?? '') };
     });
-    return (await Promise.all(told)).filter(({ text, wanted }) => !text.includes(wanted));
+    return (await Promise.all(results)).filter(({ text, wanted }) => !text.includes(wanted));
   };
 
   it.each(possible(FAULTS))('for every command: %s', async (_fault, fault) => {
-    expect(await toldOtherwise(fault, names)).toEqual([]);
+    expect(await unexpectedMessages(fault, names)).toEqual([]);
   });
 
   it(`for one of them: ${Object.keys(RARER_FAULTS).join('; ')}`, async () => {
-    const told = possible(RARER_FAULTS).map(([, fault]) => toldOtherwise(fault, ['jobs']));
-    expect((await Promise.all(told)).flat()).toEqual([]);
+    const results = possible(RARER_FAULTS).map(([, fault]) => unexpectedMessages(fault, ['jobs']));
+    expect((await Promise.all(results)).flat()).toEqual([]);
   });
 });
 
 it('a submission whose answer is lost says that the job may still run, and how to repeat it without a second one', async () => {
-  const text = await saidBy(['submit', '--', 'true'], { SYNOD_ADDRESS: await breaksOff(cli.cluster.address) });
+  const text = await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: await breaksOff(cli.cluster.address) });
   expect(text).toMatch(/calls to .* break off.*; the job may still run: .* --idempotency-key [\w-]{36}\n$/);
-  expect(await saidBy(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
+  expect(await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
 });
 
 describe('what can be seen to be wrong without a connection', () => {

@@ -33,9 +33,9 @@ export interface ProbeSecurity {
   readonly tlsCaFile?: string;
 }
 
-const PATIENCE_MS = 1_000;
+const PROBE_TIMEOUT_MS = 1_000;
 /** TLS 1.3 refuses a caller's missing certificate only after the handshake has ended for the caller. */
-const REFUSAL_PATIENCE_MS = 300;
+const REFUSAL_TIMEOUT_MS = 300;
 const STEP_MS = 50;
 /** How HTTP/2 begins, with an empty SETTINGS frame. */
 const PREFACE = Buffer.concat([
@@ -100,7 +100,7 @@ function probeTls(place: Place, security: ProbeSecurity): Promise<Finding> {
     socket.on('secureConnect', () => {
       const refusal = socket.authorizationError as Error | string | null | undefined;
       if (socket.authorized || refusal === null || refusal === undefined)
-        return afterWaiting(socket, REFUSAL_PATIENCE_MS, () => found('answers'));
+        return afterWaiting(socket, REFUSAL_TIMEOUT_MS, () => found('answers'));
       const code = typeof refusal === 'string' ? refusal : (refusal as NodeJS.ErrnoException).code;
       if (code === 'CERT_HAS_EXPIRED') found('expired');
       else found(code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? 'wrongName' : 'untrusted');
@@ -138,13 +138,13 @@ function settled(socket: Socket, watch: (found: (finding: Finding) => void) => (
       resolve(finding);
     };
     const whenOver = watch(found);
-    afterWaiting(socket, PATIENCE_MS, () => found(whenOver()));
+    afterWaiting(socket, PROBE_TIMEOUT_MS, () => found(whenOver()));
   });
 }
 
 /** Counts in steps, and a late one for no more than the others: time in which this process couldn't read is no silence of the server. */
-function afterWaiting(socket: Socket, patienceMs: number, over: () => void): void {
+function afterWaiting(socket: Socket, timeoutMs: number, over: () => void): void {
   if (socket.destroyed) return;
-  if (patienceMs <= 0) return over();
-  setTimeout(() => afterWaiting(socket, patienceMs - STEP_MS, over), STEP_MS).unref();
+  if (timeoutMs <= 0) return over();
+  setTimeout(() => afterWaiting(socket, timeoutMs - STEP_MS, over), STEP_MS).unref();
 }

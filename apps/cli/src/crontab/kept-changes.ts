@@ -7,10 +7,10 @@ import { MAIL_LABEL } from './mail-to.js';
 /** What a crontab says nothing of: a schedule keeps it as it is. */
 const RULES = ['overlap', 'catchUp', 'catchUpWindowMs', 'jitterMs', 'startAtMs', 'endAtMs', 'lateMs'] as const;
 /** What a line of a crontab says of its job. */
-const OF_LINE: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];
+const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];
 
 /** What the cluster fills in for every job. */
-const FILLED_IN: Readonly<Record<string, unknown>> = {
+const CLUSTER_DEFAULTS: Readonly<Record<string, unknown>> = {
   queue: DEFAULT_QUEUE,
   mode: 'oneLiveHolder',
   lostAfterMs: LOST_AFTER_DEFAULT_MS,
@@ -24,13 +24,13 @@ export function withChanges(
   before: Schedule,
   { overlap, timeoutMs, retries, queue }: ImportOptions,
 ): { readonly spec: ScheduleSpec; readonly kept: readonly string[] } {
-  const told = new Set([
+  const overridden = new Set([
     ...(overlap === undefined ? [] : ['overlap']),
     ...(timeoutMs === undefined ? [] : ['startToCloseTimeoutMs']),
     ...(retries === undefined ? [] : ['retry']),
   ]);
-  const rules = changed(before.spec, (key) => (RULES as readonly string[]).includes(key) && !told.has(key));
-  const options = changed(before.spec.job, (key) => !OF_LINE.includes(key) && !told.has(key));
+  const rules = changed(before.spec, (key) => (RULES as readonly string[]).includes(key) && !overridden.has(key));
+  const options = changed(before.spec.job, (key) => !CRONTAB_FIELDS.includes(key) && !overridden.has(key));
   const ownQueue = queue === undefined ? changed(before.spec.job, (key) => key === 'queue') : {};
   const { onFailure } = before.spec.job;
   const ownFailure = onFailure === undefined || isMail(onFailure) ? {} : { onFailure };
@@ -59,7 +59,7 @@ export function withChanges(
 /** Those that somebody set. */
 function changed(fields: object, isKept: (key: string) => boolean): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
-    Object.entries(fields).filter(([key, value]) => isKept(key) && value !== '' && value !== FILLED_IN[key]),
+    Object.entries(fields).filter(([key, value]) => isKept(key) && value !== '' && value !== CLUSTER_DEFAULTS[key]),
   );
 }
 

@@ -50,7 +50,7 @@ function lineOfEntry({ expression: time, command, stdin = '' }: CrontabEntry): L
 }
 
 /** By what a line finds its schedule: the surest first, and never by its place in the file. */
-const WAYS: readonly (readonly [way: (line: Line) => string, isUnsure: boolean])[] = [
+const MATCH_KEYS: readonly (readonly [keyOf: (line: Line) => string, isUnsure: boolean])[] = [
   [({ time, command }) => `${time} ${command}`, false],
   [({ command }) => command, false],
   // An argument was changed. Where several lines could be meant, each is a new one.
@@ -63,15 +63,15 @@ export function schedulesOfLines(
   schedules: readonly Schedule[],
 ): ReadonlyMap<CrontabEntry, Schedule> {
   const found = new Map<CrontabEntry, Schedule>();
-  for (const [way, isUnsure] of WAYS) {
+  for (const [keyOf, isUnsure] of MATCH_KEYS) {
     const used = new Set(found.values());
     const free = grouped(
       schedules.filter((it) => !used.has(it)),
-      (it) => way(lineOfSchedule(it)),
+      (it) => keyOf(lineOfSchedule(it)),
     );
     const open = grouped(
       entries.filter((it) => !found.has(it)),
-      (it) => way(lineOfEntry(it)),
+      (it) => keyOf(lineOfEntry(it)),
     );
     for (const [key, lines] of open) {
       const candidates = free.get(key) ?? [];

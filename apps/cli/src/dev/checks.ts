@@ -7,7 +7,7 @@ import type { DevFiles } from './files.js';
 import { portsOf, type DevOptions, type PlannedProcess } from './plan.js';
 
 const CONSUL_TIMEOUT_MS = 3_000;
-const LOOK_AGAIN_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 /** The program of a process. @throws CliError `buildMissing` */
 export function mainOf({ app }: PlannedProcess, appsDir: string): string {
@@ -24,7 +24,7 @@ export async function awaitLeftovers(files: DevFiles, withinMs: number, signal: 
   const giveUpAtMs = Date.now() + withinMs;
   let left = files.leftovers();
   while (left.length > 0 && Date.now() < giveUpAtMs && !signal.aborted) {
-    await pause(LOOK_AGAIN_MS);
+    await pause(POLL_INTERVAL_MS);
     left = files.leftovers();
   }
   if (left.length === 0 || signal.aborted) return;

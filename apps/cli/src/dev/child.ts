@@ -77,12 +77,12 @@ export class Child {
       const { stdout } = this.process;
       if (stdout !== null) createInterface({ input: stdout }).on('line', (line) => isReadyLine(line) && resolve());
       void this.ended.then((end) => {
-        const said = lastWords(this.options.logFile, logStart);
+        const lastMessage = lastLogMessage(this.options.logFile, logStart);
         const { id, logFile } = this.options;
         reject(
           new CliError(
             'childFailed',
-            `${id} did not start (${end})${said === '' ? '' : `: ${said}`}; its log: ${logFile}`,
+            `${id} did not start (${end})${lastMessage === '' ? '' : `: ${lastMessage}`}; its log: ${logFile}`,
           ),
         );
       });
@@ -117,7 +117,7 @@ function isReadyLine(line: string): boolean {
 }
 
 /** The last thing that a process said: a plain line, or the message of a JSON log line. */
-function lastWords(logFile: string, from: number): string {
+function lastLogMessage(logFile: string, from: number): string {
   const lines = linesOf(logFile, from);
   const plain = lines.filter((line) => !line.startsWith('{')).at(-1);
   if (plain !== undefined) return plain;

@@ -233,7 +233,7 @@ describe('plan', () => {
     basePort: 7_400,
     nodeStore: 'consul',
     zookeeper: '',
-    ofCoordinators: [],
+    coordinatorArgs: [],
     consul: 'http://127.0.0.1:8500',
     capacity: 3,
   };

@@ -80,7 +80,7 @@ export class DevFiles {
     }
   }
 
-  makeKey(): void {
+  ensureKey(): void {
     const file = join(this.directory, KEY_FILE);
     if (!existsSync(file)) writeAtomically(file, `${randomBytes(32).toString('base64')}\n`);
   }
@@ -93,11 +93,11 @@ export class DevFiles {
   /** A cluster keeps its members and addresses; @throws CliError `directoryDiffers` when these options have others. */
   checkShape({ coordinators, basePort }: DevOptions): void {
     if (!existsSync(this.shapeFile)) return;
-    const made = JSON.parse(readFileSync(this.shapeFile, 'utf8')) as Pick<DevOptions, 'coordinators' | 'basePort'>;
-    if (made.coordinators === coordinators && made.basePort === basePort) return;
+    const recorded = JSON.parse(readFileSync(this.shapeFile, 'utf8')) as Pick<DevOptions, 'coordinators' | 'basePort'>;
+    if (recorded.coordinators === coordinators && recorded.basePort === basePort) return;
     throw new CliError(
       'directoryDiffers',
-      `${this.directory} holds a cluster of --coordinators ${made.coordinators} --base-port ${made.basePort}; ` +
+      `${this.directory} holds a cluster of --coordinators ${recorded.coordinators} --base-port ${recorded.basePort}; ` +
         'start it with these, choose another --data, or remove the directory',
     );
   }

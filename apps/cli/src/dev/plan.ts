@@ -25,9 +25,9 @@ export interface DevOptions {
   readonly consul: string;
   readonly zookeeper: string;
   /** Options of the coordinators that `dev` hands on. */
-  readonly ofCoordinators: readonly string[];
+  readonly coordinatorArgs: readonly string[];
   /** The same of the agents. */
-  readonly ofAgents?: readonly string[];
+  readonly agentArgs?: readonly string[];
   /** Attempts at the same time of each agent; undefined leaves it to the agent. */
   readonly capacity: number | undefined;
 }
@@ -57,7 +57,7 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   return [
     ...members.map(({ id, address, httpAddress }) => {
       const where = ['--id', id, '--listen', address, '--http-listen', httpAddress, '--data', join(data, id)];
-      const args = [...where, '--initial-members', initialMembers, ...key, ...store, ...options.ofCoordinators];
+      const args = [...where, '--initial-members', initialMembers, ...key, ...store, ...options.coordinatorArgs];
       return { role: 'coordinator' as const, id, app: 'coordinator', args, address, httpAddress };
     }),
     {
@@ -75,7 +75,7 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
         role: 'worker-agent' as const,
         id,
         app: 'worker-agent',
-        args: [...args, ...key, ...outside, ...(options.ofAgents ?? [])],
+        args: [...args, ...key, ...outside, ...(options.agentArgs ?? [])],
         address: '',
       };
     }),
@@ -89,6 +89,6 @@ export function portsOf(options: DevOptions): readonly number[] {
   return [...grpc, ...http];
 }
 
-function numbered<Value>(count: number, make: (number: number) => Value): Value[] {
-  return Array.from({ length: count }, (_, index) => make(index + 1));
+function numbered<Value>(count: number, create: (number: number) => Value): Value[] {
+  return Array.from({ length: count }, (_, index) => create(index + 1));
 }

@@ -16,7 +16,7 @@ export interface ProbedCluster {
   readonly keepToken: (adminToken: string) => void;
 }
 
-const LOOK_AGAIN_MS = 50;
+const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
 /** Resolves when a leader serves all that its members support, and all agents are registered; gives up when `signal` aborts. */
@@ -29,14 +29,14 @@ export const awaitServing: ClusterProbe = async (cluster, signal) => {
       const found = await isServing(client, cluster.workerIds, signal).catch(codeOf);
       if (found === true) return;
       if (found === 'unauthenticated') {
-        const made = await client.access.bootstrapToken(cluster.firstData, { signal }).catch(codeOf);
-        if (typeof made === 'object') {
-          cluster.keepToken(made.token);
+        const created = await client.access.bootstrapToken(cluster.firstData, { signal }).catch(codeOf);
+        if (typeof created === 'object') {
+          cluster.keepToken(created.token);
           client.close();
-          client = connect(made.token);
+          client = connect(created.token);
         }
       }
-      await pause(LOOK_AGAIN_MS);
+      await pause(POLL_INTERVAL_MS);
     }
   } finally {
     client.close();

@@ -59,7 +59,7 @@ const CLIENT_STATUS: Readonly<Partial<Record<SynodClientErrorCode, number>>> = {
 };
 
 /** A submission that may have been taken: what it failed with, and how to repeat it. Of anything else the error as it is. */
-export function apartFromKey(error: unknown): { readonly fault: unknown; readonly advice: string } {
+export function splitRetryAdvice(error: unknown): { readonly fault: unknown; readonly advice: string } {
   const key = error instanceof SynodClientError ? error.facts.idempotencyKey : undefined;
   if (key === undefined) return { fault: error, advice: '' };
   const advice = `; the job may still run: to repeat this without a second job, add --idempotency-key ${shellWord(key)}`;
@@ -71,7 +71,7 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
   if (error instanceof UsageError) return { line: error.message, status: error.exitStatus };
   if (error instanceof CliError) return { line: error.message, status: error.exitStatus };
   if (error instanceof SynodClientError) {
-    const status = isStranger(error) ? EXIT.unavailable : CLIENT_STATUS[error.code];
+    const status = isNotCoordinator(error) ? EXIT.unavailable : CLIENT_STATUS[error.code];
     return { line: clientLine(error, command), status: status ?? EXIT.failure };
   }
   if (error instanceof InvariantViolation || !(error instanceof Error))
@@ -88,13 +88,13 @@ function clientLine(error: SynodClientError, command: Command | undefined): stri
       : `the cluster does not serve (asked ${tried}): ${causeLine(error)}; look at it with: synod cluster status`;
   }
   // Only something that is no coordinator, or one of another version, gives no reason with that.
-  if (isStranger(error))
+  if (isNotCoordinator(error))
     return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), of this version or a later one`;
   if (violations.length > 0) return violationsText(violations, (field) => flagName(command, field));
   return firstLine(error);
 }
 
-function isStranger({ code, facts, message }: SynodClientError): boolean {
+function isNotCoordinator({ code, facts, message }: SynodClientError): boolean {
   return (code === 'unimplemented' && facts.reason === '') || message.startsWith('Received HTTP status code');
 }
 

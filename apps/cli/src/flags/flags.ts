@@ -7,15 +7,15 @@ export function checked<Value>(flag: string, definition: OptionDefinition<Value>
 }
 
 /** What a text should have been; thrown by parsers, and worded by whoever knows where the text stood. */
-export class Unfit extends Error {}
+export class InvalidValue extends Error {}
 
 /** A parser for commander, of one that throws {@link Unfit}. */
-export function refusing<Value>(flag: string, parse: (text: string) => Value): (text: string) => Value {
+export function flagParser<Value>(flag: string, parse: (text: string) => Value): (text: string) => Value {
   return (text) => {
     try {
       return parse(text);
     } catch (error) {
-      if (!(error instanceof Unfit)) throw error;
+      if (!(error instanceof InvalidValue)) throw error;
       const shown = JSON.stringify(text.slice(0, 80));
       throw new UsageError({ code: 'invalidValue', option: flag }, `${flag} must be ${error.message}, not ${shown}`);
     }
@@ -55,7 +55,7 @@ export function trimIds(command: Command): void {
 }
 
 /** Choices are taken in any letter case, as those of {@link checked} are. */
-export function foldChoices({ options }: Command): void {
+export function ignoreChoiceCase({ options }: Command): void {
   for (const option of options) {
     const { argChoices, parseArg } = option;
     if (argChoices === undefined || parseArg === undefined) continue;

@@ -1,7 +1,7 @@
 import { option, unitOf } from '@synod/config';
 import { DELAY_MAX_MS } from '@synod/wire';
 import type { RateLimit } from '@synod/client';
-import { refusing, Unfit } from './flags.js';
+import { flagParser, InvalidValue } from './flags.js';
 import { ownTimeZone, parseTime } from './time-text.js';
 
 /** A delay, or a time to wait at most. */
@@ -9,7 +9,7 @@ export const anyDelay = option.durationMs({ summary: '', minMs: 0, maxMs: DELAY_
 
 /** A parser for commander; a time that names no zone is one of this machine's. */
 export function timeFlag(flag: string): (text: string) => number {
-  return refusing(flag, (text) => parseTime(text, ownTimeZone));
+  return flagParser(flag, (text) => parseTime(text, ownTimeZone));
 }
 
 /** The same for a time that has passed; a duration says how long ago. */
@@ -35,7 +35,7 @@ export function parseRate(text: string): RateLimit {
   const [, tokens, per = '', burst] = /^\s*(\d{1,7})\s*\/\s*([^/]+?)\s*(?:\/\s*(\d{1,7})\s*)?$/.exec(text) ?? [];
   const perMs = anyDelay.schema.safeParse(unitOf(per) === undefined ? per : `1${per}`);
   if (tokens === undefined || !perMs.success)
-    throw new Unfit('starts in a time, such as 100/min or 10/1s, or with a burst of its own: 10/1s/20');
+    throw new InvalidValue('starts in a time, such as 100/min or 10/1s, or with a burst of its own: 10/1s/20');
   return {
     tokens: Number(tokens),
     perMs: perMs.data as number,
@@ -45,5 +45,5 @@ export function parseRate(text: string): RateLimit {
 
 /** A parser for commander; `none` is no rate. */
 export function rateFlag(flag: string): (text: string) => RateLimit | 'none' {
-  return refusing(flag, (text) => (text === 'none' ? 'none' : parseRate(text)));
+  return flagParser(flag, (text) => (text === 'none' ? 'none' : parseRate(text)));
 }

@@ -1,14 +1,14 @@
 import { realpathSync } from 'node:fs';
 import { UsageError } from '@synod/config';
 import { CronError, momentsAt, readTime, TimeError } from '@synod/cron';
-import { Unfit } from './flags.js';
+import { InvalidValue } from './flags.js';
 
 /** As `readTime` of `libs/cron`. @throws Unfit what it should have been */
 export function parseTime(text: string, zoneOf?: () => string): number {
   try {
     return readTime(text, zoneOf);
   } catch (error) {
-    if (error instanceof TimeError) throw new Unfit(error.facts.allowed);
+    if (error instanceof TimeError) throw new InvalidValue(error.facts.allowed);
     throw error;
   }
 }

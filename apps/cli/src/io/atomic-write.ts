@@ -8,9 +8,9 @@ export interface Owner {
 }
 
 /** Nobody finds half a file under its name, not even after a power cut. Only its owner reads it. Gives its size. `what` it is, for errors. */
-export async function writeWhole(
+export async function writeAtomically(
   path: string,
-  parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   what: string,
   owner?: Owner,
 ): Promise<number> {
@@ -20,9 +20,9 @@ export async function writeWhole(
     const handle = await open(unfinished, 'wx', 0o600);
     try {
       if (owner !== undefined) await handle.chown(owner.uid, owner.gid);
-      for await (const part of parts) {
-        await handle.appendFile(part);
-        bytes += part.length;
+      for await (const chunk of chunks) {
+        await handle.appendFile(chunk);
+        bytes += chunk.length;
       }
       await handle.sync();
     } finally {

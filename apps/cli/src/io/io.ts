@@ -23,7 +23,7 @@ export interface CliIo {
    * For a command that serves: from now on it doesn't end with the terminal, but is killed when the process that started it (npm, npx)
    * was killed.
    */
-  beService(): void;
+  runAsService(): void;
   /**
    * Calls back with the status to exit with when output can't be written any more: its reader has gone, or the disk is full. Without
    * a listener the process ends.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Calls back once when the npx that started this process was killed by SIGKILL, which it can't pass on. It starts a shell that starts
@@ -10,15 +10,15 @@ export function whenNpxIsKilled(onKilled: () => void): () => void {
   const child = [process.pid, process.ppid].find((pid) => isNpm(parentOf(pid)));
   if (child === undefined) return () => undefined;
   const npx = parentOf(child);
-  let looking = true;
+  let polling = true;
   const timer = setInterval(() => {
     if (parentOf(child) === npx) return;
     clearInterval(timer);
     // A signal that came at the same time is heard first: it may say to stop looking.
-    setImmediate(() => looking && onKilled());
-  }, LOOK_MS);
+    setImmediate(() => polling && onKilled());
+  }, POLL_INTERVAL_MS);
   return () => {
-    looking = false;
+    polling = false;
     clearInterval(timer);
   };
 }

@@ -34,13 +34,13 @@ export function processIo(): CliIo {
         process.off('SIGTERM', listener);
       };
     },
-    beService() {
+    runAsService() {
       const die = () => void process.kill(process.pid, 'SIGKILL');
       process.once('disconnect', die);
       // With a channel it is for the process at its other end to look.
-      const stopLooking = process.connected ? () => undefined : whenNpxIsKilled(die);
+      const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(die);
       // A terminal that closes ends npx as well.
-      outliveTerminal(stopLooking);
+      outliveTerminal(stopPolling);
     },
     onBrokenPipe(listener) {
       listeners.add(listener);

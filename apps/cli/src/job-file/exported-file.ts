@@ -104,13 +104,13 @@ type Writer = (value: unknown) => unknown;
 /** What `messageOf` reads, written: the fields of a message that say something, under their plain names. `own`: those with a form of their own. */
 function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
   const given = value as Fields;
-  const told = messageShape(message).fields.filter((field) => saysSomething(field, given[field.name]));
+  const present = messageShape(message).fields.filter((field) => isSet(field, given[field.name]));
   return Object.fromEntries(
-    told.map((field) => [plainName(field.name), (own[field.name] ?? writerOf(field))(given[field.name])]),
+    present.map((field) => [plainName(field.name), (own[field.name] ?? writerOf(field))(given[field.name])]),
   );
 }
 
-function saysSomething({ optional }: FieldShape, value: unknown): boolean {
+function isSet({ optional }: FieldShape, value: unknown): boolean {
   if (value === undefined || value === '') return false;
   if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
   return optional || value !== 0;

@@ -2,7 +2,7 @@ import type { PlacementOptions } from '@synod/client';
 import { checkedValue, Literal, nearestName, option, suggestionText, type OptionDefinition } from '@synod/config';
 import { messageShape, TIMEOUT_MAX_MS, type FieldShape } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
-import { Unfit } from '../flags/flags.js';
+import { InvalidValue } from '../flags/flags.js';
 import { anyDelay } from '../flags/time-flags.js';
 import { parseTime } from '../flags/time-text.js';
 import { plainName } from '../text/field-names.js';
@@ -104,7 +104,7 @@ export function parsed<Value>(value: unknown, place: FilePlace, parse: (text: st
   try {
     return parse(isNumber(value) ? String(value.value) : scalar(value, place));
   } catch (error) {
-    if (error instanceof Unfit) throw malformed(place, `must be ${error.message}, not ${shown(value)}`);
+    if (error instanceof InvalidValue) throw malformed(place, `must be ${error.message}, not ${shown(value)}`);
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import type { HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { REDIRECTS_MAX, TIMEOUT_MAX_MS } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { checked, Unfit } from '../flags/flags.js';
+import { checked, InvalidValue } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import type { CliSession } from '../session/session.js';
 import { refuseExecFlags } from './exec-options.js';
@@ -21,7 +21,7 @@ export interface HttpFlags extends SecretFlags {
   readonly maxRedirects?: number;
 }
 
-const GROUP = 'Request:';
+const GROUP = 'HTTP request:';
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 const requestTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 const maxRedirects = option.integer({ summary: '', min: 0, max: REDIRECTS_MAX, unit: 'redirects' });
@@ -44,20 +44,20 @@ export function addHttpFlags(command: Command): Command {
     const flag = new Option(flags, description).helpGroup(GROUP);
     command.addOption(parse === undefined ? flag : flag.argParser(parse));
   };
-  add('--http <url>', 'a request to make instead of a command');
-  add('--method <name>', 'its method (default GET, or POST with a body)', method);
-  add('--header <name:value>', 'a header, as in "Accept: text/plain"; may be repeated', header);
-  add('--body <text>', 'its body');
-  add('--body-file <file>', 'the same from a file, or from the standard input with -');
+  add('--http <url>', 'send an HTTP request to this URL instead of running a command');
+  add('--method <name>', 'request method (default GET, or POST with a body)', method);
+  add('--header <name:value>', 'request header, such as "Accept: text/plain"; may be repeated', header);
+  add('--body <text>', 'request body');
+  add('--body-file <file>', 'read the request body from this file; - reads standard input');
   add('--expect-status <list>', 'statuses that count as success, such as 200-299,404 (default 200-299)', statuses);
   add(
     '--request-timeout <duration>',
-    'time for one request (default 30s)',
+    'timeout for one request (default 30s)',
     checked('--request-timeout', requestTimeout),
   );
   add(
     '--max-redirects <number>',
-    'redirects to follow: up to 20 (default 0)',
+    'maximum redirects to follow, up to 20 (default 0)',
     checked('--max-redirects', maxRedirects),
   );
   return command;
@@ -147,7 +147,7 @@ function statuses(text: string, previous: unknown): readonly StatusRange[] {
   try {
     return [...((previous as readonly StatusRange[] | undefined) ?? []), ...parseStatuses(text)];
   } catch (error) {
-    if (error instanceof Unfit) throw invalid('--expect-status', `must be ${error.message}`, text);
+    if (error instanceof InvalidValue) throw invalid('--expect-status', `must be ${error.message}`, text);
     throw error;
   }
 }
@@ -158,7 +158,7 @@ export function parseStatuses(text: string): StatusRange[] {
     const match = /^\s*([1-5]\d\d)(?:\s*-\s*([1-5]\d\d))?\s*$/.exec(part);
     const from = Number(match?.[1]);
     const to = match?.[2] === undefined ? from : Number(match[2]);
-    if (match === null || to < from) throw new Unfit('statuses or ranges of them, such as 200-299,404');
+    if (match === null || to < from) throw new InvalidValue('statuses or ranges of them, such as 200-299,404');
     return { from, to };
   });
 }

@@ -22,16 +22,16 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
   return command
     .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)
     .option('--queue <name>', 'only jobs of this queue')
-    .option('--label <key=value>', 'only jobs with this label; of several, with all of them', keyValue('--label'))
+    .option('--label <key=value>', 'only jobs with this label; if repeated, all labels must match', keyValue('--label'))
     .option('--schedule <id>', 'only jobs that this schedule submitted')
-    .option('--worker <id>', 'only jobs that were given to this worker, also those that ended elsewhere')
-    .option('--text <text>', 'only jobs with this in their command, handler, URL, schedule or the value of a label')
+    .option('--worker <id>', 'only jobs that were assigned to this worker, even if they finished elsewhere')
+    .option('--text <text>', 'only jobs whose command, handler, URL, schedule or a label value contains this text')
     .option(
       '--since <time>',
-      'only jobs submitted then or later: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
+      'only jobs submitted at or after this time: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
       pastTimeFlag('--since'),
     )
-    .option('--until <time>', 'only jobs submitted before', pastTimeFlag('--until'));
+    .option('--until <time>', 'only jobs submitted before this time', pastTimeFlag('--until'));
 }
 
 export function filterOf(flags: FilterFlags): JobSetFilter {

@@ -67,49 +67,52 @@ export function addJobFlags(command: Command): Command {
       flag.argParser<unknown>((text, previous) => parse(text, previous as Record<string, string> | undefined));
     command.addOption(flag);
   };
-  add('--queue <name>', 'queue it belongs to (default "default")');
+  add('--queue <name>', 'queue to run the job in (default "default")');
   add('--label <key=value>', 'label of the job; may be repeated', keyValue('--label'));
-  add('--worker-label <key=value>', 'label that its worker must have; may be repeated', keyValue('--worker-label'));
-  add('--env <key=value>', 'variable of its environment; may be repeated', keyValue('--env'));
-  add('--cwd <dir>', "working directory on the worker (default: a directory of the attempt's own)");
+  add('--worker-label <key=value>', 'run only on workers with this label; may be repeated', keyValue('--worker-label'));
+  add('--env <key=value>', 'environment variable; may be repeated', keyValue('--env'));
+  add('--cwd <dir>', 'working directory on the worker (default: a private directory for each attempt)');
   add(
     '--user <name>',
-    "user to run it as (default: the agent's --job-user; another one needs an agent that runs as root)",
+    "user to run the job as (default: the agent's --job-user; other users need an agent that runs as root)",
   );
-  add('--timeout <duration>', 'time it may run, such as 30s or 5m (default: no limit)', checked('--timeout', timeout));
+  add('--timeout <duration>', 'maximum run time, such as 30s or 5m (default: no limit)', checked('--timeout', timeout));
   add(
     '--lost-after <duration>',
-    'how long its worker may be unheard before it is run elsewhere: 3s to 24h (default 10s)',
+    'how long the worker may be unreachable before the job is rescheduled: 3s to 24h (default 10s)',
     checked('--lost-after', lostAfter),
   );
   add(
     '--kill-grace <duration>',
-    'time between SIGTERM and SIGKILL when it is ended: up to 1h (default 5s)',
+    'grace period between SIGTERM and SIGKILL when the job is stopped: up to 1h (default 5s)',
     checked('--kill-grace', killGrace),
   );
   command.addOption(
-    new Option('--mode <mode>', 'what happens when its worker is lost (default oneLiveHolder)')
+    new Option('--mode <mode>', "execution mode: what happens if the job's worker is lost (default oneLiveHolder)")
       .choices(Object.keys(WORDS.ExecutionMode))
       .helpGroup(GROUP),
   );
   command.addOption(
-    new Option('--placement <policy>', 'how its worker is chosen (default: as its queue says, else leastLoaded)')
+    new Option('--placement <policy>', "how the worker is chosen (default: the queue's policy, otherwise leastLoaded)")
       .choices(Object.keys(WORDS.PlacementPolicy))
       .helpGroup(GROUP),
   );
-  add('--placement-key <key>', 'jobs with equal keys go to the same worker while it can take them');
-  addCount(command, '--choices <count>', 'powerOfChoices: workers that are drawn, 2 to 16 (default 2)');
+  add('--placement-key <key>', 'jobs with the same key run on the same worker, as long as it has room');
+  addCount(command, '--choices <count>', 'for powerOfChoices: number of workers to sample, 2 to 16 (default 2)');
   addCount(
     command,
     '--load-factor <percent>',
-    'boundedHash: the most that a worker may be loaded, in percent of the mean, 101 to 1000 (default 125)',
+    'for boundedHash: maximum load of a worker, in percent of the mean, 101 to 1000 (default 125)',
   );
-  add('--spread-label <name>', 'spread: label of workers over whose values jobs are spread, such as zone');
+  add('--spread-label <name>', 'for spread: worker label to spread jobs over, such as zone');
   addTimingFlags(command);
-  add('--idempotency-key <key>', 'the same key again gives the first job instead of a second one');
+  add(
+    '--idempotency-key <key>',
+    'submitting again with the same key returns the first job instead of creating another',
+  );
   add(
     '--idempotency-key-lifetime <duration>',
-    'for how long the key is remembered: 1s to 7d (default 24h)',
+    'how long the key is remembered: 1s to 7d (default 24h)',
     checked('--idempotency-key-lifetime', keyLifetime),
   );
   addDemandFlags(command);
@@ -156,32 +159,40 @@ const retries = option.integer({ summary: '', min: 0, max: RETRY_ATTEMPTS_MAX - 
 /** When, and how often. */
 function addTimingFlags(command: Command): void {
   const add = (flags: string, description: string, parse: (text: string) => unknown) => {
-    command.addOption(new Option(flags, description).helpGroup('When and how often:').argParser(parse));
+    command.addOption(new Option(flags, description).helpGroup('Timing and retries:').argParser(parse));
   };
   add(
     '--priority <number>',
-    'from -1000 to 1000, higher ones start first (default 0)',
+    'priority, -1000 to 1000; higher starts first (default 0)',
     checked('--priority', priority),
   );
-  add('--delay <duration>', 'wait so long before it may start, such as 10m', checked('--delay', anyDelay));
-  add('--run-at <time>', 'wait until then, such as 2026-12-24T18:00:00Z', timeFlag('--run-at'));
-  add('--expires-at <time>', 'give up when no worker has started it by then', timeFlag('--expires-at'));
+  add('--delay <duration>', 'delay before the job may start, such as 10m', checked('--delay', anyDelay));
+  add('--run-at <time>', 'earliest start time, such as 2026-12-24T18:00:00Z', timeFlag('--run-at'));
+  add('--expires-at <time>', 'expire the job if it has not started by this time', timeFlag('--expires-at'));
   add(
     '--start-within <duration>',
-    'the same, counted from now or from the end of its delay',
+    'expire the job if it has not started within this duration, counted from now or from the end of its delay',
     checked('--start-within', anyDelay),
   );
-  add('--retries <count>', 'run it again so often when it fails (default 0)', checked('--retries', retries));
+  add('--retries <count>', 'number of retries after a failure (default 0)', checked('--retries', retries));
   command.addOption(
-    new Option('--backoff <kind>', 'how the wait between tries grows (default exponential)')
+    new Option('--backoff <kind>', 'how the delay between retries grows (default exponential)')
       .choices(Object.keys(WORDS.Backoff))
-      .helpGroup('When and how often:'),
+      .helpGroup('Timing and retries:'),
   );
-  add('--retry-initial <duration>', 'wait after the first failure (default 1s)', checked('--retry-initial', anyDelay));
-  add('--retry-max <duration>', 'the longest wait (default 1h)', checked('--retry-max', anyDelay));
-  add('--final-exit <codes>', 'exit statuses after which it is not tried again, such as 2,64', exitCodes);
-  add('--limit-key <key>', "jobs of a queue with equal keys share the queue's limit by key", (text) => text);
-  add('--on-failure <line>', 'a line for the shell to run when it has failed for good, or a URL to request', onFailure);
+  add('--retry-initial <duration>', 'delay before the first retry (default 1s)', checked('--retry-initial', anyDelay));
+  add('--retry-max <duration>', 'maximum delay between retries (default 1h)', checked('--retry-max', anyDelay));
+  add('--final-exit <codes>', 'exit statuses that are never retried, such as 2,64', exitCodes);
+  add(
+    '--limit-key <key>',
+    "concurrency key: jobs with the same key share the queue's --max-running-per-key",
+    (text) => text,
+  );
+  add(
+    '--on-failure <line>',
+    'shell command to run, or URL to request, when the job has failed with no retries left',
+    onFailure,
+  );
 }
 
 /** As the same text would be read in `exec` or `http` of a job file. */
@@ -240,8 +251,8 @@ export function jobOptions(flags: JobFlags): JobOptions {
 /** The same without its retry policy. */
 export function plainOptions(flags: JobFlags): JobOptions {
   const given = flags as Readonly<Record<string, unknown>>;
-  const said = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
-  return { ...(Object.fromEntries(said) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
+  const entries = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
+  return { ...(Object.fromEntries(entries) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
 }
 
 /** The bytes of a file that a flag names. */

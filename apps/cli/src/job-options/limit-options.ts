@@ -2,7 +2,7 @@ import type { ExecLimits, LimitsPolicy, Ulimit } from '@synod/client';
 import { decodeSize, option } from '@synod/config';
 import { PIDS_MAX, UMASK_MAX, WORDS } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { checked, refusing, Unfit } from '../flags/flags.js';
+import { checked, flagParser, InvalidValue } from '../flags/flags.js';
 
 /** Flags of what a process may take, as commander gives them. */
 export interface LimitFlags {
@@ -14,29 +14,29 @@ export interface LimitFlags {
   readonly limitsPolicy?: LimitsPolicy;
 }
 
-const GROUP = 'Limits of a command:';
+const GROUP = 'Process limits:';
 const pids = option.integer({ summary: '', min: 1, max: PIDS_MAX, unit: 'processes' });
 
 /** Adds the flags of {@link LimitFlags}. */
 export function addLimitFlags(command: Command): Command {
   const add = (flags: string, description: string, parse: (text: string, previous: unknown) => unknown) =>
     command.addOption(new Option(flags, description).argParser(parse).helpGroup(GROUP));
-  add('--umask <octal>', 'file mode bits to clear, such as 027', refusing('--umask', parseUmask));
+  add('--umask <octal>', 'file mode bits to clear, such as 027', flagParser('--umask', parseUmask));
   add(
     '--ulimit <name=soft[:hard]>',
-    "limit of POSIX, such as nofile=1024 or core=0:unlimited, in the kernel's unit; may be repeated",
+    "POSIX resource limit in the kernel's unit, such as nofile=1024 or core=0:unlimited; may be repeated",
     (text, previous) => [
       ...((previous as readonly Ulimit[] | undefined) ?? []),
-      refusing('--ulimit', parseUlimit)(text),
+      flagParser('--ulimit', parseUlimit)(text),
     ],
   );
-  add('--memory <size>', 'memory at the most, such as 512m or 2g (control group)', refusing('--memory', parseSize));
-  add('--cpus <number>', 'processors at the most, such as 0.5 or 2 (control group)', refusing('--cpus', parseCpus));
-  add('--pids <number>', 'processes and threads at the most (control group)', checked('--pids', pids));
+  add('--memory <size>', 'memory limit, such as 512m or 2g (needs cgroups)', flagParser('--memory', parseSize));
+  add('--cpus <number>', 'CPU limit, such as 0.5 or 2 (needs cgroups)', flagParser('--cpus', parseCpus));
+  add('--pids <number>', 'limit on processes and threads (needs cgroups)', checked('--pids', pids));
   return command.addOption(
     new Option(
       '--limits-policy <policy>',
-      'where the host has no control groups: require fails the attempt (the default), prefer runs it without the limit',
+      'on a host without cgroups: require fails the attempt (default), prefer runs it without the limits',
     )
       .choices(Object.keys(WORDS.LimitsPolicy))
       .helpGroup(GROUP),
@@ -59,7 +59,7 @@ export function limitsOf(flags: LimitFlags): ExecLimits | undefined {
 
 /** @throws Unfit */
 export function parseUmask(text: string): number {
-  if (!/^[0-7]{1,4}$/.test(text) || parseInt(text, 8) > UMASK_MAX) throw new Unfit('octal, from 0 to 777');
+  if (!/^[0-7]{1,4}$/.test(text) || parseInt(text, 8) > UMASK_MAX) throw new InvalidValue('octal, from 0 to 777');
   return parseInt(text, 8);
 }
 
@@ -70,7 +70,7 @@ export function parseUlimit(text: string): Ulimit {
   const match = /^([a-z]+)=(\d+|-1|unlimited)(?::(\d+|-1|unlimited))?$/.exec(text);
   const [, name = '', soft = '', hard = soft] = match ?? [];
   if (match === null || !ULIMITS.includes(name))
-    throw new Unfit(
+    throw new InvalidValue(
       `NAME=SOFT or NAME=SOFT:HARD, where the name is one of ${ULIMITS.join(', ')} and a limit is a number or unlimited`,
     );
   return { name, soft: limitNumber(soft), hard: limitNumber(hard) };
@@ -78,21 +78,22 @@ export function parseUlimit(text: string): Ulimit {
 
 function limitNumber(text: string): number {
   const value = text === 'unlimited' ? -1 : Number(text);
-  if (!Number.isSafeInteger(value)) throw new Unfit('a limit below 2^53, or unlimited');
+  if (!Number.isSafeInteger(value)) throw new InvalidValue('a limit below 2^53, or unlimited');
   return value;
 }
 
 /** Bytes, as `1048576`, `512Mi` or `2GiB`. @throws Unfit */
 export function parseSize(text: string): number {
   const bytes = decodeSize(text);
-  if (typeof bytes !== 'number' || bytes < 1) throw new Unfit('a size, such as 512Mi or 2g');
+  if (typeof bytes !== 'number' || bytes < 1) throw new InvalidValue('a size, such as 512Mi or 2g');
   return bytes;
 }
 
 /** @throws Unfit */
 export function parseCpus(text: string): number {
   const cpus = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : NaN;
-  if (!(cpus >= 0.01 && cpus <= 10_000)) throw new Unfit('a number of processors from 0.01 on, such as 0.5 or 2');
+  if (!(cpus >= 0.01 && cpus <= 10_000))
+    throw new InvalidValue('a number of processors from 0.01 on, such as 0.5 or 2');
   return cpus;
 }
 

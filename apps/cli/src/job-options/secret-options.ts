@@ -22,20 +22,22 @@ export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
   };
   add(
     '--secret <name=file>',
-    "variable, or header of a request, from a file in the agent's --secrets; may be repeated",
+    "set an environment variable or request header from a file in the agent's --secrets directory; may be " +
+      'repeated',
     keyValue('--secret'),
   );
   add(
     '--secret-env <key[=value]>',
-    'as --env, and never shown; without a value: the one that it has here',
+    'like --env, but the value is never shown; without a value, it is taken from your environment',
     (text, previous) => ({ ...previous, ...variable(text, env) }),
   );
-  add('--secret-header <name:value>', 'as --header, and never shown', (text, previous) => ({
+  add('--secret-header <name:value>', 'like --header, but the value is never shown', (text, previous) => ({
     ...previous,
     ...header(text),
   }));
   for (const part of ['stdin', 'body', 'payload']) {
-    if (command.options.some(({ long }) => long === `--${part}`)) add(`--secret-${part}`, `its ${part} is never shown`);
+    if (command.options.some(({ long }) => long === `--${part}`))
+      add(`--secret-${part}`, `mark the job's ${part} as secret, so that it is never shown`);
   }
 }
 

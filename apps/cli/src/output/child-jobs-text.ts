@@ -1,7 +1,7 @@
 import type { Job, Parts } from '@synod/client';
 import { resourcesText } from './resources-text.js';
 
-const TOLD_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
+const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
 
 /** `ID.load` for a part. */
 export function jobName({ jobId, parent, part }: Job): string {
@@ -14,20 +14,20 @@ export function stateOf({ state, skipped }: Job): string {
 
 /** `3 of 10 succeeded, 2 running, 5 waiting`. */
 export function progressText(parts: Parts): string {
-  const others = TOLD_STATES.filter((state) => parts[state] > 0).map((state) => `${parts[state]} ${state}`);
+  const others = LISTED_STATES.filter((state) => parts[state] > 0).map((state) => `${parts[state]} ${state}`);
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 
 /** What `job show` says of parts, resources and constraints. */
-export function partLines(job: Job): [string, string][] {
+export function childJobLines(job: Job): [string, string][] {
   const { parts, parent, spec } = job;
   const lines: [string, string][] = [
-    ['part', parent === undefined ? '' : jobName(job)],
-    ['parts', parts === undefined ? '' : `${progressText(parts)}; see: synod jobs --parent ${job.jobId}`],
+    ['child job', parent === undefined ? '' : jobName(job)],
+    ['child jobs', parts === undefined ? '' : `${progressText(parts)}; see: synod jobs --parent ${job.jobId}`],
     ['failure', parts?.failure ?? ''],
     ['failed', parts?.failedIndexes ?? ''],
     ['resources', resourcesText(spec.resources)],
-    ['only where', spec.constraints?.join('; ') ?? ''],
+    ['constraint', spec.constraints?.join('; ') ?? ''],
   ];
   return lines.filter(([, value]) => value !== '');
 }

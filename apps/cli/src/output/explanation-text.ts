@@ -2,7 +2,7 @@ import type { Explanation } from '@synod/client';
 import { localTime } from './times.js';
 
 /** How a job stands, and why, in one line. */
-export function standingText({ state, jobsBefore, summary }: Explanation): string {
+export function statusText({ state, jobsBefore, summary }: Explanation): string {
   const place = (jobsBefore ?? 0) === 0 ? '' : `, ${jobsBefore} before it in its queue`;
   return `${state}${place}: ${summary}`;
 }
@@ -16,7 +16,7 @@ export function explanationText(explanation: Explanation): string {
     if (untilMs !== undefined) what.push(`until ${localTime(untilMs)}`);
     return what.length === 0 ? `  -> ${remedy}\n` : `  ${what.join(', ')}\n    -> ${remedy}\n`;
   });
-  return `${standingText(explanation)}\n${lines.join('')}${rejectionsText(explanation)}${choiceText(explanation)}`;
+  return `${statusText(explanation)}\n${lines.join('')}${rejectionsText(explanation)}${choiceText(explanation)}`;
 }
 
 function rejectionsText({ workers }: Explanation): string {

@@ -3,7 +3,7 @@ import type { Attempt } from '@synod/client';
 const MOST_LINES = 10;
 
 /** The last lines that a failed attempt wrote to stderr, or to stdout where that is all there is; undefined when it said nothing, or has not failed. */
-export function lastWords(
+export function failureTail(
   attempt: Attempt | undefined,
 ): { readonly stream: 'stderr' | 'stdout'; readonly lines: readonly string[] } | undefined {
   if (attempt?.state !== 'failed' && attempt?.state !== 'timedOut') return undefined;

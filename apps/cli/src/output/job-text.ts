@@ -2,9 +2,9 @@ import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec } from '@synod/client';
 import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
-import { partLines, stateOf } from './child-jobs-text.js';
+import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
-import { lastWords } from './failure-tail.js';
+import { failureTail } from './failure-tail.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
@@ -44,7 +44,7 @@ export function jobText(job: Job, paint: Paint): string {
     ],
     ['task', taskText(spec)],
     ...secretLines(spec),
-    ...partLines(job),
+    ...childJobLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -64,12 +64,12 @@ export function jobText(job: Job, paint: Paint): string {
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
   const text = lines.map(([name, value]) => `${`${name}:`.padEnd(11)} ${value}\n`).join('');
-  return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + lastWordsText(job);
+  return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + failureTailText(job);
 }
 
 /** Of the last attempt, if it has failed. */
-function lastWordsText({ attempts }: Job): string {
-  const words = lastWords(attempts.at(-1));
+function failureTailText({ attempts }: Job): string {
+  const words = failureTail(attempts.at(-1));
   return words === undefined
     ? ''
     : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${printable(line)}\n`).join('')}`;

@@ -46,7 +46,7 @@ export class LastLines {
     const isLastOpen = this.chunks.findLast(({ data }) => data.length > 0)?.data.at(-1) !== NEWLINE;
     let tooMany = Math.max(0, this.ends + (isLastOpen ? 1 : 0) - this.count);
     for (const chunk of this.chunks) {
-      const from = behindLines(chunk.data, tooMany);
+      const from = offsetAfterLines(chunk.data, tooMany);
       tooMany = Math.max(0, tooMany - endsIn(chunk));
       const data = chunk.data.subarray(from);
       if (from === 0) yield chunk;
@@ -62,7 +62,7 @@ function endsIn({ data }: LogChunk): number {
 }
 
 /** Where the text behind so many lines begins; the end where there are fewer. */
-function behindLines(data: Uint8Array, lines: number): number {
+function offsetAfterLines(data: Uint8Array, lines: number): number {
   let from = 0;
   for (let line = 0; line < lines; line += 1) {
     const end = data.indexOf(NEWLINE, from);

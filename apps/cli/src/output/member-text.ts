@@ -6,8 +6,8 @@ const RENEW = 'put a new one in its place (synod tls issue), it is used within s
 /** What an operator should do about a problem that a member names. */
 const ADVICE: Readonly<Record<string, string>> = {
   unreachable: "can't be reached: start it, or look at its host; if it is gone for good, replace it",
-  starting: 'starts; wait',
-  disk: 'its disk is slow or nearly full, so it leads only while nobody is better off: see disk',
+  starting: 'is starting; wait',
+  disk: 'its disk is slow or nearly full, so it leads only if no healthier member can: see the disk column',
   diskFull: 'its disk is full, so it takes no part: free or add space where its data lies; it goes on by itself',
   eventLoop: 'its process does not get to run in time: is its host overloaded, or was it paused?',
   clock: 'its clock is off, so it does not lead: look at NTP on its host',
@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   oldCopies: 'runs on an older copy of its disk: start it with the newest',
   leftBehind: 'may have been left behind by a recovery: see its log, and docs/disaster.md',
   certificate: `its certificate ends soon: ${RENEW}`,
-  certificateExpired: `its certificate has expired, and nobody can connect to it anew: ${RENEW}`,
+  certificateExpired: `its certificate has expired, so new connections to it fail: ${RENEW}`,
   stopped: 'has stopped and is about to end: see its log',
 };
 

@@ -10,7 +10,7 @@ export function runs({ runsExec, runsHttp, handlers }: Worker): string {
 }
 
 /** When the leader heard of it last; of a lost one, when it was given up. */
-export function heard({ heardAgoMs, lostAtMs }: Worker): string {
+export function lastSeenText({ heardAgoMs, lostAtMs }: Worker): string {
   if (lostAtMs !== undefined) return `${duration(lostAtMs, Date.now())} ago`;
   return heardAgoMs === undefined ? '-' : `${(heardAgoMs / 1_000).toFixed(1)}s ago`;
 }
@@ -30,7 +30,7 @@ export function workerText(worker: Worker, paint: Paint): string {
     ['version', worker.version || '-'],
     ['coordinator', worker.coordinatorId || '-'],
     ['registered', `${localTime(worker.registeredAtMs)}, incarnation ${worker.incarnation}`],
-    ['heard', heard(worker)],
+    ['last seen', lastSeenText(worker)],
   ];
   const offered = resourcesText(worker.resources);
   if (offered !== '') lines.push(['resources', offered], ['reserved', resourcesText(worker.heldResources) || '-']);

@@ -9,7 +9,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Messages inside a schedule. Other mappings have keys that people choose. */
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
 /** Whoever makes a schedule says these anew. */
-const SAID_ANEW = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
+const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
 /** Fields of which the flag has another name, or that go with another one. */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   catchUp: ['--catch-up', '--window'],
@@ -39,11 +39,11 @@ export function isMapping(value: unknown): value is Fields {
 
 /** The schedule without what these flags of the command say. */
 export function withoutFlags(spec: ScheduleSpec, command: Command, flags: ReadonlySet<string>): ScheduleSpec {
-  const isSaid = (path: string, key: string) => (FLAGS[key] ?? [flagName(command, path)]).some((it) => flags.has(it));
+  const isUnset = (path: string, key: string) => (FLAGS[key] ?? [flagName(command, path)]).some((it) => flags.has(it));
   const left = (fields: Fields, path: string): Fields =>
     Object.fromEntries(
-      Object.entries(withoutSecretValues(fields, (key) => isSaid(`${path}${key}`, key)))
-        .filter(([key]) => !isSaid(`${path}${key}`, key))
+      Object.entries(withoutSecretValues(fields, (key) => isUnset(`${path}${key}`, key)))
+        .filter(([key]) => !isUnset(`${path}${key}`, key))
         .map(([key, value]) => [key, MESSAGES.has(key) && isMapping(value) ? left(value, `${path}${key}.`) : value]),
     );
   return left(spec as unknown as Fields, '') as unknown as ScheduleSpec;
@@ -64,15 +64,15 @@ function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fiel
  * What a schedule had, and has no longer since this was set of it, though that doesn't speak of it: `timeout 5m`, `labels.team`. Without the values of
  * maps, which may be secrets.
  */
-export function takenAway(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
-  const lost = (had: Fields, said: unknown, has: unknown, path: string, isMap = false): string[] =>
+export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
+  const lost = (had: Fields, given: unknown, has: unknown, path: string, isMap = false): string[] =>
     Object.entries(had).flatMap(([key, value]) => {
-      const [saidOfIt, now] = [said, has].map((it) => (isMapping(it) ? it[key] : undefined));
-      if (isDeepStrictEqual(value, now) || (SAID_ANEW.has(key) && !isMapping(value))) return [];
+      const [givenValue, now] = [given, has].map((it) => (isMapping(it) ? it[key] : undefined));
+      if (isDeepStrictEqual(value, now) || (ALWAYS_REPLACED.has(key) && !isMapping(value))) return [];
       const isMessage = MESSAGES.has(key) && key !== 'retry';
-      if (isMapping(value) && (isMessage || isMapping(saidOfIt)))
-        return lost(value, saidOfIt, now, `${path}${key}.`, !MESSAGES.has(key));
-      if (saidOfIt !== undefined) return [];
+      if (isMapping(value) && (isMessage || isMapping(givenValue)))
+        return lost(value, givenValue, now, `${path}${key}.`, !MESSAGES.has(key));
+      if (givenValue !== undefined) return [];
       return [
         `${plainName(`${path}${key}`).replace(/^(?:job\.)?(?:exec\.|http\.)?/, '')}${isMap ? '' : valueText(key, value)}`,
       ];

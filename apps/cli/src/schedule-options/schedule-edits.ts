@@ -71,9 +71,9 @@ function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): Jo
   const { exec, http, handler, workflow, retry: retryBefore, placementOptions, ...kept } = before;
   const policy = retryPolicy({ ...retryBefore, ...retry });
   // Options go with a policy: those of another would be refused.
-  const isPlacedAnew = options.placement !== undefined && options.placement !== before.placement;
+  const isPlacementChanged = options.placement !== undefined && options.placement !== before.placement;
   return {
-    ...(merged({ ...kept, ...(isPlacedAnew ? {} : filled({ placementOptions })) }, options) as JobOptions),
+    ...(merged({ ...kept, ...(isPlacementChanged ? {} : filled({ placementOptions })) }, options) as JobOptions),
     ...filled({ retry: policy }),
     ...editedTask(filled({ exec, http, handler, workflow }), tasks, flags),
   } as JobSpec;

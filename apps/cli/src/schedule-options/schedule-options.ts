@@ -42,35 +42,63 @@ function add(command: Command, flags: string, description: string, parse?: (text
 }
 
 export function addTimingFlags(command: Command): void {
-  add(command, '--cron <expression>', 'five fields, six with seconds in front, or a macro such as @daily');
-  add(command, '--time-zone <name>', 'zone of --cron, such as Europe/Berlin (default UTC)');
-  const dst = 'times that the clock skips or shows twice: as Debian’s cron (default), skip, once or both';
+  add(
+    command,
+    '--cron <expression>',
+    'cron expression: five fields, six with leading seconds, or a macro such as @daily',
+  );
+  add(command, '--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default UTC)');
+  const dst =
+    "how to treat times that daylight saving skips or repeats: like Debian's cron (default), skip, once or both";
   command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(WORDS.DstRule)).helpGroup(GROUP));
-  add(command, '--every <duration>', 'at even intervals instead, such as 30s or 6h', checked('--every', every));
-  add(command, '--offset <duration>', 'with --every: so much after the even time', checked('--offset', anyDelay));
+  add(
+    command,
+    '--every <duration>',
+    'fire at a fixed interval instead of by --cron, such as 30s or 6h',
+    checked('--every', every),
+  );
+  add(
+    command,
+    '--offset <duration>',
+    'with --every: fire this long after each multiple of the interval',
+    checked('--offset', anyDelay),
+  );
 }
 
 export function addRulesFlags(command: Command): void {
   command.addOption(
-    new Option('--overlap <policy>', 'when a job of an earlier firing still runs (default skip)')
+    new Option('--overlap <policy>', 'what to do if an earlier job is still running (default skip)')
       .choices(Object.keys(WORDS.OverlapPolicy))
       .helpGroup(GROUP),
   );
   command.addOption(
-    new Option('--catch-up <policy>', 'times more than 10 s late, when no coordinator led (default latest)')
+    new Option(
+      '--catch-up <policy>',
+      'which firings to catch up that are over 10 s late because there was no leader (default latest)',
+    )
       .choices(Object.keys(WORDS.CatchUpPolicy))
       .helpGroup(GROUP),
   );
-  add(command, '--window <duration>', 'with --catch-up window: how late it may be', checked('--window', every));
+  add(
+    command,
+    '--window <duration>',
+    'with --catch-up window: how late a firing may be and still run',
+    checked('--window', every),
+  );
   add(
     command,
     '--late <duration>',
-    'it is late when no job has succeeded this long after its time',
+    'report the schedule as late if no job has succeeded this long after a scheduled time',
     checked('--late', late),
   );
-  add(command, '--jitter <duration>', 'put off each firing by up to this, evenly', checked('--jitter', jitter));
-  add(command, '--from <time>', 'no firing before this, such as 2026-12-01T00:00Z', boundFlag('--from'));
-  add(command, '--until <time>', 'no firing after this', boundFlag('--until'));
+  add(
+    command,
+    '--jitter <duration>',
+    'delay each firing by up to this long, spread evenly',
+    checked('--jitter', jitter),
+  );
+  add(command, '--from <time>', 'do not fire before this time, such as 2026-12-01T00:00Z', boundFlag('--from'));
+  add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
 }
 
 /** Undefined when no flag says when. */

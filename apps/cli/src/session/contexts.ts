@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError, EXIT } from '../errors/failure.js';
-import { writeWhole } from '../io/atomic-write.js';
+import { writeAtomically } from '../io/atomic-write.js';
 import type { CliIo } from '../io/io.js';
 import { toYaml } from '../output/json.js';
 
@@ -43,12 +43,12 @@ export class Contexts {
 
   async save(name: string, options: object): Promise<void> {
     mkdirSync(this.at(''), { recursive: true, mode: 0o700 });
-    await writeWhole(this.at(name + ENDING), [Buffer.from(toYaml(options))], 'the context');
+    await writeAtomically(this.at(name + ENDING), [Buffer.from(toYaml(options))], 'the context');
   }
 
   async use(name: string): Promise<void> {
     this.fileOf(name);
-    await writeWhole(this.at('current'), [Buffer.from(`${name}\n`)], 'the context');
+    await writeAtomically(this.at('current'), [Buffer.from(`${name}\n`)], 'the context');
   }
 
   remove(name: string): void {

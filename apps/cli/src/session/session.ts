@@ -26,24 +26,25 @@ export const OUTPUT_FORMATS = ['table', 'json', 'yaml'] as const;
 /** Flags of every command. */
 export const GLOBAL_OPTIONS = {
   address: option.addresses({
-    summary: 'Coordinators; any that answers will do',
+    summary: 'Coordinator addresses; any reachable one is enough',
     default: ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'],
     group: 'Connection',
   }),
   context: option.string({
-    summary: 'A cluster that `synod login` has saved; default: the current one',
+    summary: 'Context saved by `synod login`; defaults to the current context',
     ...CONTEXT_NAME,
     valueName: 'name',
     group: 'Connection',
   }),
   token: option.string({
-    summary: 'For a cluster that needs one. Others on this host see flags: prefer the variable, or `synod login`',
-    valueName: 'word',
+    summary:
+      'Access token. Other users on this host can see flags, so prefer the environment variable or `synod login`',
+    valueName: 'token',
     secret: true,
     group: 'Security',
   }),
   output: option.choice({
-    summary: 'Tables for people, JSON or YAML for programs',
+    summary: 'Output format',
     choices: OUTPUT_FORMATS,
     default: 'table',
     group: 'Output',
@@ -66,7 +67,7 @@ export class CliSession {
   argv: readonly string[] = [];
   private opened: SynodClient | undefined;
   private resolved: ResolvedOptions<typeof GLOBAL_OPTIONS> | undefined;
-  private outageTold = false;
+  private outageReported = false;
   private watches = false;
   private bar: ProgressBar | undefined;
 
@@ -145,16 +146,16 @@ export class CliSession {
         token: this.globals.token ?? '',
         submitter: whoAndWhere(),
         connectDeadlineMs: CONNECT_DEADLINE_MS,
-        onUnavailable: (notice) => this.tellOutage(notice),
+        onUnavailable: (notice) => this.reportOutage(notice),
       },
       { minTryMs: this.io.minTryMs },
     );
     return this.opened;
   }
 
-  private tellOutage({ sinceMs, addresses, said }: UnavailableNotice): void {
-    if (this.outageTold || sinceMs < this.io.quietMs) return;
-    this.outageTold = true;
+  private reportOutage({ sinceMs, addresses, said }: UnavailableNotice): void {
+    if (this.outageReported || sinceMs < this.io.quietMs) return;
+    this.outageReported = true;
     const what = said === '' ? `the cluster does not answer at ${addresses.join(', ')}` : said.replace(/\.$/, '');
     this.note(`${what}; still trying, press Ctrl-C to leave`);
   }

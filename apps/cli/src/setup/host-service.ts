@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 import { CliError } from '../errors/failure.js';
-import { writeWhole, type Owner } from '../io/atomic-write.js';
+import { writeAtomically, type Owner } from '../io/atomic-write.js';
 
 /** Where the unit files look for options. */
 export const CONFIG_DIRECTORY = '/etc/synod';
@@ -55,7 +55,7 @@ export class HostService {
   async configure(options: object): Promise<void> {
     const isAgent = this.role === 'agent';
     const text = stringify({ ...options, ...(isAgent ? { 'job-user': JOB_USER, 'allow-users': [JOB_USER] } : {}) });
-    await writeWhole(this.configFile, [Buffer.from(text)], this.configFile, this.owner);
+    await writeAtomically(this.configFile, [Buffer.from(text)], this.configFile, this.owner);
     if (!isAgent) return;
     const additions = `/etc/systemd/system/${this.unit}.service.d`;
     await mkdir(additions, { recursive: true });

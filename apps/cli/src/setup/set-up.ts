@@ -35,8 +35,8 @@ export interface SetupOutcome {
 /** Address and certificate for the command line on the first host. */
 export const ADMIN_CONFIG = join(CONFIG_DIRECTORY, 'admin.yaml');
 
-const READY_PATIENCE_MS = 120_000;
-const LOOK_INTERVAL_MS = 200;
+const READY_TIMEOUT_MS = 120_000;
+const POLL_INTERVAL_MS = 200;
 
 /** A new authority, and a cluster of one coordinator that has its key. */
 export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
@@ -48,10 +48,10 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
   const { createAuthority, issueCertificate } = await import('@synod/certificates');
   const authority = await createAuthority(AUTHORITY_LIFETIME_MS);
   const issue = async (to: Subject, directory: string): Promise<CertificateFiles> => {
-    const made = certificateFiles(directory, to.name);
+    const paths = certificateFiles(directory, to.name);
     const issued = await issueCertificate(authority, { ...to, validForMs: CERTIFICATE_LIFETIME_MS });
-    await writeCertificate(made, { ...issued, ca: authority.cert });
-    return made;
+    await writeCertificate(paths, { ...issued, ca: authority.cert });
+    return paths;
   };
   const files = await issue(subject, service.directory);
   const admin = await issue(checkedSubject('client', 'admin'), join(CONFIG_DIRECTORY, 'admin'));
@@ -63,17 +63,18 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
 }
 
 /** The service that the word is for, in the cluster that gave it. */
-export async function setUpJoining(word: JoinToken, flags: SetupFlags): Promise<SetupOutcome> {
-  const { role, invitation } = word;
+export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Promise<SetupOutcome> {
+  const { role, invitation } = joinToken;
   const { replaces, consul } = flags;
-  if (role === 'client') throw unfit('word', 'this word is for a client, which is no service: use synod tls join');
+  if (role === 'client')
+    throw invalidOption('word', 'this join token is for a client, which is not a service: use synod tls join');
   if (role !== 'coordinator' && replaces !== undefined)
-    throw unfit('--replaces', `--replaces is for coordinators, and this word is for the role ${role}`);
+    throw invalidOption('--replaces', `--replaces is for coordinators, and this join token is for the role ${role}`);
   const subject = subjectOf(role, flags);
   const service = new HostService(role);
   await service.prepare();
   const files = certificateFiles(service.directory, subject.name);
-  const { coordinators, ...delivery } = await orderCertificate(word, subject);
+  const { coordinators, ...delivery } = await orderCertificate(joinToken, subject);
   await writeCertificate(files, delivery);
   const cluster =
     role === 'coordinator' ? { join: coordinators, 'join-token': invitation, replaces } : { coordinators };
@@ -84,7 +85,7 @@ export async function setUpJoining(word: JoinToken, flags: SetupFlags): Promise<
 function subjectOf(role: ServiceRole, { name, host }: SetupFlags): Subject {
   const subject = subjectHere(role, name, host);
   if (role === 'agent' ? !subject.name.endsWith('*') : MEMBER_ID.test(subject.name)) return subject;
-  throw unfit('--name', `${subject.name} can't be its id: give a --name of a-z, 0-9 and inner dashes`);
+  throw invalidOption('--name', `${subject.name} can't be its id: give a --name of a-z, 0-9 and inner dashes`);
 }
 
 async function finish(service: HostService, subject: Subject, { start }: SetupFlags): Promise<SetupOutcome> {
@@ -98,15 +99,15 @@ async function untilReady(service: HostService, { name }: Subject): Promise<void
   const files = certificateFiles(service.directory, name);
   const tls = { cert: await readFile(files.cert), key: await readFile(files.key), ca: await readFile(files.ca) };
   const advice = `journalctl -u ${service.unit} says why; its options are in ${service.configFile}`;
-  for (const endMs = performance.now() + READY_PATIENCE_MS; performance.now() < endMs;) {
+  for (const endMs = performance.now() + READY_TIMEOUT_MS; performance.now() < endMs;) {
     const answer = await ask(`127.0.0.1:${PORTS.http}`, { ...tls, path: '/readyz' }).catch(() => undefined);
     if (answer?.status === 200) return;
     if (!(await service.isActive())) throw new CliError('childFailed', `${service.unit} has ended: ${advice}`);
-    await pause(LOOK_INTERVAL_MS);
+    await pause(POLL_INTERVAL_MS);
   }
   throw new CliError('notReady', `${service.unit} runs, and is not ready yet: ${advice}`);
 }
 
-function unfit(option: string, message: string): UsageError {
+function invalidOption(option: string, message: string): UsageError {
   return new UsageError({ code: 'invalidValue', option }, message);
 }

@@ -58,7 +58,7 @@ export class FakeIo implements CliIo {
     return () => this.interruptListeners.delete(listener);
   }
 
-  beService(): void {}
+  runAsService(): void {}
 
   onBrokenPipe(listener: (status: number) => void): () => void {
     this.pipeListeners.add(listener);

@@ -11,20 +11,20 @@ const MAX_ANSWER_BYTES = 1_048_576;
 
 /** Makes a key, and has the coordinator of the word sign a certificate for it. Only a coordinator of the word's authority is told the secret. */
 export async function orderCertificate(
-  word: JoinToken,
+  joinToken: JoinToken,
   { name, hosts }: Pick<CertificateOrder, 'name' | 'hosts'>,
 ): Promise<CertificateDelivery & { readonly key: string }> {
-  const ca = await authorityOf(word);
+  const ca = await authorityOf(joinToken);
   const { publicKey, privateKey } = generateKeyPairSync('ec', {
     namedCurve: 'P-256',
     publicKeyEncoding: { type: 'spki', format: 'pem' },
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   });
-  const order: CertificateOrder = { secret: word.secret, name, hosts, publicKey };
+  const order: CertificateOrder = { secret: joinToken.secret, name, hosts, publicKey };
   // The authority may itself be signed by another.
   const trust = { ca, allowPartialTrustChain: true, rejectUnauthorized: true, checkServerIdentity: checkCoordinator };
   const options = { ...trust, method: 'POST', path: JOIN_PATHS.certificate };
-  const { status, body } = await ask(word.address, options, JSON.stringify(order));
+  const { status, body } = await ask(joinToken.address, options, JSON.stringify(order));
   if (status !== 200) throw new CliError('joinRefused', (JSON.parse(body) as { detail: string }).detail);
   return { ...(JSON.parse(body) as CertificateDelivery), key: privateKey };
 }
@@ -37,7 +37,7 @@ async function authorityOf({ address, fingerprint }: JoinToken): Promise<string>
     return shown.toString();
   throw new CliError(
     'joinRefused',
-    `${address} has another authority than the word names, and was told nothing: it is another host, or the authority was replaced since`,
+    `${address} has a different CA than the join token names, so the token was not sent: it is another host, or the CA has been replaced`,
   );
 }
 

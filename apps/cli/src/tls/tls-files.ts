@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { identityIn, isServerRole, type Identity } from '@synod/base';
 import type { Certificate } from '@synod/certificates';
 import { CliError } from '../errors/failure.js';
-import { writeWhole, type Owner } from '../io/atomic-write.js';
+import { writeAtomically, type Owner } from '../io/atomic-write.js';
 import type { Subject } from './tls-subject.js';
 
 /** The authority in a directory of `synod tls init`. */
@@ -83,7 +83,7 @@ export function writeCertificate(
 }
 
 /** Unless it is there. Throws when nothing can be written to it. */
-export async function makeDirectory(directory: string): Promise<void> {
+export async function ensureDirectory(directory: string): Promise<void> {
   try {
     await mkdir(directory, { recursive: true });
     await access(directory, constants.W_OK);
@@ -97,10 +97,10 @@ export async function makeDirectory(directory: string): Promise<void> {
  * directory: a service has to read its renewed certificate.
  */
 export async function writeFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
-  await makeDirectory(directory);
+  await ensureDirectory(directory);
   for (const [name, text] of Object.entries(files)) {
     const path = join(directory, name);
-    await writeWhole(path, [Buffer.from(text)], path, await ownerFor(path));
+    await writeAtomically(path, [Buffer.from(text)], path, await ownerFor(path));
   }
 }
 

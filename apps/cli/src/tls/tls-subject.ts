@@ -13,19 +13,20 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
 /** Discovery knows all processes by their ids alone, and a host may have one of each role. */
 const NAME_PREFIXES = { coordinator: 'c-', registry: 'r-', agent: '', client: '' } as const;
 export const NAME_HELP =
-  'its --id; default: the short name of this host, behind c- for a coordinator and r- for a registry';
+  "the process's --id (default: this host's short name, prefixed with c- for a coordinator or r- for a " + 'registry)';
 const NAME_TEXT = 'up to 128 letters, digits, dots, dashes and underscores';
 
 /** Of `--name` and `--host`. Throws UsageError. */
 export function checkedSubject(role: ProcessRole, name: string, hosts: readonly string[] = []): Subject {
-  if (!isIdentityName({ role, name })) throw unfit('--name', `--name takes ${NAME_TEXT}, not ${shown(name)}`);
-  if (name === 'ca') throw unfit('--name', 'ca.pem and ca.key are the files of the authority: give another --name');
+  if (!isIdentityName({ role, name })) throw invalidOption('--name', `--name takes ${NAME_TEXT}, not ${shown(name)}`);
+  if (name === 'ca')
+    throw invalidOption('--name', 'ca.pem and ca.key are the files of the authority: give another --name');
   const serves = isServerRole(role);
   if (serves && hosts.length === 0)
-    throw unfit('--host', `others call a ${role}: give --host with the names and addresses of its host`);
+    throw invalidOption('--host', `others call a ${role}: give --host with the names and addresses of its host`);
   const wrong = hosts.find((it) => isIP(it) === 0 && !isHostName(it));
   if (wrong !== undefined)
-    throw unfit('--host', `--host takes names and IP addresses without a port, not ${shown(wrong)}`);
+    throw invalidOption('--host', `--host takes names and IP addresses without a port, not ${shown(wrong)}`);
   return { role, name, hosts: serves ? [...new Set([...hosts, ...LOCAL_HOSTS])] : hosts };
 }
 
@@ -35,7 +36,7 @@ export function subjectHere(role: ProcessRole, name?: string, hosts?: readonly s
   return checkedSubject(role, name ?? NAME_PREFIXES[role] + short, hosts ?? (isServerRole(role) ? [hostname()] : []));
 }
 
-function unfit(flag: string, message: string): UsageError {
+function invalidOption(flag: string, message: string): UsageError {
   return new UsageError({ code: 'invalidValue', option: flag }, message);
 }
 

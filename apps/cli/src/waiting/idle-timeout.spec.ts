@@ -1,11 +1,11 @@
-import { SilenceLimit } from './idle-timeout.js';
+import { IdleTimeout } from './idle-timeout.js';
 
 describe('a limit of silence', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
   it('counts only from when it is set, and begins anew with each part that comes', async () => {
-    const silence = new SilenceLimit(1_000);
+    const silence = new IdleTimeout(1_000);
     await jest.advanceTimersByTimeAsync(5_000);
     silence.set();
     for (let part = 0; part < 5; part += 1) {
@@ -18,7 +18,7 @@ describe('a limit of silence', () => {
   });
 
   it('the time in which a part is dealt with is none, also when it began before', async () => {
-    const silence = new SilenceLimit(1_000);
+    const silence = new IdleTimeout(1_000);
     let written = (): void => undefined;
     const done = silence.during(new Promise<void>((resolve) => (written = resolve)));
     silence.set();

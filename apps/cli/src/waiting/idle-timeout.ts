@@ -1,5 +1,5 @@
 /** Gives up waiting for what comes in parts once nothing has come for too long, however long all of it takes. */
-export class SilenceLimit {
+export class IdleTimeout {
   private readonly controller = new AbortController();
   private timer: NodeJS.Timeout | undefined;
   private isSet = false;

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import type { Job } from '@synod/client';
 import { EXIT } from '../errors/failure.js';
-import { lastWords } from '../output/failure-tail.js';
+import { failureTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
 
 /** How a finished job shows: the status to exit with, and a line for stderr when the status alone doesn't tell. */
@@ -43,7 +43,7 @@ function outcomeOf(job: Job): JobOutcome {
 }
 
 /** The status to exit with; what it doesn't tell goes to stderr. Where the reader `missesOutput`, the worker's message may say why. */
-export function tellOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
+export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
   const { status, line } = outcomeOf(job);
   const message = job.attempts.at(-1)?.message ?? '';
   if (line !== undefined) session.note(line);
@@ -52,9 +52,9 @@ export function tellOutcome(session: Pick<CliSession, 'note'>, job: Job, missesO
 }
 
 /** The same for who has not seen the job's output: what a failed one said last goes to stderr. */
-export function tellEnd(session: Pick<CliSession, 'note' | 'quote' | 'structured'>, job: Job): number {
-  const status = tellOutcome(session, job);
-  const words = session.structured || job.state !== 'failed' ? undefined : lastWords(job.attempts.at(-1));
+export function reportOutcomeAndTail(session: Pick<CliSession, 'note' | 'quote' | 'structured'>, job: Job): number {
+  const status = reportOutcome(session, job);
+  const words = session.structured || job.state !== 'failed' ? undefined : failureTail(job.attempts.at(-1));
   if (words !== undefined) {
     session.note(`job ${job.jobId} has failed; the end of its ${words.stream}:`);
     session.quote(words.lines);

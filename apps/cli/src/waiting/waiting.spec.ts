@@ -3,7 +3,7 @@ import type { CliSession } from '../session/session.js';
 import { useCli } from '../testing/cli-bench.spec-support.js';
 import { output } from '../testing/fake-cluster.spec-support.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
-import { tellWhile } from './waiting.js';
+import { reportWhileWaiting } from './waiting.js';
 
 describe('what is said while something is waited for', () => {
   beforeEach(() => jest.useFakeTimers());
@@ -20,7 +20,7 @@ describe('what is said while something is waited for', () => {
       if (it.standing instanceof Error) throw it.standing;
       return it.standing;
     };
-    return Object.assign(it, { result: tellWhile(session as unknown as CliSession, ended, look) });
+    return Object.assign(it, { result: reportWhileWaiting(session as unknown as CliSession, ended, look) });
   }
 
   it('is nothing for 2 s, then how it stands, and each change of that once', async () => {

@@ -1,5 +1,5 @@
 import { isFinal, type Job } from '@synod/client';
-import { standingText } from '../output/explanation-text.js';
+import { statusText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
 import { pause } from './watch.js';
 
@@ -12,38 +12,42 @@ const QUIET_BYTES = 4 * 1_024 * 1_024;
  * Resolves with `ended`. Should that take long, people are told on stderr what it waits for: what `look` says, and again whenever it says something
  * else. Programs that read JSON or YAML are told nothing.
  */
-export function tellWhile<Result>(
+export function reportWhileWaiting<Result>(
   session: CliSession,
   ended: Promise<Result>,
-  look: () => Promise<string | undefined>,
+  poll: () => Promise<string | undefined>,
 ): Promise<Result> {
   const nothing = (): void => undefined;
-  if (!session.structured) void tell(session, ended.then(nothing, nothing), look);
+  if (!session.structured) void reportStatus(session, ended.then(nothing, nothing), poll);
   return ended;
 }
 
-async function tell(session: CliSession, over: Promise<void>, look: () => Promise<string | undefined>): Promise<void> {
+async function reportStatus(
+  session: CliSession,
+  over: Promise<void>,
+  poll: () => Promise<string | undefined>,
+): Promise<void> {
   let isOver = false;
   void over.then(() => (isOver = true));
-  let told: string | undefined;
+  let lastReported: string | undefined;
   for (let pauseMs = session.io.quietMs; ; pauseMs = Math.min(pauseMs * 2, LONGEST_PAUSE_MS)) {
     await pause(pauseMs, over);
     // An outage is told of by the connection; the next look finds out more.
-    const text = await look().catch(() => undefined);
+    const text = await poll().catch(() => undefined);
     if (isOver) return;
-    if (text !== undefined && text !== told) session.note((told = text));
+    if (text !== undefined && text !== lastReported) session.note((lastReported = text));
   }
 }
 
 /** How a job stands, with its id; undefined when it has ended, or runs and `isSeen`: whoever sees its output needs no word that it runs. */
-export async function jobStanding(
+export async function jobStatusLine(
   { client }: CliSession,
   jobId: string,
   isSeen = (): boolean => false,
 ): Promise<string | undefined> {
   const found = await client.explain(jobId);
   if (isFinal(found.state) || (isSeen() && found.state === 'running')) return undefined;
-  return `job ${jobId}: ${standingText(found)}`;
+  return `job ${jobId}: ${statusText(found)}`;
 }
 
 /** Resolves with the job when it has `ended`; meanwhile people are told how it stands, and how far it says it is. */
@@ -61,10 +65,10 @@ export async function jobEnd(session: CliSession, jobId: string, ended: Promise<
   };
   let following: Promise<void> | undefined;
   try {
-    return await tellWhile(session, ended, async () => {
+    return await reportWhileWaiting(session, ended, async () => {
       following ??= follow().catch(() => undefined);
-      const standing = await jobStanding(session, jobId);
-      return standing === undefined ? undefined : standing + progress;
+      const status = await jobStatusLine(session, jobId);
+      return status === undefined ? undefined : status + progress;
     });
   } finally {
     over.abort();

@@ -13,10 +13,8 @@ export interface WatchFlags {
 }
 
 export function addWatchFlag(command: Command): Command {
-  return command.option(
-    '--watch [duration]',
-    'show it again and again, each 2s or so often, until Ctrl-C',
-    (text: string) => checked('--watch', every)(text),
+  return command.option('--watch [duration]', 'refresh at this interval (default 2s) until Ctrl-C', (text: string) =>
+    checked('--watch', every)(text),
   );
 }
 
@@ -24,8 +22,8 @@ export function addWatchFlag(command: Command): Command {
  * Calls `look`, which prints what there is: once, or with `--watch` until Ctrl-C. On a terminal each look takes the place of the last
  * one; with JSON each is a line, with YAML a document.
  */
-export async function watching(session: CliSession, { watch }: WatchFlags, look: () => Promise<void>): Promise<void> {
-  if (watch === undefined) return look();
+export async function watching(session: CliSession, { watch }: WatchFlags, render: () => Promise<void>): Promise<void> {
+  if (watch === undefined) return render();
   session.beginWatch();
   const everyMs = watch === true ? DEFAULT_EVERY_MS : watch;
   let stop: () => void = () => undefined;
@@ -33,9 +31,9 @@ export async function watching(session: CliSession, { watch }: WatchFlags, look:
   const stopListening = session.io.onInterrupt(stop);
   try {
     for (;;) {
-      const looked = look();
-      looked.catch(() => undefined);
-      if ((await Promise.race([stopped, looked])) === 'stopped') break;
+      const rendered = render();
+      rendered.catch(() => undefined);
+      if ((await Promise.race([stopped, rendered])) === 'stopped') break;
       if ((await Promise.race([stopped, pause(everyMs, stopped)])) === 'stopped') break;
     }
     session.exitStatus = EXIT.interrupted;
