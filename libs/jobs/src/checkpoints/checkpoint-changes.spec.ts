@@ -9,12 +9,12 @@ import { createJobsStateMachine, restoreJobsStateMachine } from '../state-machin
 import { checkpointKey } from './checkpoint-keys.js';
 import { stateCounters } from '../state-machine/jobs-state.js';
 
-/** Changes by key; those that are gone have undefined. */
+/** Takes the machine's changes, by key. Deleted records have the value undefined. */
 function taken(machine: CheckedJobsStateMachine): Map<string, unknown> {
   return new Map(machine.takeChanges().map(({ key, value }) => [key, value]));
 }
 
-/** A machine from the checkpoint of this one. */
+/** Restores a new machine from a checkpoint of `machine`. */
 function restored(machine: CheckedJobsStateMachine, options: Partial<JobsOptions> = {}): CheckedJobsStateMachine {
   const records = recordsOf(checkpointOf(machine.records()));
   const other = restoreJobsStateMachine(options, machine.appliedSlot, records, machine.stateHash());
@@ -82,7 +82,7 @@ describe('changes of the state', () => {
     const changes = taken(driver.machine);
     expect(changes.get(checkpointKey('w', 1))).toEqual([1, expect.anything()]);
     expect(changes.get(checkpointKey('n', 1))).toEqual([1, expect.anything()]);
-    // Twice more, so that a page is told gone once, and not again.
+    // Take changes twice more, to check that a deleted page is reported exactly once.
     driver.command(close);
     const gone = taken(driver.machine);
     expect([gone.has(checkpointKey('w', 1)), gone.get(checkpointKey('w', 1))]).toEqual([true, undefined]);

@@ -23,7 +23,7 @@ import { checkpointKey } from './checkpoint-keys.js';
 import { JOB_ROWS } from '../features/jobs/state/job-entry.js';
 import type { JobRow } from '../features/jobs/state/job-entry.js';
 
-/** A state with something of everything. */
+/** Builds a state that has records of many kinds. */
 function richState(): Driver {
   const driver = new Driver(TIGHT_OPTIONS);
   driver.raiseLevel();
@@ -43,7 +43,7 @@ function richState(): Driver {
   driver.command({ type: 'closeWorker', workerId: 'w3', incarnation: 1, cause: 'left' });
   driver.command({ type: 'registerNode', node: aNode('n1', { labels }) });
   driver.command({ type: 'registerNode', node: aNode('n2', { kind: 'registry' }) });
-  // A window in which some replies of each kind are left.
+  // Leave stored replies of each kind in the client sessions.
   const generator = new CommandGenerator(driver.machine, ['c8', 'c9']);
   const kinds = ['cancel', 'assign', 'report', 'lose', 'level', 'deregister', 'close', 'open', 'register'] as const;
   for (const [at, kind] of [...kinds, ...kinds].entries()) {
@@ -88,7 +88,7 @@ function errorOf(damaged: readonly StateRecord[], hash: string | null = stateHas
   try {
     const restored = restoreJobsStateMachine(TIGHT_OPTIONS, atSlot, damaged, hash ?? undefined);
     restored.checkInvariants();
-    // Only what makes no difference may pass.
+    // Damage may go undetected only if the restored state is the same.
     expect(viewOf(restored)).toBe(viewOf(machine));
     return undefined;
   } catch (error) {
@@ -97,7 +97,7 @@ function errorOf(damaged: readonly StateRecord[], hash: string | null = stateHas
   }
 }
 
-/** All places of a value, as paths. */
+/** Returns the path of every position within a nested value. */
 function pathsOf(value: unknown, path: readonly (string | number)[] = []): (readonly (string | number)[])[] {
   if (typeof value !== 'object' || value === null) return [path];
   const inner = Object.entries(value).flatMap(([name, field]) => pathsOf(field, [...path, name]));
@@ -116,7 +116,7 @@ function replaced(value: unknown, path: readonly (string | number)[], by: unknow
   return copy;
 }
 
-/** The job with another last attempt. */
+/** Returns a copy of the job with `changes` applied to its attempts. */
 function withAttempt(job: JobRow, changes: Partial<AttemptRecord>): JobRow {
   return { ...job, attempts: job.attempts.map((attempt) => ({ ...attempt, ...changes })) };
 }
@@ -165,7 +165,7 @@ describe('a damaged checkpoint', () => {
     let turn = 0;
     for (const [at, { key, value }] of records().entries()) {
       for (const path of pathsOf(value)) {
-        // Each place meets a sixth of them; over the records each kind of place meets all.
+        // Each position gets a sixth of the bad values. Across all records, each kind of position gets all of them.
         turn += 1;
         for (let pick = turn % 6; pick < strangeValues.length; pick += 6) {
           const strange = strangeValues[pick];
@@ -177,7 +177,7 @@ describe('a damaged checkpoint', () => {
       }
     }
     expect(found).toBeGreaterThan(600);
-    // The same value, or another way to write it.
+    // The few changes that pass wrote the same value, or an equivalent encoding of it.
     expect(passed / found).toBeLessThan(0.1);
   });
 

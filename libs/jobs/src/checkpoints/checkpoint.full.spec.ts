@@ -19,7 +19,7 @@ import { createJobsStateMachine } from '../state-machine/state-machine.js';
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }
   | { readonly do: 'flush'; readonly replica: number }
-  /** A new replica from the checkpoint of another: at the slot of the checkpoint, then the log above it. */
+  /** Restores a new replica from another replica's checkpoint, then replays the log after the checkpoint's slot. */
   | { readonly do: 'restart'; readonly replica: number; readonly flushed: boolean; readonly order: number };
 
 const nat = fc.nat({ max: 0xffff });
@@ -65,10 +65,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
 
-/** Numbers by which a command is the next one of its session, and comes once. */
+/** A choice that gives a command the next sequence number of its session, without repetition. */
 const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
-/** The original, and up to two that were restored from checkpoints on the way; all apply the same log. */
+/** The original replica and up to two replicas restored from checkpoints. All of them apply the same log. */
 class World {
   replicas: readonly CheckpointedReplica[];
   readonly seen = new Set<string>();
@@ -126,8 +126,8 @@ class World {
   }
 
   /**
-   * Commands that bring out every order which a state keeps: all active attempts are lost, all offline workers and nodes are
-   * dropped one by one, all finished jobs retire, all idempotency keys are asked for and forgotten.
+   * Applies commands that expose every ordering in the state: they lose all active attempts, drop all offline workers
+   * and nodes one by one, retire all finished jobs, and look up and expire all idempotency keys.
    */
   exhaust(): void {
     const kinds = ['close', 'open', 'register', 'submit', 'cancel'] as const;
@@ -138,7 +138,7 @@ class World {
     }
   }
 
-  /** Commands after which every first page of a checkpoint is gone. */
+  /** Applies commands that delete the first checkpoint page of every kind. */
   private renew(): void {
     const specs = Array.from({ length: 260 }, () => aSpec());
     this.command(
@@ -159,14 +159,14 @@ class World {
       );
     }
     this.command(...cancels);
-    // Those that were run again by hand stay, and push the others out.
+    // Manually retried jobs stay in the state, and push the other finished jobs out.
     const again = cancels.slice(-4).flatMap((cancel) => {
       const ended = this.retired.findLast(({ jobId }) => jobId === cancel.jobId);
       const retry = { type: 'retryJob' as const, jobId: cancel.jobId, ifRevision: undefined };
       return [ended === undefined ? retry : { ...retry, ended }, cancel];
     });
     this.command(...again);
-    // More jobs than may be are refused, but keys that are due to be forgotten are forgotten then.
+    // An oversized submission is refused, but it still makes the state drop expired idempotency keys.
     const tooMany = new Array<JobSpec>((TIGHT_OPTIONS.maxUnfinishedJobs as number) + 1).fill(aSpec());
     const late = this.generator.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
     this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);
@@ -207,7 +207,7 @@ describe('a checkpoint of the state', () => {
       // The seed is fixed because the assertion below depends on which cases are drawn.
       { numRuns: 150, seed: 1 },
     );
-    // Runs in which nothing happens prove nothing.
+    // Check that the random runs covered each kind of outcome.
     expect([...seen].sort()).toEqual([
       'agentSessionOpened',
       'attemptsLost',

@@ -12,7 +12,9 @@ export function keyedRowKind<Value>(letter: string, shape: Shape<Value>): RowKin
   return { letter, shape, valueOf: (row) => row.value, rowsPerPage: 8 };
 }
 
-/** Replicated values by a key. They are listed by their `order`, which rises as they are added and never changes. */
+/**
+ * A map of replicated values. They are listed by their `order`, which increases as values are added and never changes.
+ */
 export class KeyedRows<Key, Value extends { readonly order: number }> {
   private byKey = new Map<Key, KeyedRow<Value>>();
 
@@ -52,7 +54,7 @@ export class KeyedRows<Key, Value extends { readonly order: number }> {
     this.byKey.delete(key);
   }
 
-  /** A row of a checkpoint; undefined when its key is there already. */
+  /** Restores a value from a checkpoint. Returns undefined if its key already exists. */
   restore(value: Value): KeyedRow<Value> | undefined {
     return this.byKey.has(this.keyOf(value)) ? undefined : this.file(value);
   }

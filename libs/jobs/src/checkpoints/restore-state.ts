@@ -18,8 +18,8 @@ import type { StateCounters } from '../state-machine/jobs-state.js';
 import type { WorkerEntry, WorkerRow } from '../features/workers/worker-entry.js';
 
 /**
- * Builds the state from the records of a checkpoint, in any order. What refers to another row, or has a place in an order of its own, waits for
- * `finish`. What isn't as it was written throws `imageDamaged`.
+ * Rebuilds the state from checkpoint records, which may arrive in any order. References between rows and ordered lists
+ * are resolved in `finish`. Invalid data throws `imageDamaged`.
  */
 export class StateRestore {
   private readonly state: JobsState;
@@ -49,7 +49,7 @@ export class StateRestore {
     }
   }
 
-  /** The restored state, when its hash is `stateHash`, if that is given. */
+  /** Returns the restored state. If `stateHash` is given, throws when the restored state has a different hash. */
   finish(stateHash: string | undefined): JobsState {
     assert(!this.isFinished, 'a state is restored once');
     this.isFinished = true;
@@ -138,7 +138,7 @@ export class StateRestore {
     check(isNew, 'is no page, or there twice');
   }
 
-  /** Checks what the rest of the state relies on when it files the job under its state. */
+  /** Restores a job, after checking that its state agrees with its other fields, as the job table assumes. */
   private restoreJob(row: JobRow): JobEntry {
     const { state, attempts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
     check(attempts.length <= MAX_KEPT_ATTEMPTS, 'has too many attempts');
@@ -170,7 +170,10 @@ export class StateRestore {
     return worker;
   }
 
-  /** Finishes, departures, registrations and idempotency keys: each place in an order is taken once, and was given out. */
+  /**
+   * Checks that the order numbers of finished jobs, offline workers, nodes and idempotency keys are unique and were
+   * issued, then restores the ordered lists.
+   */
   private finishOrders(lastOrder: number): void {
     const { state, finished, offline } = this;
     finished.sort((left, right) => left.finishedOrder - right.finishedOrder);
@@ -187,7 +190,7 @@ export class StateRestore {
     state.workers.restoreOffline(offline);
   }
 
-  /** Active attempts go to their workers in order of token, which is the order in which they were assigned. */
+  /** Attaches active attempts to their workers in fencing token order, which is the order of assignment. */
   private finishActive(lastToken: number): void {
     const { state } = this;
     this.active.sort((left, right) => tokenOf(left) - tokenOf(right));
@@ -214,7 +217,10 @@ export class StateRestore {
     }
   }
 
-  /** Limits by key come last: which jobs may be assigned depends on all others of the key. */
+  /**
+   * Rebuilds the per-key limits. This must wait for all jobs, because whether a job is parked depends on the others
+   * with its key.
+   */
   private finishQueues(): void {
     const { state } = this;
     for (const { queue, setup } of state.queues.entries()) {

@@ -23,7 +23,7 @@ const KIND: RowKind<Note, { readonly name: string; readonly size: number }> = {
   rowsPerPage: 4,
 };
 
-/** Rows with the checkpoint that their changes add up to. */
+/** A row table together with the checkpoint that its changes add up to. */
 class Table {
   readonly sum = new HashSum();
   readonly rows = new RowTable(KIND, this.sum);

@@ -5,20 +5,23 @@ import type { Shape } from '../record-declarations/shape.js';
 import type { HashSum } from '../state-machine/hash-sum.js';
 import { checkpointKey } from './checkpoint-keys.js';
 
-/** Rows of one kind lie together in pages of at most so many: the place in a page has eight bits. */
+/** Rows of one kind are grouped into pages. A row's position in its page is stored in eight bits. */
 const MAX_ROWS_PER_PAGE = 256;
 const PLACE_BITS = MAX_ROWS_PER_PAGE - 1;
 const CHANGED = 1 << 8;
 export const FIRST_FREE_FLAG = 1 << 9;
 
-/** Something that is replicated: a term of the state hash, and a row in a checkpoint of the state. */
+/** A unit of replicated data. Each row contributes to the state hash and is stored in checkpoints. */
 export abstract class Row {
-  /** Where it lies; undefined before it comes and after it went. */
+  /** The page that holds the row. Undefined before the row is added and after it is removed. */
   page: Page | undefined = undefined;
-  /** What of it is in the state hash now. 32-bit integers, so that they need no heap number. */
+  /** The row's current contribution to the state hash, as two 32-bit integers so that V8 needs no heap numbers. */
   summedA = 0;
   summedB = 0;
-  /** Place in the page, and yes or no in one word: fields of their own would cost a million waiting jobs 16 MB. */
+  /**
+   * The position in the page and all flags, packed into one integer. Separate fields would cost 16 MB for a million
+   * waiting jobs.
+   */
   private bits = 0;
 
   get place(): number {
@@ -29,7 +32,7 @@ export abstract class Row {
     this.bits = (this.bits & ~PLACE_BITS) | place;
   }
 
-  /** Its term in the state hash is of an earlier state of it. */
+  /** True if the row has changed since its contribution to the state hash was computed. */
   get isChanged(): boolean {
     return this.hasFlag(CHANGED);
   }
@@ -38,7 +41,7 @@ export abstract class Row {
     this.setFlag(CHANGED, value);
   }
 
-  /** Bits from `FIRST_FREE_FLAG` up are for the kinds of rows. */
+  /** Tests a flag. Subclasses may use the bits from `FIRST_FREE_FLAG` up. */
   protected hasFlag(flag: number): boolean {
     return (this.bits & flag) !== 0;
   }
@@ -48,35 +51,35 @@ export abstract class Row {
   }
 }
 
-/** What the rows of one kind are. */
+/** Describes how the rows of one kind are stored and hashed. */
 export interface RowKind<Entry extends Row, Value> {
-  /** Of its keys in a checkpoint, and of its hashes. One letter, never used again for another kind. */
+  /** The letter that prefixes this kind's checkpoint keys and seeds its hashes. Never reuse it for another kind. */
   readonly letter: string;
-  /** All that is replicated of the row. */
+  /** The shape of the row's replicated data. */
   readonly shape: Shape<Value>;
   readonly valueOf: (entry: Entry) => Value;
-  /** More rows to a page createEntry checkpoints smaller and quicker; fewer let less be written for one that changed. 1 to 256. */
+  /** 1 to 256. Larger pages make checkpoints smaller and faster, but more is rewritten when one row changes. */
   readonly rowsPerPage: number;
 }
 
-/** Rows that came one after the other. */
+/** Rows that were added consecutively. A page is one record of a checkpoint. */
 export class Page {
   readonly rows: Row[] = [];
-  /** Rows that ever came: a page is filled once. */
+  /** The number of rows ever added. The space of removed rows is not reused. */
   filled = 0;
-  /** Something of it changed since changes were last taken. */
+  /** True if the page has changed since changes were last taken. */
   isChanged = false;
-  /** A row of it changed since the state hash was last brought up to date. */
+  /** True if a row of the page has changed since the state hash was last updated. */
   isUnsettled = false;
-  /** The checkpoint has a record of it: its end has to be told. */
+  /** True if the checkpoint contains this page, so that its deletion must be reported as a change. */
   isCheckpointed = false;
-  /** Its value in the next checkpoint, with all rows hashed; dropped when one changes. */
+  /** The page's encoded value for the next checkpoint, set once all its rows are hashed. Cleared when a row changes. */
   prepared: readonly unknown[] | undefined = undefined;
 
   constructor(readonly number: number) {}
 }
 
-/** All rows of one kind. Those that change soon after they came, as most jobs do, cost a checkpoint nothing. */
+/** All rows of one kind. Rows that come and go between two checkpoints, as most jobs do, are never written. */
 export class RowTable<Entry extends Row = Row, Value = unknown> {
   private readonly pages = new Map<number, Page>();
   private open: Page | undefined = undefined;
@@ -84,19 +87,28 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private changed: Page[] = [];
   private changedRows = 0;
   private unsettled: Page[] = [];
-  /** Of those that changed, from the first on. Each is prepared once: what changes again may never stop. */
+  /**
+   * How many pages at the start of `changed` are prepared. Each is prepared only once, or a busy page could keep
+   * `prepare` from finishing.
+   */
   private preparedPages = 0;
 
   constructor(
     private readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
-    /** Is given the rows of each page that is prepared for a checkpoint, or comes from one: those have stayed, and are likely to stay on. */
+    /**
+     * Called with the rows of each page that is prepared for a checkpoint or restored from one. Such rows are likely to
+     * be long-lived.
+     */
     private readonly onCheckpointed: (rows: readonly Entry[]) => void = () => undefined,
   ) {
     assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a row knows its place in its page');
   }
 
-  /** Rows that a checkpoint would write anew, and pages that it would drop; at least as many as `take` will give. */
+  /**
+   * The rows that the next checkpoint would rewrite, plus the changed pages. An upper bound on the records that `take`
+   * adds.
+   */
   get changedCount(): number {
     return this.changedRows + this.changed.length;
   }
@@ -109,7 +121,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.change(row);
   }
 
-  /** A large row that changes often has a page of its own. */
+  /** Adds a row on a page of its own. Use this for large rows that change often. */
   addAlone(row: Entry): void {
     this.closePage();
     this.add(row);
@@ -120,7 +132,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     if (this.open !== undefined) this.open.filled = this.kind.rowsPerPage;
   }
 
-  /** Something replicated of the row is another now. */
+  /** Marks the row's replicated data as changed. */
   change(row: Entry): void {
     assert(row.page !== undefined, 'a row that changes is there');
     row.isChanged = true;
@@ -145,7 +157,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     if (page.rows.length === 0 && page !== this.open) this.pages.delete(page.number);
   }
 
-  /** Rows of a checkpoint. `createEntry` gives each its entry, in order. */
+  /**
+   * Restores one page from a checkpoint, calling `createEntry` for each row in order. Returns false for a duplicate or
+   * malformed page.
+   */
   restore(number: number, value: unknown, createEntry: (value: Value) => Entry): boolean {
     if (this.pages.has(number)) return false;
     const [size, column] = Array.isArray(value) ? (value as readonly unknown[]) : [];
@@ -174,7 +189,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.unsettled = [];
   }
 
-  /** Does the work of `settle` and `take` for the next changed pages, until it has done `wanted` rows. Gives how many it did. */
+  /**
+   * Does the work of `settle` and `take` in advance, page by page, until at least `wanted` rows are done. Returns the
+   * number done.
+   */
   prepare(wanted: number): number {
     let done = 0;
     while (done < wanted && this.preparedPages < this.changed.length) {
@@ -184,7 +202,8 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
         if (row.isChanged) this.hash(row, value);
         return value;
       });
-      // As columns: the values of ten thousand rows would outlive several collections of garbage, and createEntry each of them long.
+      // Encode as columns now. Ten thousand row objects would survive several garbage collections and slow each one
+      // down.
       if (values.length > 0) page.prepared = this.columnsOf(values);
       this.onCheckpointed(page.rows as Entry[]);
       done += page.rows.length;
@@ -197,7 +216,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.sum.add(this.kind, row, value);
   }
 
-  /** What changed since the last call; the state hash is up to date. */
+  /** Appends the pages that changed since the last call to `changes`. The caller must call `settle` first. */
   take(changes: StateChange[]): void {
     for (const page of this.changed) {
       page.isChanged = false;
@@ -212,18 +231,21 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     this.preparedPages = 0;
   }
 
-  /** All pages as a checkpoint has them, by number. */
+  /** Yields all non-empty pages as checkpoint records, ordered by page number. */
   *records(): IterableIterator<StateRecord> {
     const pages = [...this.pages.values()].sort((left, right) => left.number - right.number);
     for (const page of pages) if (page.rows.length > 0) yield this.recordOf(page);
   }
 
-  /** For checks: hashes all rows anew. */
+  /** Hashes all rows from scratch into `sum`, for invariant checks. */
   addAllTo(sum: HashSum): void {
     for (const { rows } of this.pages.values()) for (const row of rows) sum.mix(this.kind, row as Entry);
   }
 
-  /** The rows as they are now, written when the record is read: ten thousand at once would hold up everything else. */
+  /**
+   * Captures the page's current rows. They are encoded only when the record is read, because encoding ten thousand at
+   * once would block the event loop.
+   */
   private recordOf({ number, rows, prepared }: Page): StateRecord {
     const key = checkpointKey(this.kind.letter, number);
     if (prepared !== undefined) return { key, value: prepared };

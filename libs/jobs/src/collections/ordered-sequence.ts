@@ -1,16 +1,16 @@
-/** Full chunks hold so many. Larger ones cost more to insert into, smaller ones more to search through. */
+/** Items in a full chunk. Larger chunks make inserts slower; smaller chunks make searches slower. */
 const CHUNK_SIZE = 256;
-/** A chunk that has shrunk to this joins its neighbour when both fit into half a chunk. */
+/** A chunk that shrinks to this size is merged with a neighbour if both together fit into half a chunk. */
 const SPARSE_SIZE = CHUNK_SIZE / 8;
 
 /**
- * Items in a total order, each place taken once: a sorted sequence in chunks. What of an item decides its place must not change
- * while it is here; it may be looked up by anything that has a `Place`.
+ * A sorted sequence of items with unique sort keys, stored in chunks. An item's sort key (its `Place`) must not change
+ * while the item is in the sequence. Any object with the fields of a `Place` can be used for a lookup.
  *
- * Nearly all insertions come at the end, as ids rise; nearly all removals come near the start. What does not fit that (a
- * job that returns with its old id after a loss, a cancelled job deep in the backlog) costs two binary searches and a move
- * within one chunk. So a million jobs cost a million pointers, without a Map that stalls for 100 ms when it grows, and
- * without a heap whose removed entries have to be skipped later.
+ * Nearly all inserts are at the end, because ids increase, and nearly all removals are near the start. Other cases (a
+ * job that returns with its old id after a lost attempt, a cancelled job deep in the backlog) cost two binary searches
+ * and a move within one chunk. A million jobs therefore cost a million pointers. A Map would stall for 100 ms when it
+ * grows, and a heap would have to skip removed entries later.
  */
 export class OrderedSequence<Item extends Place, Place> {
   /** No chunk is empty. */
@@ -27,7 +27,7 @@ export class OrderedSequence<Item extends Place, Place> {
     return this.chunks[0]?.[0];
   }
 
-  /** False when an item of that place is there already; nothing changes then. */
+  /** Inserts the item. Returns false and changes nothing if an item with the same sort key exists. */
   insert(item: Item): boolean {
     const last = this.chunks.at(-1);
     if (last === undefined) {
@@ -42,7 +42,7 @@ export class OrderedSequence<Item extends Place, Place> {
     return true;
   }
 
-  /** False when it was not there. */
+  /** Removes the item. Returns false if the item was not in the sequence. */
   remove(item: Item): boolean {
     const chunkAt = this.chunkOf(item);
     const chunk = this.chunks[chunkAt];
@@ -56,7 +56,7 @@ export class OrderedSequence<Item extends Place, Place> {
     return true;
   }
 
-  /** The item of this place. */
+  /** Returns the item with this sort key, if there is one. */
   at(place: Place): Item | undefined {
     const chunk = this.chunks[this.chunkOf(place)];
     if (chunk === undefined) return undefined;
@@ -64,13 +64,13 @@ export class OrderedSequence<Item extends Place, Place> {
     return item !== undefined && !this.isBefore(place, item) ? item : undefined;
   }
 
-  /** The first for which this is true; it must be true of all behind that one, and of none before. */
+  /** Binary search for the first item that matches. `isBehind` must be false up to some item and true from there on. */
   firstThat(isBehind: (item: Item) => boolean): Item | undefined {
     const chunk = this.chunks[firstIndex(this.chunks, (it) => isBehind(it[it.length - 1] as Item))];
     return chunk?.[firstIndex(chunk, isBehind)];
   }
 
-  /** How many are before this place. Steps through the chunks: for people who ask, not for planning. */
+  /** Counts the items that sort before `place`. Walks the chunks, so it suits user queries but not the planner. */
   countBefore(place: Place): number {
     const chunkAt = this.chunkOf(place);
     let before = 0;
@@ -79,12 +79,12 @@ export class OrderedSequence<Item extends Place, Place> {
     return chunk === undefined ? before : before + this.lowerBound(chunk, place);
   }
 
-  /** From the first. Valid while nothing is inserted or removed. */
+  /** Iterates in ascending order. The iterator is valid until the next insert or removal. */
   *ascending(): IterableIterator<Item> {
     for (const chunk of this.chunks) yield* chunk;
   }
 
-  /** From the last, or from below this place. */
+  /** Iterates in descending order, starting below `below`, or at the last item if `below` is undefined. */
   *descending(below: Place | undefined): IterableIterator<Item> {
     let chunkAt = this.chunks.length - 1;
     let at = (this.chunks[chunkAt]?.length ?? 0) - 1;
@@ -133,7 +133,7 @@ export class OrderedSequence<Item extends Place, Place> {
     this.chunks.splice(chunkAt, 2, chunk.concat(next));
   }
 
-  /** The first chunk whose last item is not before the place; the number of chunks when all are. */
+  /** Returns the index of the first chunk whose last item is not before `place`, or the number of chunks if none is. */
   private chunkOf(place: Place): number {
     let low = 0;
     let high = this.chunks.length;
@@ -158,7 +158,7 @@ export class OrderedSequence<Item extends Place, Place> {
   }
 }
 
-/** Of the first item for which this is true, as of all behind it; the length when it is true of none. */
+/** Binary search for the index of the first item that matches `isBehind`. Returns the length if no item matches. */
 function firstIndex<Item>(items: readonly Item[], isBehind: (item: Item) => boolean): number {
   let low = 0;
   let high = items.length;

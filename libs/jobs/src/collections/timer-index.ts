@@ -1,27 +1,27 @@
 import { assert } from '@synod/base';
 
-/** What can be due, in the order in which timers of one moment fire. The numbers decide it, so they never change. */
+/** The kinds of timers. Timers due at the same time fire in the order of these numbers, so never change them. */
 export const TIMER_KINDS = { job: 1, queue: 2, schedule: 3, key: 4 } as const;
 
 export type TimerKind = keyof typeof TIMER_KINDS;
 
-/** A record of the state that has a time at which something happens to it. */
+/** A record of the state that can have a timer. */
 export interface Timed {
-  /** When it is due, in applied time. Changed by the index only. */
+  /** When the timer is due, in applied time. Only `TimerIndex` changes this field. */
   dueMs: number;
-  /** Place in the index; negative while it is in none. Changed by the index only. */
+  /** Position in the heap, or negative while no timer is set. Only `TimerIndex` changes this field. */
   timerPlace: number;
   readonly timerKind: TimerKind;
-  /** Whether it fires before another of its kind that is due at the same time. A total order, the same on all replicas. */
+  /** Breaks ties between timers of the same kind and due time. Must be a total order, the same on all replicas. */
   firesBefore(other: Timed): boolean;
 }
 
 /**
- * What is due when: by time, then kind, then the order that a kind has of its own. It follows from the records, which say of
- * themselves when they are due; so it is in no checkpoint and in no hash, and a restored state builds it again.
+ * Pending timers, ordered by due time, then by kind, then by `firesBefore`. The index is derived from the due times in
+ * the records, so it is neither checkpointed nor hashed, and a restore rebuilds it.
  *
- * A binary heap over the records themselves, each of which knows its place: a timer that is set, moved or cleared costs the
- * logarithm of their number, and no object.
+ * The index is a binary heap of the records themselves, and each record stores its heap position. Setting, moving or
+ * clearing a timer takes O(log n) and allocates nothing.
  */
 export class TimerIndex {
   private readonly heap: Timed[] = [];
@@ -30,18 +30,18 @@ export class TimerIndex {
     return this.heap.length;
   }
 
-  /** When the first is due. */
+  /** When the earliest timer is due. */
   get nextDueMs(): number | undefined {
     return this.heap[0]?.dueMs;
   }
 
-  /** The first, if it is due at this time. */
+  /** Returns the earliest timer if it is due at `timeMs`. */
   firstDue(timeMs: number): Timed | undefined {
     const first = this.heap[0];
     return first !== undefined && first.dueMs <= timeMs ? first : undefined;
   }
 
-  /** The one timer of this record; undefined: it has none. */
+  /** Sets or moves the record's only timer. An undefined `dueMs` clears the timer. */
   set(timed: Timed, dueMs: number | undefined): void {
     if (dueMs === undefined) {
       if (timed.timerPlace >= 0) this.remove(timed);
@@ -58,12 +58,12 @@ export class TimerIndex {
     }
   }
 
-  /** For checks: in no order. */
+  /** Returns all timers in no particular order, for invariant checks. */
   values(): IterableIterator<Timed> {
     return this.heap.values();
   }
 
-  /** For checks: throws unless the heap is one. */
+  /** Throws if the heap order or a stored heap position is wrong. Used by invariant checks. */
   check(): void {
     for (let at = 0; at < this.heap.length; at += 1) {
       const timed = this.heap[at] as Timed;

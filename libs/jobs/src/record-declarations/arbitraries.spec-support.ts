@@ -3,7 +3,10 @@ import type * as Cells from './cells.js';
 import type * as Records from './records.js';
 import type { Shape } from './shape.js';
 
-/** Makes the values of a shape. Known are the shapes that tests declare with the functions below in place of `cells.js` and `records.js`. */
+/**
+ * A generator of random values for each shape. Shapes are registered when tests replace `cells.js` and `records.js`
+ * with the wrappers below.
+ */
 const known = new WeakMap<object, fc.Arbitrary<unknown>>();
 
 export function anyOf<Value>(shape: Shape<Value>): fc.Arbitrary<Value> {
@@ -20,7 +23,7 @@ function note<Declared extends object>(shape: Declared, arbitrary: fc.Arbitrary<
 const anyText = fc.oneof(fc.constantFrom('', 'a', '\ud800', '__proto__'), fc.string({ unit: 'binary', maxLength: 5 }));
 const small = { maxLength: 3 };
 
-/** To stand in for `cells.js`: the same shapes, noted. */
+/** Wraps `cells.js` so that each of its shapes is registered with a generator. */
 export function notedCells(cells: typeof Cells): typeof Cells {
   note(cells.text, anyText);
   note(cells.integer, fc.maxSafeInteger());
@@ -43,7 +46,7 @@ export function notedCells(cells: typeof Cells): typeof Cells {
   };
 }
 
-/** To stand in for `records.js`. */
+/** Wraps `records.js` so that each shape that it creates is registered with a generator. */
 export function notedRecords(records: typeof Records): typeof Records {
   return {
     ...records,

@@ -3,14 +3,14 @@ import type { OptionalShape, Shape } from './shape.js';
 import type { HashLanes } from './hash-lanes.js';
 
 interface Kind<Value> {
-  /** For errors. */
+  /** The name of the kind in error messages. */
   readonly name: string;
   readonly is: (value: unknown) => boolean;
   readonly mix: (lanes: HashLanes, value: Value) => void;
   readonly equal?: (left: Value, right: Value) => boolean;
 }
 
-/** Values that JSON has as they are: a column is the list of them. */
+/** Creates a shape for values that JSON represents directly. A column is the list of the values. */
 function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Value> {
   return {
     write: (values) => (areEqual(values, equal) ? [values[0]] : values),
@@ -42,7 +42,7 @@ export const integer = cells<number>({
   mix: (lanes, value) => void lanes.integer(value),
 });
 
-/** An integer from 0. */
+/** A non-negative integer. */
 export const count = cells<number>({
   name: 'a count',
   is: (value) => Number.isSafeInteger(value) && (value as number) >= 0,
@@ -55,7 +55,7 @@ export const flag = cells<boolean>({
   mix: (lanes, value) => void lanes.flag(value),
 });
 
-/** One of these words. */
+/** A string that must be one of the given values. */
 export function word<const Word extends string>(...words: readonly Word[]): Shape<Word> {
   const known: ReadonlySet<unknown> = new Set(words);
   return cells<Word>({
@@ -72,7 +72,7 @@ export const texts = cells<readonly string[]>({
   equal: (left, right) => left.length === right.length && left.every((it, at) => it === right[at]),
 });
 
-/** Texts by name, in any order. */
+/** A map from strings to strings. The order of the keys is irrelevant. */
 export const labels = cells<Readonly<Record<string, string>>>({
   name: 'texts by name',
   is: (value) =>
@@ -88,7 +88,7 @@ export const labels = cells<Readonly<Record<string, string>>>({
   },
 });
 
-/** Numbers above 0 by name, in any order; they may have fractions. */
+/** A map from names to positive numbers, which may have fractions. The order of the keys is irrelevant. */
 export const amounts = cells<Readonly<Record<string, number>>>({
   name: 'amounts by name',
   is: (value) =>
@@ -100,7 +100,7 @@ export const amounts = cells<Readonly<Record<string, number>>>({
   equal: (left, right) => amountsText(left) === amountsText(right),
 });
 
-/** `cpu=2,gpu=1`: the same text for equal amounts. */
+/** Formats amounts canonically, such as `cpu=2,gpu=1`, so that equal amounts give the same text. */
 export function amountsText(value: Readonly<Record<string, number>>): string {
   return Object.keys(value)
     .sort()
@@ -108,7 +108,7 @@ export function amountsText(value: Readonly<Record<string, number>>): string {
     .join();
 }
 
-/** Nothing but this word: what tells one kind of record from the others. It takes no room. */
+/** A constant, such as the tag that distinguishes one kind of record from the others. It takes no space when stored. */
 export function only<const Word extends string | true>(value: Word): Shape<Word> {
   const all = [value];
   return {
@@ -122,7 +122,7 @@ export function only<const Word extends string | true>(value: Word): Shape<Word>
   };
 }
 
-/** A field that is always there, if only as `undefined`. */
+/** A field that is always present, but whose value may be `undefined`. */
 export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined> {
   return {
     write(values) {
@@ -148,7 +148,7 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
 
 const NONE_GIVEN: readonly undefined[] = [undefined];
 
-/** Values that are there where `places` has a 1. */
+/** Reads a column with gaps: rows with a 1 in `places` take the next value, and the others are undefined. */
 function readPlaces<Value>(
   shape: Shape<Value>,
   column: unknown,
@@ -165,14 +165,14 @@ function readPlaces<Value>(
   return there.map((it) => (it === 0 ? undefined : given.length === 1 ? given[0] : given[next++]));
 }
 
-/** A field that is absent where it has no value. */
+/** A field that is left out of the record when it has no value. */
 export function optional<Value>(shape: Shape<Value>): OptionalShape<Value> {
   return { ...orUndefined(shape), isOptional: true };
 }
 
 /**
- * A field that was declared later, as the last of a record. Where it is absent it is no part of the hash, so that what was hashed before it was
- * there still has the same one.
+ * An optional field that was appended to an existing record. When absent it does not affect the hash, so records from
+ * before the field existed keep their hashes.
  */
 export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
   return {
@@ -184,12 +184,13 @@ export function added<Value>(shape: Shape<Value>): OptionalShape<Value> {
 }
 
 /**
- * Stands in the JSON of columns exactly when one of them marks a value as secret, so that stored records need not be decoded to know it. No text
- * can imitate it: its quotes would be escaped, and the values of `labels` are no lists.
+ * This text appears in the JSON of columns exactly when one of them marks a value as secret, so stored records can be
+ * checked without decoding. User data can't imitate it: quotes in strings are escaped, and the values of `labels` are
+ * never lists.
  */
 export const SECRET_COLUMN = '{"secret":[';
 
-/** A field that says what else in its record is secret. */
+/** Wraps a field that marks other fields of its record as secret, so that its column contains {@link SECRET_COLUMN}. */
 export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
   return {
     mix: (lanes, value) => shape.mix(lanes, value),

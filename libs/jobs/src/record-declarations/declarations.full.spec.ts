@@ -18,7 +18,10 @@ import { HashLanes } from './hash-lanes.js';
 import { readAll } from './shape.js';
 import type { Shape } from './shape.js';
 
-/** Any value of each shape is made from its declaration, so the declarations are read with cells and records that are noted. */
+/**
+ * Random values are generated from the declarations, so the shape modules are replaced by wrappers that register
+ * generators.
+ */
 jest.mock('./cells.js', () =>
   jest
     .requireActual<typeof Arbitraries>('./arbitraries.spec-support.js')
@@ -43,7 +46,7 @@ const DECLARED: Readonly<Record<string, Shape<unknown>>> = {
   'a worker': WORKER_ROWS.shape,
 };
 
-/** Shrinking such values takes longer than it helps. */
+/** Shrinking is turned off, because for these values it is too slow to be useful. */
 const RUNS = { numRuns: 50, endOnFailure: true };
 
 function hashOf(shape: Shape<unknown>, value: unknown): string {
@@ -56,7 +59,7 @@ function hashOf(shape: Shape<unknown>, value: unknown): string {
 const stored = (shape: Shape<unknown>, values: readonly unknown[]): unknown =>
   JSON.parse(JSON.stringify(shape.write(values)));
 
-/** All places of a value, as paths. */
+/** Returns the path of every position within a nested value. */
 function pathsOf(value: unknown, path: readonly string[] = []): (readonly string[])[] {
   if (typeof value !== 'object' || value === null) return [path];
   return [path, ...Object.entries(value).flatMap(([name, field]) => pathsOf(field, [...path, name]))];
@@ -69,7 +72,7 @@ function replaced(value: unknown, [name, ...rest]: readonly string[], by: unknow
   return copy;
 }
 
-/** Reads it, or finds it damaged; anything else that is thrown fails the test. */
+/** Reads a column, or returns undefined if it is reported as damaged. Any other error fails the test. */
 function tryRead(shape: Shape<unknown>, column: unknown, count: number): readonly unknown[] | undefined {
   try {
     return readAll(shape, JSON.parse(JSON.stringify(column)), count);
@@ -98,7 +101,7 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
     fc.assert(
       fc.property(anyOf(shape), anyOf(shape), (left, right) => {
         const isSame = JSON.stringify(shape.write([left])) === JSON.stringify(shape.write([right]));
-        // Names may come in another order, which makes no difference but to the text.
+        // Equal values may list their keys in a different order, which changes only their JSON text.
         if (isSame) expect(shape.equal(left, right)).toBe(true);
         expect(hashOf(shape, left) === hashOf(shape, right)).toBe(shape.equal(left, right));
       }),
@@ -134,7 +137,7 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
           written.length,
         );
         if (read === undefined) found += 1;
-        // What passes is whole: it can be written again.
+        // A damaged column that still decodes must give valid values, which can be written again.
         else expect(readAll(shape, stored(shape, read), read.length)).toEqual(read);
       }),
       // The seed is fixed because the assertion below depends on which cases are drawn.

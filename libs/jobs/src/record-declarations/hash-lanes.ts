@@ -1,14 +1,14 @@
 /**
  * The hash of one record: two lanes of 32 bits, mixed word by word as MurmurHash3 (x86, 32 and 128 bits) mixes its blocks.
  *
- * It finds replicas that differ by a fault; it does not resist an adversary, and never decides what a command does unless a
- * comparison follows. Values go in one by one and in a fixed order, each with its length or a tag, so that no two different
- * records feed the same words.
+ * The hash detects replicas that diverged through a fault. It does not resist an adversary, and never decides what a
+ * command does unless a full comparison follows. Values are added in a fixed order, each with its length or a tag, so
+ * that two different records never produce the same input.
  */
 export class HashLanes {
   a = 0;
   b = 0;
-  /** UTF-16 units that went in since `begin`. */
+  /** The number of UTF-16 units hashed since `begin`. */
   textUnits = 0;
 
   /** Starts a record of this kind: equal fields of different kinds hash differently. */
@@ -19,7 +19,7 @@ export class HashLanes {
     return this;
   }
 
-  /** A 32-bit integer. */
+  /** Mixes in a 32-bit integer. */
   word(value: number): this {
     let mixed = Math.imul(value, 0xcc9e2d51);
     mixed = Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
@@ -32,7 +32,7 @@ export class HashLanes {
     return this;
   }
 
-  /** A safe integer, or undefined. */
+  /** Mixes in a safe integer, or undefined. */
   integer(value: number | undefined): this {
     if (value === undefined) return this.word(0x5f3759df);
     return this.word(value | 0).word(Math.floor(value / 2 ** 32) ^ 0x10000000);
@@ -57,7 +57,7 @@ export class HashLanes {
     return this;
   }
 
-  /** A map of text to text, whatever the order of its keys. */
+  /** Mixes in a map of strings, independently of the order of its keys. */
   textRecord(record: Readonly<Record<string, string>>): this {
     const keys = Object.keys(record);
     this.word(keys.length);

@@ -2,7 +2,7 @@ import { ABSENT, areEqual, damaged, spread } from './shape.js';
 import type { OptionalShape, Shape, ValueOf } from './shape.js';
 import { HashLanes } from './hash-lanes.js';
 
-/** The fields of a record, in the order in which they lie on the disk: new ones go to the end, and are optional. */
+/** The fields of a record, in their order on disk. A new field must be optional and go at the end. */
 export type Fields = Readonly<Record<string, Shape<unknown>>>;
 
 type OptionalNames<Declared extends Fields> = {
@@ -11,14 +11,14 @@ type OptionalNames<Declared extends Fields> = {
 
 type Flat<Type> = { [Name in keyof Type]: Type[Name] };
 
-/** The record that these fields make. */
+/** The TypeScript type of a record with these fields. */
 export type RecordOf<Declared extends Fields> = Flat<
   { readonly [Name in keyof Omit<Declared, OptionalNames<Declared>>]: ValueOf<Declared[Name]> } & {
     readonly [Name in OptionalNames<Declared>]?: Exclude<ValueOf<Declared[Name]>, undefined>;
   }
 >;
 
-/** A record shape that says its fields, so that others can be made of them. */
+/** A record shape that exposes its fields, so that other records can reuse them. */
 export interface RecordShape<Declared extends Fields> extends Shape<RecordOf<Declared>> {
   readonly fields: Declared;
 }
@@ -29,7 +29,9 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
   return new DeclaredRecord(fields) as unknown as RecordShape<Declared>;
 }
 
-/** Each function is made when it is first used: a program needs few of them, and making all would delay its start. */
+/**
+ * Generates each of its functions on first use. A program needs only a few, and generating all would slow its start.
+ */
 class DeclaredRecord implements Shape<AnyRecord> {
   private readonly shapes: readonly Shape<unknown>[];
   private rowOf: RowMaker | undefined;
@@ -60,7 +62,7 @@ class DeclaredRecord implements Shape<AnyRecord> {
     return rows;
   }
 
-  /** From now on the function stands in front of its getter. */
+  /** Caches a generated function as an own property, which shadows the getter from then on. */
   private keep<Made>(name: keyof Shape<AnyRecord>, made: Made): Made {
     Object.defineProperty(this, name, { value: made });
     return made;
@@ -69,12 +71,16 @@ class DeclaredRecord implements Shape<AnyRecord> {
 
 type RowMaker = (columns: readonly (readonly unknown[])[], row: number) => AnyRecord;
 
-// Functions made of text, so that each has the names of its fields in it: V8 then knows where they lie, which makes encoding, decoding and hashing several
-// times as quick. The names are those of declarations in this library.
+// The functions below are generated from source text so that they access fields by literal name. V8 then knows each
+// field's offset, which makes encoding, decoding and hashing several times faster. The names come only from
+// declarations in this library.
 /* eslint-disable no-restricted-globals */
 /* oxlint-disable typescript/no-implied-eval */
 
-/** Most fields are the same in all values, or absent from all: those are written as one value, without a look at their parts. */
+/**
+ * Generates `write`. Most fields are identical in all values or absent from all; such a field is written once, without
+ * a deep comparison.
+ */
 function writer(fields: Fields): Shape<AnyRecord>['write'] {
   const steps = Object.keys(fields).map((name, at) => {
     const field = `[${JSON.stringify(name)}]`;
@@ -103,14 +109,14 @@ function comparer(fields: Fields): Shape<AnyRecord>['equal'] {
   return withShapes(fields, `(left, right) => { ${body} }`) as Shape<AnyRecord>['equal'];
 }
 
-/** The function of this text, in which `shape0`, `shape1` and so on are the shapes of the fields. */
+/** Compiles a function from source text in which `shape0`, `shape1` and so on are the shapes of the fields. */
 function withShapes(fields: Fields, text: string): unknown {
   const shapes = Object.values(fields);
   const make = new Function(...shapes.map((_, at) => `shape${at}`), `return ${text}`);
   return (make as (...shapes: unknown[]) => unknown)(...shapes);
 }
 
-/** A column with one cell has it for all rows. */
+/** Generates the function that builds one row from columns. A column with a single cell applies to all rows. */
 function rowMaker(fields: Fields): RowMaker {
   const cellAt = (at: number): string => `(columns[${at}].length === 1 ? columns[${at}][0] : columns[${at}][row])`;
   const always: string[] = [];
@@ -126,7 +132,7 @@ function rowMaker(fields: Fields): RowMaker {
 /* oxlint-enable typescript/no-implied-eval */
 /* eslint-enable no-restricted-globals */
 
-/** Records of several kinds, told apart by the field `tag`, which each declares as `only` its own word. */
+/** A tagged union of records. Each kind declares the field `tag` with `only` and its own name. */
 export function choice<Tag extends string, const Kinds extends Readonly<Record<string, Shape<unknown>>>>(
   tag: Tag,
   kinds: Kinds,
@@ -169,10 +175,10 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
 }
 
 const EMPTY: readonly never[] = Object.freeze([]);
-/** More than any log entry or page of a checkpoint holds: a damaged length must not take all memory. */
+/** More items than any log entry or checkpoint page holds. The limit keeps a damaged length from exhausting memory. */
 const MAX_ITEMS = 2 ** 20;
 
-/** Lists: a column has their lengths, then all items in a row. */
+/** A list. Its column holds the lengths of all lists, followed by all their items. */
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   const equal = (left: readonly Item[], right: readonly Item[]): boolean =>
     left === right || (left.length === right.length && left.every((it, at) => item.equal(it, right[at] as Item)));
@@ -209,7 +215,7 @@ function listOf(value: unknown, problem: string): readonly unknown[] {
   return value as readonly unknown[];
 }
 
-/** For a large value that never changes, in a row that often does: its hash is computed once. */
+/** Caches the hash of a large immutable value, for use in a row that changes often. */
 export function hashedOnce<Value extends object>(shape: Shape<Value>): Shape<Value> {
   const known = new WeakMap<Value, HashLanes>();
   return {

@@ -2,33 +2,35 @@ import { JobsError } from '../state-machine/jobs-error.js';
 import type { HashLanes } from './hash-lanes.js';
 
 /**
- * What a kind of value is, declared once. From the declaration follow the value's type ({@link ValueOf}), how it lies in the log, in checkpoints and in
- * history, the checks when it is read back, its hash, and what is equal to it. `cells.ts` has the simple kinds, `records.ts` those made of others.
+ * The single declaration of a kind of value. It determines the value's type ({@link ValueOf}), its encoding in the log,
+ * in checkpoints and in history, its validation when read, its hash and its equality. `cells.ts` has the simple shapes,
+ * and `records.ts` the composite ones.
  *
- * Values are written by column: of many jobs all queues, then all labels, and so on. A column in which all values are equal has one cell, and is
- * read as one object for all: a thousand jobs that are alike take the room of one, in the log and in memory.
+ * Values are written by column: for many jobs, first all queues, then all labels, and so on. A column of equal values
+ * has one cell and is read as one shared object, so a thousand identical jobs take the space of one, in the log and in
+ * memory.
  */
 export interface Shape<Value> {
-  /** Plain data for JSON. At least one value. */
+  /** Encodes one or more values as a column of plain JSON data. */
   write(values: readonly Value[]): unknown;
-  /** The values of a column: as many as `count`, or one that stands for all of them. Throws `recordDamaged`. */
+  /** Decodes a column into `count` values, or into a single value that applies to all rows. Throws `recordDamaged`. */
   read(column: unknown, count: number): readonly Value[];
-  /** Feeds the value to a hash; no two different values of a kind feed the same. */
+  /** Feeds the value into a hash. Different values of one shape never produce the same input. */
   mix(lanes: HashLanes, value: Value): void;
   equal(left: Value, right: Value): boolean;
 }
 
-/** In a record: the field may be absent. */
+/** The shape of a record field that may be absent. */
 export interface OptionalShape<Value> extends Shape<Value | undefined> {
   readonly isOptional: true;
 }
 
 export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : never;
 
-/** A column in which no value is there, and one that a newer program declares and an older one did not write. */
+/** Encodes a column without values. Also stands in for a column that an older program did not write. */
 export const ABSENT = 0;
 
-/** One value, as a column of its own. */
+/** Encodes a single value as a column. */
 export function writeOne<Value>(shape: Shape<Value>, value: Value): unknown {
   return shape.write([value]);
 }
@@ -37,17 +39,17 @@ export function readOne<Value>(shape: Shape<Value>, column: unknown): Value {
   return shape.read(column, 1)[0] as Value;
 }
 
-/** All values, each in its place: some may be the same object. */
+/** Decodes a column into exactly `count` values. Several of them may be the same object. */
 export function readAll<Value>(shape: Shape<Value>, column: unknown, count: number): readonly Value[] {
   return spread(shape.read(column, count), count);
 }
 
-/** A value that stands for all takes all places. */
+/** Repeats a single shared value `count` times. A list that already has `count` values is returned unchanged. */
 export function spread<Value>(values: readonly Value[], count: number): readonly Value[] {
   return values.length === count ? values : new Array<Value>(count).fill(values[0] as Value);
 }
 
-/** Whether one value stands for all. */
+/** Whether all values are equal, so that the column needs only one cell. */
 export function areEqual<Value>(values: readonly Value[], equal: (left: Value, right: Value) => boolean): boolean {
   const first = values[0] as Value;
   for (let at = 1; at < values.length; at += 1) {

@@ -8,12 +8,12 @@ import type { Timed } from '../collections/timer-index.js';
 import { fireJobTimer } from '../features/jobs/transitions.js';
 import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
 
-/** Timers of one command: an apply stays short, however many are due. A change needs a feature level. */
+/** The most timers that one command fires, which keeps each apply short. Changing it needs a new feature level. */
 export const MAX_TIMERS_PER_COMMAND = 1_000;
 
 /**
- * Time has passed: what is due happens, in order of its time, and one staged slice ends. The command's stamp is all that it says; what doesn't fit in one
- * command is for the next, which the reply asks for.
+ * Fires the timers that are due at the command's timestamp, earliest first, and processes one staged slice. If more is
+ * due than fits into one command, the reply asks the leader for another command.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
@@ -26,7 +26,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
     fired += 1;
     assert(timed.timerPlace < 0 || timed.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   }
-  // The slices of one submission are in no hurry: the leader rests between them, and others get their turn.
+  // The slices of a single submission are not urgent: the leader pauses between them so that other commands can run.
   const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
   return {
     type: 'timeAdvanced',

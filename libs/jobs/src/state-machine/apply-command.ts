@@ -35,7 +35,7 @@ import { isNotificationCommand } from '../features/notifications/commands.js';
 import type { JobsState } from './jobs-state.js';
 import type { StoredReply } from './replies.js';
 
-/** Whether the command was applied before has been decided by its client session. */
+/** Checks and applies one command. The caller has already filtered out duplicates through the client session. */
 export function applyCommand(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
   const needed = neededFeatureLevel(body);
@@ -48,7 +48,7 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
   return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
 }
 
-/** One handler for each command. */
+/** Dispatches the command to its handler. */
 function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
   if (isNotificationCommand(body)) return applyNotificationCommand(state, body);

@@ -15,15 +15,15 @@ const answered = record({ sequence: count, reply: storedReply });
 const sessionRow = record({
   nodeId: text,
   incarnation: count,
-  /** Replies below this sequence are forgotten. */
+  /** Replies with a lower sequence number have been discarded. */
   forgottenBelow: count,
   lastUsedSlot: count,
-  /** By rising sequence. */
+  /** Stored replies, in ascending order of sequence number. */
   replies: list(answered),
 });
 export type SessionRow = ValueOf<typeof sessionRow>;
 
-/** One incarnation of a node that sends commands, and the replies that it may ask for again. */
+/** One incarnation of a node that sends commands, with the stored replies that the node may request again. */
 export class ClientSession extends Row {
   forgottenBelow = 1;
   lastUsedSlot = 0;
@@ -49,7 +49,9 @@ export const SESSION_ROWS: RowKind<ClientSession, SessionRow> = {
   rowsPerPage: 1,
 };
 
-/** What a command's origin says: apply it, answer as before, or refuse it. */
+/**
+ * What to do with a command, given its session and sequence number: apply it, repeat the stored reply, or refuse it.
+ */
 export type Admission =
   | { readonly kind: 'new'; readonly store: (reply: StoredReply) => void }
   | { readonly kind: 'repeated'; readonly reply: StoredReply }
@@ -58,11 +60,12 @@ export type Admission =
 const EVICTED: Admission = { kind: 'evicted' };
 
 /**
- * Client sessions of coordinators: each command is applied once, however often it is in the log (P9).
+ * The coordinators' client sessions, which ensure that a command is applied once even if the log repeats it (P9).
  *
- * A session is one incarnation of a node, and keeps the replies to its last sequences until they are acknowledged. The
- * window is a span: commands may apply out of order within it, and one that is {@link CLIENT_SESSION_WINDOW} behind the
- * newest is refused, applied or not, since nobody can tell any more. A refusal is safe; a second execution is not.
+ * A session belongs to one incarnation of a node and keeps recent replies until they are acknowledged. Commands may be
+ * applied out of order within a window of sequence numbers. A command that is {@link CLIENT_SESSION_WINDOW} or more
+ * behind the newest is refused, because it is no longer known whether it was applied. A refusal is safe; a second
+ * execution is not.
  */
 export class ClientSessions {
   private readonly byNode = new Map<string, ClientSession>();
@@ -80,7 +83,10 @@ export class ClientSessions {
     return { kind: 'new', store: (reply) => session.replies.set(sequence, { sequence, reply }) };
   }
 
-  /** A row of a checkpoint; undefined when the node has a session already, or a reply lies outside its window. */
+  /**
+   * Restores a session from a checkpoint. Returns undefined if the node already has one, or a reply is outside the
+   * window.
+   */
   restore(row: SessionRow): ClientSession | undefined {
     if (this.byNode.has(row.nodeId)) return undefined;
     const session = new ClientSession(row.nodeId, row.incarnation);
@@ -103,7 +109,7 @@ export class ClientSessions {
     }
   }
 
-  /** The session of this incarnation; undefined when a newer one evicted it. */
+  /** Finds or creates the session of this incarnation. Returns undefined if a newer incarnation has evicted it. */
   private sessionOf(origin: CommandOrigin, slot: number): ClientSession | undefined {
     let session = this.byNode.get(origin.nodeId);
     if (session !== undefined && origin.incarnation < session.incarnation) return undefined;
@@ -121,7 +127,7 @@ export class ClientSessions {
 
   private forgetBelow(session: ClientSession, below: number): void {
     if (below <= session.forgottenBelow) return;
-    // All stored sequences lie within one window from `forgottenBelow`, however far it moves.
+    // All stored replies are within one window of `forgottenBelow`, so a large jump needs no longer loop.
     const end = Math.min(below, session.forgottenBelow + CLIENT_SESSION_WINDOW);
     for (let sequence = session.forgottenBelow; sequence < end; sequence += 1) {
       session.replies.delete(sequence);

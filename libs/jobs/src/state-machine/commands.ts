@@ -9,37 +9,40 @@ import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
 
-// All commands, as they lie in the log. A field that is added goes to the end of its record, and is optional.
+// All commands, as they are stored in the log. A new field must be optional and go at the end of its record.
 
 const submitJobs = record({
   type: only('submitJobs'),
-  /** All or none. 1 to 10,000. */
+  /** The jobs to submit, 1 to 10,000. Either all are accepted or none. */
   specs: list(jobSpec),
-  /** Replays the original answer when it was used before; empty means none. */
+  /** If this key was used before, the original reply is returned again. Empty means no key. */
   idempotencyKey: text,
-  /** For how long the key is remembered; absent: as the group's options say. */
+  /** How long the idempotency key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   idempotencyKeyLifetimeMs: optional(count),
-  /** Of all of them. From feature level 7. */
+  /** The submitter and job file, shared by all of the jobs. From feature level 7. */
   source: optional(jobSource),
   /**
-   * Further jobs, behind `specs`, that `stageJobs` has brought. The hash is of all specs, these and those: under a key that is known, no slice
-   * needs to be there. From feature level 9.
+   * Refers to further jobs that `stageJobs` commands have uploaded; they follow `specs`. The hash covers both `specs`
+   * and the staged specs, so a retry with a known idempotency key needs no slices. From feature level 9.
    */
   staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 
 const stageJobs = record({ type: only('stageJobs'), stagingId: text, specs: list(jobSpec) });
-/** The next slice of a large submission. Nothing comes of it unless a `SubmitJobs` names it. From feature level 9. */
+/**
+ * Uploads the next slice of a large submission. No job is created until a `SubmitJobs` refers to it. From feature level
+ * 9.
+ */
 export type StageJobs = ValueOf<typeof stageJobs>;
 
 const cancelJob = record({
   type: only('cancelJob'),
   jobId: text,
   reason: text,
-  /** Refused unless the job has this revision; absent: whatever it has. */
+  /** If set, the command is refused unless the job has this revision. */
   ifRevision: optional(count),
-  /** Only the part with this index, which may be no job yet. From feature level 8. */
+  /** Cancels only the child with this index, which may not have been created yet. From feature level 8. */
   part: optional(count),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
@@ -48,12 +51,14 @@ const retryJob = record({
   type: only('retryJob'),
   jobId: text,
   ifRevision: orUndefined(count),
-  /** The job as history has it: it comes back where it has left the active state. From feature level 4. */
+  /**
+   * The job's record from history, used to bring the job back if it has left the active state. From feature level 4.
+   */
   ended: optional(jobRecord),
-  /** Only the part with this index, and the steps behind it. From feature level 8. */
+  /** Retries only the child with this index and the steps that depend on it. From feature level 8. */
   part: optional(count),
 });
-/** The job runs again: one that has ended, under its old id, its attempts go on; one that waits waits no longer. */
+/** Runs a finished job again under the same id, continuing its attempt numbers, or ends the wait of a waiting job. */
 export type RetryJob = ValueOf<typeof retryJob>;
 
 const changeJob = record({
@@ -63,46 +68,46 @@ const changeJob = record({
   priority: orUndefined(integer),
   queue: orUndefined(text),
 });
-/** A job that waits or is ready gets another priority or queue. */
+/** Changes the priority or queue of a job that is waiting or ready. */
 export type ChangeJob = ValueOf<typeof changeJob>;
 
 const setQueue = record({
   type: only('setQueue'),
   queue: text,
   settings: queueSettings,
-  /** Refused unless the queue has this revision; 0: unless nothing is set of it; undefined: whatever it has. */
+  /** If set, the command is refused unless the queue has this revision. 0 requires a queue without settings. */
   ifRevision: orUndefined(count),
 });
-/** What is set of a queue, whole, but for whether it is paused. */
+/** Replaces all settings of a queue. Does not change whether the queue is paused. */
 export type SetQueue = ValueOf<typeof setQueue>;
 
 const pauseQueue = record({ type: only('pauseQueue'), queue: text, paused: flag, reason: text });
 export type PauseQueue = ValueOf<typeof pauseQueue>;
 
 const resetQueue = record({ type: only('resetQueue'), queue: text, ifRevision: orUndefined(count) });
-/** Nothing is set of the queue any more: no limits, not paused. Its jobs stay. */
+/** Removes a queue's settings and resumes the queue. Its jobs stay. */
 export type ResetQueue = ValueOf<typeof resetQueue>;
 
 const redriveQueue = record({
   type: only('redriveQueue'),
   queue: text,
-  /** At most so many, 1 to 1,000. */
+  /** The most jobs to retry, 1 to 1,000. */
   limit: count,
 });
-/** Runs failed and expired jobs of the queue again, those that ended first, as `RetryJob` does one by one. */
+/** Retries a queue's failed and expired jobs in the order in which they finished, as `RetryJob` would. */
 export type RedriveQueue = ValueOf<typeof redriveQueue>;
 
 const attemptRef = record({ jobId: text, attempt: count, fencingToken });
-/** Identity of one attempt; the token alone is unique, the rest saves a search. */
+/** Identifies one attempt. The fencing token alone is unique; the other fields save a search. */
 export type AttemptRef = ValueOf<typeof attemptRef>;
 
 const openAgentSession = record({
   type: only('openAgentSession'),
   worker: workerDescription,
   /**
-   * What the worker still holds: attempts that run or whose reports are unacknowledged. Attempts of an OLDER incarnation of
-   * this worker that are not among them are lost; those that are go over to the new incarnation. (Attempts of the same
-   * incarnation stay as they are: their assignment may still be on its way.)
+   * The attempts that the worker still holds: those that are running or have unacknowledged reports. Attempts of an
+   * older incarnation move to the new incarnation if they are listed here, and are lost otherwise. Attempts of the same
+   * incarnation are left unchanged, because their assignment may still be in transit.
    */
   held: list(attemptRef),
 });
@@ -115,11 +120,16 @@ const closeWorker = record({
   incarnation: count,
   cause: word('left', 'lost', 'guardEnded'),
 });
-/** Ends of workers. `left`: goodbye after its work ended. `lost`: unheard. `guardEnded`: its guard ended all that ran. */
+/**
+ * Takes a worker offline. The cause is `left` (orderly shutdown), `lost` (no heartbeats) or `guardEnded` (the agent
+ * died and its guard stopped all attempts).
+ */
 export type CloseWorker = ValueOf<typeof closeWorker>;
 
 const loseAttempts = record({ type: only('loseAttempts'), attempts: list(attemptRef), reason: text });
-/** The leader's decision that these attempts are lost, because their worker was unheard for their `lostAfterMs`. */
+/**
+ * The leader's decision that these attempts are lost, because their worker sent no heartbeat for their `lostAfterMs`.
+ */
 export type LoseAttempts = ValueOf<typeof loseAttempts>;
 
 const proposedAssignment = record({
@@ -129,7 +139,7 @@ const proposedAssignment = record({
   workerIncarnation: count,
   choice: optional(workerChoice),
 });
-/** A proposal of the planner, item by item: apply checks everything again and may refuse. */
+/** One assignment proposed by the planner. The state machine checks it again and may refuse it. */
 export type ProposedAssignment = ValueOf<typeof proposedAssignment>;
 
 const assignJobs = record({ type: only('assignJobs'), assignments: list(proposedAssignment) });
@@ -141,7 +151,7 @@ const attemptReport = record({
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
 });
-/** What a worker reports of an attempt. `end` undefined: it started. A report may say both in one. */
+/** A worker's report on an attempt. Without `end` it reports the start. One report may carry both start and end. */
 export type AttemptReport = ValueOf<typeof attemptReport>;
 
 const reportAttempts = record({
@@ -153,13 +163,13 @@ const reportAttempts = record({
 export type ReportAttempts = ValueOf<typeof reportAttempts>;
 
 const registerNode = record({ type: only('registerNode'), node: nodeRecord });
-/** Embedded node store. */
+/** Adds a node to the embedded node store, or updates it. */
 export type RegisterNode = ValueOf<typeof registerNode>;
 
 const deregisterNode = record({
   type: only('deregisterNode'),
   nodeId: text,
-  /** Only this incarnation or an older one is removed. */
+  /** The node is removed only if its registered incarnation is this one or older. */
   incarnation: count,
   cause: word('asked', 'expired'),
 });
@@ -169,48 +179,48 @@ const setWorkerScheduling = record({
   type: only('setWorkerScheduling'),
   workerId: text,
   scheduling: workerScheduling,
-  /** With `draining`: when what still runs there is evicted; undefined: never. */
+  /** For `draining`: when attempts that are still running are evicted. Undefined means never. */
   evictAtMs: orUndefined(integer),
   /**
-   * Asked by the worker itself, for this incarnation only: the next one is active again. Such a command is refused for another
-   * incarnation and leaves alone what an operator said. Undefined: until changed.
+   * Set when the worker itself makes the request. The change then lasts for this incarnation only, is refused for any
+   * other incarnation, and never overrides an operator's setting. If undefined, the change lasts until the next one.
    */
   incarnation: orUndefined(count),
   reason: text,
 });
-/** Whether a worker may be given new attempts, from here on. */
+/** Sets whether a worker may be given new attempts. */
 export type SetWorkerScheduling = ValueOf<typeof setWorkerScheduling>;
 
 const evictWorker = record({ type: only('evictWorker'), workerId: text });
 /**
- * The leader's look found that the deadline of a draining worker has passed: its attempts are to end and to run elsewhere,
- * but for those that may run at most once.
+ * Proposed by the leader when a draining worker's deadline has passed. The worker's attempts are to be stopped and run
+ * elsewhere, except for those of `atMostOnce` jobs.
  */
 export type EvictWorker = ValueOf<typeof evictWorker>;
 
 const setFeatureLevel = record({ type: only('setFeatureLevel'), level: count });
 /**
- * All members support this level: what it starts, starts here. Levels never fall; a lower one changes nothing. A level that a
- * program doesn't support stops it before it applies anything.
+ * Raises the feature level once all members support it. Levels never fall, so a lower level changes nothing. A program
+ * that does not support the level stops before it applies any of the entry.
  */
 export type SetFeatureLevel = ValueOf<typeof setFeatureLevel>;
 
 const advanceTime = record({ type: only('advanceTime') });
-/** The leader's word that time has passed, in its stamp alone: what is due happens. */
+/** Proposed by the leader to fire due timers. The command carries nothing but the timestamp in its envelope. */
 export type AdvanceTime = ValueOf<typeof advanceTime>;
 
 const setSchedule = record({
   type: only('setSchedule'),
   scheduleId: text,
   spec: scheduleSpec,
-  /** Only where it makes the schedule: it begins paused. */
+  /** Creates the schedule paused. Ignored if the schedule already exists. */
   paused: flag,
-  /** The revision that it must have; 0: it must not exist. Absent: whatever it has. */
+  /** If set, the revision that the schedule must have. 0 requires that the schedule does not exist. */
   ifRevision: optional(count),
-  /** Of the schedule, and of each job that it submits. From feature level 7. */
+  /** The submitter and file, recorded on the schedule and on each job that it submits. From feature level 7. */
   source: optional(jobSource),
 });
-/** Makes a schedule, or replaces its definition. */
+/** Creates a schedule, or replaces its definition. */
 export type SetSchedule = ValueOf<typeof setSchedule>;
 
 const deleteSchedule = record({ type: only('deleteSchedule'), scheduleId: text, ifRevision: optional(count) });
@@ -219,7 +229,7 @@ export type DeleteSchedule = ValueOf<typeof deleteSchedule>;
 const pauseSchedule = record({
   type: only('pauseSchedule'),
   scheduleId: text,
-  /** False: it goes on. */
+  /** False resumes the schedule. */
   paused: flag,
   reason: text,
   ifRevision: optional(count),
@@ -229,53 +239,53 @@ export type PauseSchedule = ValueOf<typeof pauseSchedule>;
 const triggerSchedule = record({
   type: only('triggerSchedule'),
   scheduleId: text,
-  /** In place of the schedule's own. */
+  /** Overrides the schedule's overlap policy for this firing. */
   overlap: optional(overlapPolicy),
 });
-/** Fires now. */
+/** Fires a schedule immediately. */
 export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
 
 const backfillSchedule = record({
   type: only('backfillSchedule'),
   scheduleId: text,
-  /** Of the definition that the times were computed from. */
+  /** The revision of the schedule that the times were computed from. */
   revision: count,
-  /** In this order; at most `MAX_FIRINGS_PER_COMMAND`. */
+  /** The nominal times to fire, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
   overlap: overlapPolicy,
 });
-/** Fires for past times once more, or for the first time. */
+/** Fires a schedule for past nominal times, whether or not they have fired before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
 
 const dueSchedule = record({
   scheduleId: text,
   revision: count,
-  /** The time through which the schedule was decided: nothing lies between it and the first of these. */
+  /** The schedule's `decidedThroughMs` as the leader saw it. No nominal time lies between this and `nominalMs[0]`. */
   afterMs: integer,
-  /** Rising, without gaps. */
+  /** Consecutive nominal times, in ascending order. */
   nominalMs: list(integer),
-  /** More are due, which didn't fit in. */
+  /** True if more nominal times are due than fit into this command. */
   more: flag,
 });
-/** Nominal times of one schedule that are due, as the leader computed them from what it saw. */
+/** The due nominal times of one schedule, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;
 
 const fireSchedules = record({ type: only('fireSchedules'), due: list(dueSchedule) });
-/** The leader's proposal to decide what is due; at most `MAX_FIRINGS_PER_COMMAND` nominal times. */
+/** The leader's proposal to decide due firings. Holds at most `MAX_FIRINGS_PER_COMMAND` nominal times. */
 export type FireSchedules = ValueOf<typeof fireSchedules>;
 
 const release = record({
   type: only('release'),
-  /** Wall time of the leader: applied time stands still until then. */
+  /** The leader's wall-clock time. Applied time is frozen during the hold and jumps to this value. */
   decidedAtMs: count,
 });
-/** A group that was made from a backup goes on. */
+/** Ends the hold on a group that was restored from a backup, so that jobs can start again. */
 export type Release = ValueOf<typeof release>;
 
 const setAccess = record({
   type: only('setAccess'),
   mode: accessMode,
-  /** For what the group was founded with: it never undoes what somebody has set since. */
+  /** Applies the mode only if none is set yet, so that a group's initial mode never overrides a later change. */
   unlessSet: flag,
 });
 export type SetAccess = ValueOf<typeof setAccess>;
@@ -286,7 +296,7 @@ export type CreateToken = ValueOf<typeof createToken>;
 const revokeToken = record({ type: only('revokeToken'), tokenId: text });
 export type RevokeToken = ValueOf<typeof revokeToken>;
 
-/** For the audit alone: somebody asks for something that is no command, such as a backup. */
+/** Writes an audit record for a request that is not itself a command, such as a backup. */
 const noteRequest = record({ type: only('noteRequest'), request: text, target: text });
 
 export const COMMANDS = {
@@ -337,35 +347,38 @@ export function isCommandType(type: unknown): type is CommandType {
 const commandOrigin = record({
   nodeId: text,
   incarnation: count,
-  /** From 1, one for each command of this incarnation. */
+  /** Numbers the commands of this incarnation, starting at 1. */
   sequence: count,
   /** Replies below this sequence have been received and may be forgotten. */
   acknowledgedBelow: count,
 });
-/** The client session of a coordinator incarnation: it makes a forwarded or repeated command apply once (P9). */
+/**
+ * Identifies a command within a coordinator's client session, so that a forwarded or repeated command applies once
+ * (P9).
+ */
 export type CommandOrigin = ValueOf<typeof commandOrigin>;
 
-/** What of an envelope is encoded as a record; its stamp is written apart, by the leader. */
+/** The fields of an envelope that are encoded as a record. The leader writes the timestamp separately. */
 export const unstampedEnvelope = record({
   groupId: count,
   /** Version of the body's type, from 1. An unknown type or version stops a replica before it applies. */
   version: count,
-  /** Who asked; empty without authentication. */
+  /** The authenticated caller. Empty without authentication. */
   principal: text,
   /** W3C traceparent; empty when none. */
   traceContext: text,
   origin: commandOrigin,
   body: command,
-  /** From feature level 7. */
+  /** The caller's address and token, for access checks and the audit log. From feature level 7. */
   caller: optional(commandCaller),
 });
 
-/** Envelope in which every command travels and lies in the log. */
+/** The envelope in which every command is sent and stored in the log. */
 export interface CommandEnvelope<Body extends Command = Command> extends Omit<
   ValueOf<typeof unstampedEnvelope>,
   'body'
 > {
-  /** Wall time of the leader when it proposed; applied time is the maximum of all so far. */
+  /** The leader's wall-clock time when it proposed the command. Applied time is the maximum of all stamps so far. */
   readonly stampMs: number;
   readonly body: Body;
 }

@@ -1,19 +1,19 @@
 import type { JobEvent } from './events.js';
 import type { ChildPlace } from '../features/workflows/records.js';
 
-/** What one log entry has done so far. Handlers add events; the entry's replies and retired jobs are collected outside. */
+/** Working state while one log entry is applied. Handlers add events; the caller collects replies and retired jobs. */
 export interface EntryContext {
   readonly slot: number;
-  /** Applied time of the command at hand. */
+  /** Applied time of the current command. */
   timeMs: number;
   readonly events: JobEvent[];
-  /** Index of the next job that this entry submits, over all its commands. */
+  /** Index of the next job that this entry creates, counted across all of its commands. */
   nextJobIndex: number;
-  /** Characters of results that conditions and loops of steps have read; absent: none. */
+  /** How many characters of step results this entry has read for `when` and `forEach`. Absent means 0. */
   readUnits?: number;
 }
 
-/** Adds a new event about this job. */
+/** Adds an event about a job to the entry. For a child job, the event also records the job's place in its parent. */
 export function emitJobEvent(
   entry: EntryContext,
   { part }: { readonly part: ChildPlace | undefined },

@@ -6,7 +6,7 @@ import type { WorkerScheduling, WorkerState } from '../features/workers/worker.j
 
 /** What a command changed. Every replica produces the same events at the same place: cursor = (slot, index). */
 export type JobEvent = Change & {
-  /** There when it is about a part of a workflow or an array. */
+  /** Set if the event is about a child job of a workflow or an array. */
   part?: ChildPlace;
 };
 
@@ -29,7 +29,10 @@ type Change =
       readonly workerId: string;
       readonly end: AttemptEnd;
     }
-  /** The job will run again: its attempt was lost, was ended where it was drained, or failed and its policy says so. */
+  /**
+   * The job will run again: its attempt was lost, was stopped by a drain, or failed and the retry policy allows
+   * another.
+   */
   | {
       readonly type: 'jobRetried';
       readonly jobId: JobId;
@@ -37,26 +40,26 @@ type Change =
       readonly drainedAttempts: number;
       readonly failedAttempts: number;
     }
-  /** The job waits until this time; it is ready with the next `jobReady`. */
+  /** The job waits until `untilMs`. A `jobReady` event follows when the wait ends. */
   | { readonly type: 'jobWaits'; readonly jobId: JobId; readonly reason: WaitReason; readonly untilMs: number }
-  /** Somebody gave it another priority or queue. */
+  /** A user changed the job's priority or queue. */
   | { readonly type: 'jobChanged'; readonly jobId: JobId; readonly priority: number; readonly queue: string }
-  /** Parts of a workflow or an array have moved (one event for many). */
+  /** Children of a workflow or an array changed state. One event covers many children. */
   | { readonly type: 'jobProgressed'; readonly jobId: JobId }
-  /** A job that had ended runs again, as somebody asked. */
+  /** A finished job runs again at a user's request. */
   | { readonly type: 'jobReopened'; readonly jobId: JobId }
-  /** `revision` 0: nothing is set of it any more. */
+  /** A queue's settings changed. `revision` is 0 if the queue was reset. */
   | { readonly type: 'queueChanged'; readonly queue: string; readonly revision: number; readonly paused: boolean }
-  /** The wait is over. Not told of a job that was ready from the first. */
+  /** The job's wait is over. Not emitted for a job that was ready when it was submitted. */
   | { readonly type: 'jobReady'; readonly jobId: JobId }
   | {
       readonly type: 'cancelRequested';
       readonly jobId: JobId;
-      /** The attempt to end; undefined when none was under way. */
+      /** The attempt to stop, or undefined if the job had no active attempt. */
       readonly attempt: number | undefined;
       readonly workerId: string | undefined;
       readonly fencingToken: FencingToken | undefined;
-      /** There, and true, where it is to end without grace. */
+      /** Set if the attempt must be stopped without a grace period. */
       readonly terminate?: true;
     }
   /** The job reached its final state. */
@@ -64,7 +67,7 @@ type Change =
       readonly type: 'jobFinished';
       readonly jobId: JobId;
       readonly state: JobState;
-      /** Of the schedule that submitted it. */
+      /** The schedule that submitted the job, if any. */
       readonly scheduleId?: string;
     }
   | { readonly type: 'reportRefused'; readonly jobId: JobId; readonly attempt: number; readonly workerId: string }
@@ -81,7 +84,7 @@ type Change =
       readonly evictAtMs: number | undefined;
       readonly reason: string;
     }
-  /** The worker is drained, and its time is over: the attempt is to end there and to run elsewhere. */
+  /** The worker's drain deadline has passed, so the attempt must be stopped there and run elsewhere. */
   | {
       readonly type: 'evictionRequested';
       readonly jobId: JobId;
@@ -95,8 +98,10 @@ type Change =
       readonly revision: number;
       readonly change: Exclude<ScheduleChange, 'unchanged'>;
     }
-  /** What became of one nominal time, or of several in a row: each is in one such event, and in no other. */
+  /**
+   * The outcome of one nominal time, or of several consecutive ones. Each nominal time is in exactly one such event.
+   */
   | { readonly type: 'scheduleDecided'; readonly scheduleId: string; readonly decision: FiringDecision }
-  /** The job waits for the others of its schedule to finish. */
+  /** The job waits for the other jobs of its schedule to finish. */
   | { readonly type: 'jobWaitsForOthers'; readonly jobId: JobId }
   | { readonly type: 'nodeChanged'; readonly nodeId: string; readonly present: boolean };

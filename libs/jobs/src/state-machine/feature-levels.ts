@@ -4,16 +4,16 @@ import type { JobSpec } from '../features/jobs/job.js';
 import { isParent } from '../features/workflows/children-entry.js';
 import { usesSecrets } from '../features/jobs/secrets.js';
 
-/** What begins when a level is chosen through the log, and not before: new behaviour starts on all replicas at the same slot. */
+/** A set of new behaviours. A level is enabled through the log, so it takes effect at the same slot on all replicas. */
 export interface FeatureLevel {
   readonly level: number;
-  /** What the state machine does from this level on, that it doesn't do below. */
+  /** Describes the behaviour that this level enables. */
   readonly starts: string;
 }
 
 /**
- * All levels that this program supports, rising without gaps. Whoever changes what a command does adds a level here and
- * asks for it in the handler; the old behaviour stays for logs that were written below it.
+ * All levels that this program supports, in ascending order without gaps. To change what a command does, add a level
+ * here and check for it in the handler. Keep the old behaviour for logs that were written at lower levels.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: 'all that the first release could do' },
@@ -36,28 +36,28 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 9, starts: 'a large submission goes through the log in slices' },
 ];
 
-/** The level that every group begins at, without a command. */
+/** The level of a new group, before any `setFeatureLevel` command. */
 export const FIRST_FEATURE_LEVEL = 3;
 
-/** The level from which a job leaves the state with the entry in which it ended, unless somebody may still ask for it there. */
+/** From this level, a finished job leaves the state with the entry that finished it, unless it may still be needed. */
 export const SETTLED_JOBS_LEAVE_LEVEL = 4;
 
-/** The level from which an entry of the log may name other members of the group. */
+/** From this level, a log entry may change the members of the group. */
 export const MEMBERS_CHANGE_LEVEL = 5;
 
-/** The level from which lost attempts are followed by a wait, and those that never started are told apart. */
+/** From this level, repeated lost attempts back off, and attempts that never started are treated separately. */
 export const LOSS_BACK_OFF_LEVEL = 6;
 
-/** The level from which queues have their revisions from the counter of the state, as schedules do. */
+/** From this level, queue revisions come from the state's global counter, as schedule revisions do. */
 export const REVISIONS_RISE_LEVEL = 7;
 
-/** The level from which a worker that was lost keeps when that was, and how many of its jobs moved. */
+/** From this level, a lost worker's record keeps the time of the loss and the number of jobs that moved. */
 export const WORKER_LOSS_LEVEL = 7;
 
-/** The level from which a submission may say where its jobs come from. */
+/** From this level, a submission may name its submitter and job file. */
 export const JOB_SOURCE_LEVEL = 7;
 
-/** The level from which there are tokens, and commands say who asked for them. */
+/** From this level, access tokens exist and commands record their caller. */
 export const ACCESS_LEVEL = 7;
 
 const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
@@ -67,16 +67,16 @@ const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
   'noteRequest',
 ]);
 
-/** The level from which a job may name secrets, and mark values as secret. */
+/** From this level, a job may name secret files and mark values as secret. */
 const SECRETS_LEVEL = 7;
 
-/** The level from which there are notifications, and schedules keep their last result. */
+/** From this level, notifications exist and schedules keep their last result. */
 export const NOTIFICATIONS_LEVEL = 8;
 
-/** The level from which a job may have parts, resources and constraints. */
+/** From this level, a job may have children (steps or array tasks), resources and constraints. */
 const WORKFLOWS_LEVEL = 8;
 
-/** The level from which a submission may be staged in slices. */
+/** From this level, a submission may be staged in slices. */
 export const STAGING_LEVEL = 9;
 
 function needsWorkflowsLevel(spec: JobSpec): boolean {
@@ -84,7 +84,10 @@ function needsWorkflowsLevel(spec: JobSpec): boolean {
   return spec.onFailure !== undefined && needsWorkflowsLevel(spec.onFailure);
 }
 
-/** The level that a command needs: below it, it is refused, and who proposes it should not, for an older member can't read it. */
+/**
+ * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
+ * proposed, because an older member cannot decode it.
+ */
 export function neededFeatureLevel(command: Command): number {
   if (command.type === 'stageJobs' || 'staged' in command) return STAGING_LEVEL;
   if (isNotificationCommand(command)) return NOTIFICATIONS_LEVEL;

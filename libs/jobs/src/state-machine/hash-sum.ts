@@ -3,21 +3,21 @@ import { stateHashOf } from './state-hash.js';
 import type { Row, RowKind } from '../checkpoints/rows.js';
 
 /**
- * The sum of all rows' hashes. It does not depend on the order of its terms, so equal states have equal sums however they came about, and a
- * change costs the changed rows alone: the old term goes out, the new one comes in.
+ * The sum of the hashes of all rows. Addition is commutative, so equal states have equal sums however they were
+ * reached. An update only touches the changed rows: it subtracts each row's old hash and adds the new one.
  */
 export class HashSum {
   private a = 0;
   private b = 0;
   private readonly lanes = new HashLanes();
 
-  /** The row's term is that of its present value. */
+  /** Replaces the row's contribution to the sum with the hash of `value`. */
   add<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Row, value: Value): void {
     const { a, b } = this.hashOf(kind, value);
     this.replace(row, a, b);
   }
 
-  /** Adds the row's hash without a note in the row. */
+  /** Adds the row's hash to the sum without storing the hash in the row. */
   mix<Entry extends Row, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
     const { a, b } = this.hashOf(kind, kind.valueOf(row));
     this.a = (this.a + a) | 0;
@@ -31,7 +31,7 @@ export class HashSum {
     row.summedB = b;
   }
 
-  /** Over the sum and the counters that belong to no row. */
+  /** Returns the state hash, computed from the sum and from the counters that belong to no row. */
   digest(counters: readonly number[]): string {
     const lanes = new HashLanes().begin(0).word(this.a).word(this.b);
     for (const counter of counters) lanes.integer(counter);

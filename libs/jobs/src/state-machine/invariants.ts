@@ -15,16 +15,22 @@ import type { WorkerEntry } from '../features/workers/worker-entry.js';
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
 /**
- * The invariants of the state machine, checked over the whole state; too slow for each entry of a real log. The cheap
- * parts are asserted where they could break.
+ * Checks the state machine's invariants over the whole state. This is too slow to run after each entry in production,
+ * where only the cheap checks are asserted, at the places where they could break.
  *
- * J1 a finished job never changes · J2 a job has at most one active attempt, and it is on one worker, which is online ·
- * J3 a worker's capacity is never exceeded · J4 a job has an active attempt exactly while it is assigned or running ·
- * J5 fencing tokens rise, and none is used twice · J6 the ready index holds the ready jobs, each in its class, in order ·
- * J7 the oldest-finished retire first · J8 everything is bounded · J9 the incremental state hash is the true one ·
- * J10 each record that waits for a time is due then, and nothing else is ·
- * J11 limits are held by attempts under way, and by nothing else · J12 active attempts are counted by queue and worker ·
- * J13 each job is found by its queue, its schedule and its workers, and by no others.
+ * - J1: A finished job never changes.
+ * - J2: A job has at most one active attempt, which is on exactly one online worker.
+ * - J3: A worker's capacity is never exceeded.
+ * - J4: A job has an active attempt exactly while it is assigned or running.
+ * - J5: Fencing tokens increase, and none is used twice.
+ * - J6: The ready index holds the ready jobs, each in its class and in order.
+ * - J7: The jobs that finished first are retired first.
+ * - J8: Everything is bounded.
+ * - J9: The incremental state hash equals the hash computed from scratch.
+ * - J10: Each record that waits for a time has a timer for that time, and there are no other timers.
+ * - J11: Only active attempts count against limits.
+ * - J12: Active attempts are counted by queue and worker.
+ * - J13: Each job is indexed under its queue, its schedule and its workers, and under no others.
  */
 export function checkInvariants(state: JobsState): void {
   checkJobs(state);
@@ -164,7 +170,7 @@ function checkWorkers(state: JobsState): void {
   );
 }
 
-/** Each count of the index has so many attempts, and all together are all that are active. */
+/** Checks that each count in `activeByQueue` matches the worker's attempts, and that the counts cover all attempts. */
 function checkActiveByQueue(state: JobsState): void {
   let counted = 0;
   for (const [queue, byWorker] of state.activeByQueue.entries()) {

@@ -1,14 +1,17 @@
 import { TypedError } from '@synod/base';
 
 export type JobsErrorFacts =
-  /** A stored value that isn't as its shape says. */
+  /** A stored value does not match its declared shape. */
   | { readonly code: 'recordDamaged'; readonly problem: string }
-  /** Records of a checkpoint that are damaged, missing, or of different slots. `key` is the one where it showed; empty: the whole. */
+  /**
+   * Checkpoint records are damaged, missing or from different slots. `key` names the bad record, or is empty if no
+   * single record is at fault.
+   */
   | { readonly code: 'imageDamaged'; readonly key: string; readonly problem: string }
-  /** A newer program wrote the checkpoint or the log. Nothing is wrong with them: this program must stop. */
+  /** A newer program wrote the checkpoint or the log. The data is intact, but this program must stop. */
   | { readonly code: 'featureLevelUnsupported'; readonly level: number; readonly supported: number };
 
-/** The state machine can't do what it was asked outside the log. */
+/** An error in reading stored data, or an unsupported feature level. Commands are refused by replies instead. */
 export class JobsError extends TypedError<JobsErrorFacts> {}
 
 export function levelUnsupported(level: number, supported: number): JobsError {

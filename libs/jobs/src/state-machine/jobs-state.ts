@@ -40,9 +40,9 @@ import { TimerIndex } from '../collections/timer-index.js';
 import { WORKER_ROWS } from '../features/workers/worker-entry.js';
 import { WorkerTable } from '../features/workers/worker-table.js';
 
-/** What of the state belongs to no row. */
+/** The fields of the state that belong to no row. */
 export const stateCounters = record({
-  /** Records of one slot must never pass for those of another, though a no-op changes nothing else. */
+  /** Stored so that checkpoints of different slots are never confused, even if only no-op entries lie between them. */
   slot: count,
   groupId: count,
   generation: count,
@@ -104,15 +104,17 @@ export class JobsState {
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
   readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 
-  /** An empty state is that right after the slot from which this group counts. */
+  /** The last applied slot. In an empty state this is `options.base`. */
   appliedSlot: number;
   timeMs = 0;
-  /** Which behaviour is in force; rises by a command, never falls. */
+  /** The feature level in force. A command can raise it, and it never falls. */
   featureLevel = FIRST_FEATURE_LEVEL;
   private tokenCounter: number;
-  /** Numbers what has to be put in order later: finishes, departures, registrations, and revisions of queues and schedules. */
+  /**
+   * A global counter that orders job finishes, worker departures, node registrations, and queue and schedule revisions.
+   */
   private orderCounter = 0;
-  /** The slot of which a checkpoint has the counters. */
+  /** The slot at which the counters were last written to a checkpoint. */
   private checkpointedSlot = 0;
 
   constructor(readonly options: JobsOptions) {
@@ -130,26 +132,26 @@ export class JobsState {
     this.keys = new IdempotencyKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, rows.keys);
   }
 
-  /** There while the group starts nothing. */
+  /** Set while the group is on hold after a restore from a backup. */
   get hold(): Hold | undefined {
     return this.held.hold;
   }
 
-  /** Jobs that have not finished, and those that are accepted and still to be made. */
+  /** The number of unfinished jobs, including staged jobs that are accepted but not yet created. */
   get unfinishedCount(): number {
     return this.jobs.unfinishedCount + this.staged.acceptedJobCount;
   }
 
-  /** When time has to pass next; undefined: nothing waits for it. */
+  /** When the next timer or staged slice is due, or undefined if there is none. */
   get nextDueMs(): number | undefined {
     const timerMs = this.timers.nextDueMs;
     const sliceMs = this.staged.nextDueMs;
     return timerMs === undefined || sliceMs === undefined ? (timerMs ?? sliceMs) : Math.min(timerMs, sliceMs);
   }
 
-  /** Another life of the group begins after `base`, with other coordinators. */
+  /** Reuses this state for a new group with other coordinators, whose log starts after slot `base`. */
   beginNewGroup(base: number): void {
-    // The group before may have given out revisions that are unknown here: room for as many as it may have written entries.
+    // The previous group may have issued revisions that this state lacks. Skip one for each entry it may have written.
     this.orderCounter += base - this.appliedSlot;
     this.appliedSlot = base;
     this.tokenCounter = Math.max(this.tokenCounter, base);
@@ -162,7 +164,7 @@ export class JobsState {
     return this.tokenCounter;
   }
 
-  /** Rises with each call: no two assignments share a token. */
+  /** Returns a token above all earlier ones, so that no two assignments share a token. */
   mintFencingToken(): FencingToken {
     this.tokenCounter += 1;
     return { generation: this.options.generation, counter: this.tokenCounter };
@@ -173,14 +175,18 @@ export class JobsState {
     return this.orderCounter;
   }
 
-  /** For a queue that has changed: below that level each counted for itself, and anew after a reset. */
+  /**
+   * Returns a changed queue's next revision. Below `REVISIONS_RISE_LEVEL` each queue counts on its own, and restarts
+   * after a reset.
+   */
   private revisionAfter(revision: number): number {
     return this.featureLevel < REVISIONS_RISE_LEVEL ? revision + 1 : this.nextOrder();
   }
 
   /**
-   * The counter goes on above all revisions that queues have counted for themselves. What a queue had counted before a reset is forgotten: hardly
-   * more than the jobs that have ended since, which this counter has counted, too.
+   * Raises the global counter above all revisions that queues counted on their own. Revisions from before a queue's
+   * reset are unknown, but they hardly exceed the number of jobs finished since, which the global counter has counted
+   * too.
    */
   passOwnRevisions(): void {
     for (const { revision } of this.queues.setupRecords()) this.orderCounter = Math.max(this.orderCounter, revision);
@@ -190,7 +196,7 @@ export class JobsState {
     return this.orderCounter;
   }
 
-  /** From a checkpoint of the state right after `counters.slot`. */
+  /** Restores the counters from a checkpoint of the state right after `counters.slot`. */
   restoreCounters(counters: StateCounters): void {
     this.appliedSlot = counters.slot;
     this.checkpointedSlot = counters.slot;
@@ -201,13 +207,13 @@ export class JobsState {
     this.raiseLevel(counters.featureLevel);
   }
 
-  /** What begins with a level, begins. Levels never fall. */
+  /** Raises the feature level and enables its behaviour. A lower level changes nothing. */
   raiseLevel(level: number): void {
     this.featureLevel = Math.max(this.featureLevel, level);
     if (this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL) this.jobs.letSettledLeave();
   }
 
-  /** Jobs by state; those that succeeded or were cancelled, also when they have left. */
+  /** Counts jobs by state. The succeeded and cancelled counts include jobs that have left the active state. */
   jobCounts(): Readonly<Record<JobState, number>> {
     const counts = this.jobs.counts();
     const { succeeded, cancelled } = this.jobs.left;
@@ -237,7 +243,7 @@ export class JobsState {
     return changes;
   }
 
-  /** In order of keys. */
+  /** Yields all records of a full checkpoint, in key order. */
   *checkpointRecords(): IterableIterator<StateRecord> {
     if (this.appliedSlot === 0) return;
     yield this.countersRecord();
@@ -249,14 +255,14 @@ export class JobsState {
     return this.hash.digest(Object.values(this.counters()));
   }
 
-  /** The same from nothing: each row hashed anew. */
+  /** Computes the same hash as `digest` from scratch, by hashing every row again. */
   recomputeDigest(): string {
     const hash = new HashSum();
     for (const rows of this.allRows) rows.addAllTo(hash);
     return hash.digest(Object.values(this.counters()));
   }
 
-  /** The slot is in the checkpoint alone: equal states of different slots have equal hashes. */
+  /** The counters that are hashed. The slot is left out, so that equal states at different slots have equal hashes. */
   private counters(): Omit<StateCounters, 'slot'> {
     const { groupId, generation } = this.options;
     const { timeMs, tokenCounter, orderCounter, featureLevel } = this;

@@ -16,7 +16,7 @@ export const MEMBERS_ROWS: RowKind<MembersEntry, GroupMembers> = {
   rowsPerPage: 1,
 };
 
-/** Who is in the group, from the first entry on that says so. */
+/** Holds the group's members, once a log entry has set them. */
 export class MembersRow {
   private entry: MembersEntry | undefined = undefined;
 
@@ -26,7 +26,7 @@ export class MembersRow {
     return this.entry?.inForce;
   }
 
-  /** A set that doesn't follow the one in force changes nothing, as for consensus. */
+  /** Sets the members. As in the consensus library, a set whose version is not the next one is ignored. */
   set(set: GroupMembers): void {
     if (set.version !== (this.inForce?.version ?? 0) + 1) return;
     if (this.entry === undefined) {
@@ -38,13 +38,13 @@ export class MembersRow {
     }
   }
 
-  /** They are those of the first start again. */
+  /** Reverts to the members that the group was first started with. */
   clear(): void {
     if (this.entry !== undefined) this.rows.remove(this.entry);
     this.entry = undefined;
   }
 
-  /** The row of a checkpoint; undefined when there is one already. */
+  /** Restores the members from a checkpoint. Returns undefined if they were already restored. */
   restore(inForce: GroupMembers): MembersEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new MembersEntry(inForce);

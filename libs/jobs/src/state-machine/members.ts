@@ -5,21 +5,21 @@ import type { ValueOf } from '../record-declarations/shape.js';
 const groupMember = record({
   nodeId: text,
   address: text,
-  /** The data directory with which it joined; empty for one that was there from the first start. */
+  /** Identifies the data directory with which the member joined. Empty for a founding member. */
   storageId: text,
-  /** False: it gets and applies the log, and counts in no quorum. */
+  /** False for a learner, which receives and applies the log but counts in no quorum. */
   votes: flag,
-  /** Who leaves when it gets its vote. */
+  /** The member that this learner replaces when it is promoted to a voter. */
   replaces: optional(text),
 });
 export type GroupMember = ValueOf<typeof groupMember>;
 
-/** The coordinators of the group, as a log entry of their own kind says them. */
+/** The coordinators of the group, as stored in a membership entry of the log. */
 export const groupMembers = record({
-  /** 0 for those of the first start; each later set has the next number. */
+  /** 0 for the founding members. Each membership change adds 1. */
   version: count,
   members: list(groupMember),
-  /** What invitations to join are signed with; absent before the first. */
+  /** The key that signs invitations to join. Absent until the first invitation. */
   inviteKey: optional(text),
 });
 export type GroupMembers = ValueOf<typeof groupMembers>;

@@ -19,7 +19,7 @@ export interface ModelJob {
   readonly jobId: string;
   readonly mode: ExecutionMode;
   readonly maxLost: number;
-  /** What its worker must be able to do: `exec`, `http` or the name of a handler. */
+  /** What the job's worker must support: `exec`, `http` or the name of a handler. */
   readonly needs: string;
   state: JobState;
   lost: number;
@@ -35,22 +35,23 @@ interface ModelWorker {
   does: readonly string[];
   scheduling: WorkerScheduling;
   evictAtMs: number | undefined;
-  /** Undefined: an operator said it. */
+  /** The worker incarnation that requested the scheduling, or undefined if an operator did. */
   byIncarnation: number | undefined;
 }
 
 /**
- * The rules of the scheduler once more, as plainly as they can be written: no index, no hash, no bound but the number of
- * finished jobs, everything found by looking through everything. It predicts each reply from ids that the real one minted.
+ * A reference model of the scheduler's rules, written as simply as possible. It has no indexes, no hash and no limits
+ * except on finished jobs, and finds everything by scanning. It predicts each reply, given the ids that the real state
+ * machine minted.
  */
 export class Model {
   readonly jobs = new Map<string, ModelJob>();
   readonly workers = new Map<string, ModelWorker>();
   readonly nodes = new Map<string, number>();
-  /** In order of finishing. */
+  /** The finished jobs, in the order in which they finished. */
   private finished: ModelJob[] = [];
   private readonly left = new Set<string>();
-  /** Jobs that ended so and have left since settled ones do. */
+  /** Counts the jobs that have left the state since feature level 4, by final state. */
   readonly leftBy = { succeeded: 0, cancelled: 0 };
   private tokens = 0;
   private featureLevel = FIRST_FEATURE_LEVEL;
@@ -145,7 +146,7 @@ export class Model {
     }
   }
 
-  /** At the end of an entry. */
+  /** Retires finished jobs at the end of an entry, and returns their ids. */
   retire(): readonly string[] {
     const settledLeave = this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL;
     const others = this.finished.filter(({ state }) => state !== 'failed');
@@ -197,7 +198,7 @@ export class Model {
     return { type: 'jobCancelled', jobId, alreadyFinal };
   }
 
-  /** Proposals of the test carry the current revision, or 0, which no job has that is ready. */
+  /** Predicts an assignment. The test proposes either the current revision or 0, which no ready job has. */
   private assign(jobId: string, workerId: string, incarnation: number) {
     const job = this.jobs.get(jobId);
     if (job === undefined) return 'jobUnknown';
@@ -291,7 +292,7 @@ export class Model {
     else if ((job.mode === 'atMostOnce' && !neverBegun) || (!drained && job.lost >= job.maxLost))
       this.finish(job, 'failed');
     else {
-      // The clock of these tests stands still.
+      // The clock never advances in these tests, so a job that backs off keeps waiting.
       const waits = this.featureLevel >= LOSS_BACK_OFF_LEVEL && !drained && job.lost > 1;
       job.state = waits ? 'waiting' : 'ready';
     }
@@ -305,7 +306,7 @@ export class Model {
 
 const ACTIVE = { scheduling: 'active' as const, evictAtMs: undefined, byIncarnation: undefined };
 
-/** Nothing more is to come of it. */
+/** Whether the job has no lost attempt that could still be reported. */
 function isSettled({ attempts }: ModelJob): boolean {
   return attempts.every(({ lostByControl, end }) => !lostByControl && end?.outcome !== 'lost');
 }

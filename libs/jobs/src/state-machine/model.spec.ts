@@ -10,7 +10,7 @@ import { compareText } from '../collections/compare.js';
 
 const OPTIONS = { maxFinishedJobs: 6, maxOfflineWorkers: 1_000 };
 
-/** A step with numbers for choices, resolved against what there is when it comes. */
+/** One step of a random run. Its numbers pick among the jobs and workers that exist when the step runs. */
 type Step =
   | { readonly kind: 'submit'; readonly count: number; readonly shape: number }
   | { readonly kind: 'cancel'; readonly job: number }
@@ -100,7 +100,7 @@ class Comparison {
   private readonly sent: { readonly envelope: CommandEnvelope; readonly reply: CommandReply }[] = [];
   private nodeSequence = 0;
 
-  /** Settled jobs leave from this step on. */
+  /** Runs the steps. At step `leaveFrom` the feature level is raised, so that settled jobs leave the state. */
   run(steps: readonly Step[], leaveFrom: number): void {
     for (const [at, it] of steps.entries()) {
       if (at === leaveFrom) this.send({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
@@ -123,7 +123,7 @@ class Comparison {
     this.sent.push({ envelope, reply });
   }
 
-  /** A command that comes again, as a retry or a replayed message does. */
+  /** Sends an earlier command again, as a retry or a replayed message would. */
   private repeat(back: number): void {
     const earlier = this.sent.at(-1 - back);
     if (earlier === undefined) return;
@@ -133,7 +133,10 @@ class Comparison {
     expect(this.driver.machine.counts()).toEqual(before);
   }
 
-  /** One comparison of texts for each step: thousands of single expectations would take most of the time. */
+  /**
+   * Compares both states as one string per step, because thousands of separate expectations would dominate the run
+   * time.
+   */
   private compareStates(): void {
     expect(this.stateOfMachine()).toBe(this.stateOfModel());
   }
@@ -224,7 +227,7 @@ class Comparison {
     }
   }
 
-  /** Of the newest jobs, so that much meets; sometimes one that is not there. */
+  /** Picks one of the newest jobs, so that many steps affect the same jobs. Sometimes returns an unknown id. */
   private jobId(pick: number): string {
     return this.submitted.at(-1 - (pick % 12)) ?? 'j0000000099990000';
   }
@@ -236,7 +239,9 @@ class Comparison {
     return this.driver.proposal(jobId, workerId, { workerIncarnation: odd === 1 ? incarnation - 1 : incarnation });
   }
 
-  /** The job's last attempt but `back`; strange ones have a wrong token, number or generation. */
+  /**
+   * Refers to the job's attempt `back` places before the last. `strange` can corrupt the token, number or generation.
+   */
   private ref({ job, back, strange: odd }: { job: number; back: number; strange: number }): AttemptRef {
     const jobId = this.jobId(job);
     const attempt = this.model.jobs.get(jobId)?.attempts.at(-1 - back);
@@ -276,7 +281,7 @@ class Comparison {
   }
 }
 
-/** The pick that leads to this job again; one that is not among the newest is not picked, and so not held. */
+/** Returns the pick for which `jobId()` gives this job. An older job is out of reach of picks, so it is not held. */
 function pickOf(submitted: readonly string[], jobId: string): number {
   return submitted.length - 1 - submitted.indexOf(jobId);
 }
@@ -301,17 +306,17 @@ const openAll: readonly Exclude<Step, { kind: 'repeat' }>[] = [0, 1, 2, 3].map((
   newer: 0,
   held: 0,
 }));
-/** The whole run at the newest level, its second half, or none of it. */
+/** The step at which the newest feature level starts: at once, partway through the run, or never. */
 const leaveFrom = fc.constantFrom(0, 40, Infinity);
 const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
-/** Rare enough that not each set of runs would meet it: a worker with work is drained, and its time is over. */
+/** A fixed example that random runs rarely reach: a busy worker is drained and its deadline passes. */
 const eviction: Step[] = [
   { kind: 'submit', count: 3, shape: 0 },
   { kind: 'assign', picks: [0, 1, 2].map((worker) => ({ job: worker, worker, strange: 0 })) },
   { kind: 'schedule', worker: 0, scheduling: 2, at: 0, by: 0 },
   { kind: 'evict', worker: 0 },
 ];
-/** As rare: a job loses one attempt after the other. */
+/** A fixed example that random runs rarely reach: a job loses several attempts in a row. */
 const losses: Step[] = [
   { kind: 'submit', count: 1, shape: 3 },
   ...[0, 1].flatMap((worker): Step[] => [
@@ -319,7 +324,7 @@ const losses: Step[] = [
     { kind: 'lose', picks: [{ job: 0, back: 0, strange: 0 }] },
   ]),
 ];
-/** As rare: the worker that holds an attempt reports this end. */
+/** A fixed example that random runs rarely reach: the worker that holds an attempt reports this outcome. */
 const endsAs = (outcome: AttemptOutcome): Step[] => [
   { kind: 'submit', count: 1, shape: 0 },
   { kind: 'assign', picks: [{ job: 0, worker: 0, strange: 0 }] },
@@ -353,7 +358,7 @@ describe('state machine against the plain model', () => {
         ],
       },
     );
-    // Runs in which nothing happens prove nothing.
+    // Check that the random runs covered each kind of outcome.
     expect([...seen].sort()).toEqual([
       'attemptAssigned',
       'attemptFinished',
@@ -389,7 +394,7 @@ describe('state machine against the plain model', () => {
   });
 });
 
-/** What the events tell must be possible, and must be what the state says. */
+/** Checks that the events form a possible history, and that they agree with the final state. */
 function expectTrueStory(driver: Driver, submitted: readonly string[]): void {
   const active = new Map<string, string>();
   const states = new Map<string, string>();

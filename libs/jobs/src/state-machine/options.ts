@@ -7,40 +7,60 @@ import { MAX_GROUP_ID } from '../features/jobs/job-id.js';
  * a group must run with the same values, and a change of one needs a new feature level. Defaults are the product's.
  */
 export interface JobsOptions {
-  /** Paxos group whose log this is; part of each job id. 0 to 1,023, default 0. */
+  /** The id of the Paxos group, which is part of each job id. 0 to 1,023, default 0. */
   readonly groupId: number;
   /**
-   * Slots and fencing tokens count from here: above all that an earlier life of the group can have used. Default 0. A checkpoint says by itself
-   * where it stands.
+   * Slots and fencing tokens count up from this value, which must exceed all that the group used before a restore.
+   * Default 0. A checkpoint carries its own counters.
    */
   readonly base: number;
   /** High part of fencing tokens: raised when a backup is restored. 0 to 65,535, default 0. */
   readonly generation: number;
-  /** Jobs of one SubmitJobs. 1 to 100,000, default 10,000. Above, the command is refused. */
+  /** The most jobs in one `SubmitJobs`. 1 to 100,000, default 10,000. A larger command is refused. */
   readonly maxJobsPerCommand: number;
-  /** Jobs submitted by one log entry. 1 to 500,000, the default. Above, its further submissions are refused: there are no more ids. */
+  /**
+   * The most jobs that one log entry submits. 1 to 500,000 (the default). Further submissions in the entry are refused,
+   * as no ids are left.
+   */
   readonly maxJobsPerEntry: number;
-  /** Jobs in the slices of large submissions that are under way. Default 200,000. Above, further slices are refused. */
+  /** The most jobs in the staged slices of all large submissions. Default 200,000. Further slices are refused. */
   readonly maxStagedJobs: number;
-  /** Jobs that have not finished. Default 2,000,000. Above, submissions are refused; all else goes on. */
+  /**
+   * The most unfinished jobs. Default 2,000,000. At the limit, submissions are refused and everything else continues.
+   */
   readonly maxUnfinishedJobs: number;
-  /** Finished jobs kept in the active state: those of which an attempt may still be reported, and retried ones. Default 50,000. */
+  /**
+   * The most finished jobs kept in the active state because an attempt may still report, or they were retried. Default
+   * 50,000.
+   */
   readonly maxFinishedJobs: number;
-  /** Text (task, results, output tails) of those finished jobs, in UTF-16 units. Default 64 Mi. Whichever bound is hit first. */
+  /**
+   * The most text (task, results, output tails) in the kept finished jobs, in UTF-16 units. Default 64 Mi. Applies
+   * together with `maxFinishedJobs`.
+   */
   readonly maxFinishedTextUnits: number;
-  /** Jobs that failed or expired, which are kept apart so that they can be run again. Default 20,000. */
+  /** The most dead letters: failed or expired jobs, kept separately so that they can be retried. Default 20,000. */
   readonly maxDeadLetters: number;
-  /** The text of those, in UTF-16 units. Default 16 Mi. */
+  /** The most text in the dead letters, in UTF-16 units. Default 16 Mi. */
   readonly maxDeadLetterTextUnits: number;
-  /** Queues of which something is set. Default 10,000. Above, settings for further ones are refused. */
+  /** The most queues that have settings. Default 10,000. Settings for further queues are refused. */
   readonly maxQueues: number;
-  /** Idempotency keys remembered, of those that live for up to an hour and of the others each. Default 100,000; those that would be forgotten first go. */
+  /**
+   * The most idempotency keys remembered, counted separately for keys that live up to an hour and for longer-lived
+   * keys. Default 100,000. The keys closest to expiry are dropped first.
+   */
   readonly maxIdempotencyKeys: number;
-  /** For how long a key is remembered, in applied time. Default 24 h. */
+  /** How long an idempotency key is remembered, in applied time. Default 24 h. */
   readonly idempotencyKeyLifetimeMs: number;
-  /** Records kept of workers that are lost or have left. Default 10,000; those longest gone are dropped first. */
+  /**
+   * The most records kept for workers that are lost or have left. Default 10,000. The longest offline are dropped
+   * first.
+   */
   readonly maxOfflineWorkers: number;
-  /** Schedules. Default 20,000: of as many a new leader has computed all next times before the first is late. Above, no more are made. */
+  /**
+   * The most schedules. Default 20,000: a new leader can compute that many next firing times before the first is late.
+   * Further schedules are refused.
+   */
   readonly maxSchedules: number;
   /** Nodes of the embedded node store. Default 10,000; the one that registered longest ago is dropped first. */
   readonly maxNodes: number;
@@ -73,15 +93,15 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
 };
 
 /**
- * Replies that are kept for one client session, and the span of its sequences: one that is this far behind the newest is
- * refused. A coordinator that keeps fewer commands than this under way never sees that refusal.
+ * The number of replies kept for one client session. A command whose sequence number is this far behind the newest is
+ * refused. A coordinator that keeps fewer commands than this in flight never sees that refusal.
  */
 export const CLIENT_SESSION_WINDOW = 4_096;
 
-/** Client sessions remembered, one for each coordinator id ever used; the one unused for longest goes first. */
+/** The most client sessions remembered. Each coordinator id has one, and the least recently used is evicted first. */
 export const MAX_CLIENT_SESSIONS = 1_024;
 
-/** Attempts kept in a job's record; the oldest go first. */
+/** The most attempts kept in a job's record. The oldest are dropped first. */
 export const MAX_KEPT_ATTEMPTS = 16;
 
 const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maximum: number]>> = {

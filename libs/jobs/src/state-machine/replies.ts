@@ -20,11 +20,14 @@ const assignmentRefusal = word(
 export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
 
 const reportOutcome = word('applied', 'duplicate', 'stale');
-/** `stale`: the token is not the current one of the job, or the attempt has ended; the report was recorded as refused. */
+/** A report is `stale`, and recorded as refused, if its token is not the job's current one or its attempt has ended. */
 export type ReportOutcome = ValueOf<typeof reportOutcome>;
 
 const fireRefusal = word('scheduleUnknown', 'scheduleChanged', 'notDue');
-/** `scheduleChanged`: its definition, or the time through which it is decided, isn't what the leader saw. Nothing was decided. */
+/**
+ * Why a schedule's due times were not decided. `scheduleChanged` means that its definition or `decidedThroughMs`
+ * differs from what the leader saw.
+ */
 export type FireRefusal = ValueOf<typeof fireRefusal>;
 
 const scheduleChange = word('created', 'updated', 'unchanged', 'paused', 'resumed', 'deleted');
@@ -35,9 +38,9 @@ const commandRefusal = choice('code', {
   /** A newer incarnation of this worker has registered: the older must stop. */
   incarnationOutdated: record({ code: only('incarnationOutdated'), newest: integer }),
   workerUnknown: record({ code: only('workerUnknown'), workerId: text }),
-  /** Somebody changed the job, the queue or the schedule since the caller looked: `revision` is what it has. */
+  /** The job, queue or schedule changed after the caller read it. `revision` is the current revision. */
   revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),
-  /** What is asked isn't possible in this state of the job. */
+  /** The job's current state does not allow the requested action. */
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
   /** The client session was evicted, or the reply is already forgotten: the command was NOT applied again. */
@@ -45,16 +48,16 @@ const commandRefusal = choice('code', {
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
-  /** Slices of the submission were dropped before it came. Nothing was submitted. */
+  /** Staged slices were dropped before their `submitJobs` arrived. Nothing was submitted. */
   stagedJobsLost: record({ code: only('stagedJobsLost') }),
   idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
-  /** What is asked begins with a feature level that the group hasn't reached: some member runs an older program. */
+  /** The command needs a feature level that the group has not reached, because some member runs an older version. */
   featureLevelTooLow: record({ code: only('featureLevelTooLow'), needed: count, level: count }),
-  /** The group was made from a backup, and starts nothing before it is released. */
+  /** The group was restored from a backup and starts nothing until it is released. */
   held: record({ code: only('held') }),
-  /** Workers may still run what nobody here knows of. */
+  /** It is too early to release the group: until `untilMs`, workers may still run attempts that the backup lacks. */
   heldUntil: record({ code: only('heldUntil'), untilMs: count }),
-  /** The caller has no token, or one that has ended. */
+  /** The caller's token is missing, expired or revoked. */
   tokenInvalid: record({ code: only('tokenInvalid') }),
   wrongQueue: record({ code: only('wrongQueue'), queue: text }),
   workerIdTaken: record({ code: only('workerIdTaken'), workerId: text }),
@@ -65,32 +68,35 @@ const commandRefusal = choice('code', {
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
-/** A reply as it is kept. Job ids are kept as a range and minted again when asked for: 10,000 of them are 400 KB as texts. */
+/**
+ * A reply as a client session stores it. Job ids are stored as a range and regenerated on demand, because 10,000 ids
+ * take 400 KB as strings.
+ */
 export const storedReply = choice('type', {
-  /** The jobs of one submission: those of `slot` from `firstIndex` on. */
+  /** The jobs of one submission: `count` jobs created in `slot`, starting at `firstIndex`. */
   submittedRange: record({ type: only('submittedRange'), slot: count, firstIndex: count, count, replayed: flag }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),
   attemptsLost: record({ type: only('attemptsLost'), lost: count }),
-  /** Per assignment, in order: undefined when it was made. */
+  /** One element per proposed assignment, in order: the refusal, or undefined if the job was assigned. */
   jobsAssigned: record({ type: only('jobsAssigned'), refusals: list(orUndefined(assignmentRefusal)) }),
   attemptsReported: record({ type: only('attemptsReported'), outcomes: list(reportOutcome) }),
   nodeRegistered: record({ type: only('nodeRegistered') }),
   nodeDeregistered: record({ type: only('nodeDeregistered') }),
-  /** The level from here on. */
+  /** `level` is the feature level now in force. */
   featureLevelSet: record({ type: only('featureLevelSet'), level: count }),
   workerSchedulingSet: record({ type: only('workerSchedulingSet') }),
-  /** How many attempts are to end; 0 also when the worker is no longer to be evicted. */
+  /** `evicting` counts the attempts that must stop. It is 0 if the worker is no longer due for eviction. */
   workerEvicted: record({ type: only('workerEvicted'), evicting: count }),
-  /** How many timers fired. `moreDue`: what is due didn't fit in one command; another is to follow at once. */
+  /** `fired` counts the timers that fired. `moreDue` asks the leader to propose another `advanceTime` immediately. */
   timeAdvanced: record({ type: only('timeAdvanced'), fired: count, moreDue: flag }),
-  /** The job, as it is from here on. */
+  /** `revision` is the job's revision after the command. */
   jobChanged: record({ type: only('jobChanged'), jobId: text, revision: count }),
-  /** Of the queue from here on; 0: nothing is set of it. */
+  /** `revision` is the queue's revision after the command, or 0 if the queue has no settings. */
   queueChanged: record({ type: only('queueChanged'), revision: count }),
-  /** `more`: there are further ones. */
+  /** `more` is true if the queue has further dead letters to redrive. */
   queueRedriven: record({ type: only('queueRedriven'), redriven: count, more: flag }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({
@@ -100,9 +106,12 @@ export const storedReply = choice('type', {
     jobId: orUndefined(text),
   }),
   scheduleBackfilled: record({ type: only('scheduleBackfilled'), fired: count, skipped: count }),
-  /** Per schedule, in order: undefined when its times were decided. */
+  /** One element per schedule, in order: the refusal, or undefined if the schedule's times were decided. */
   schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
-  /** `failedJobs`: those that may run at most once and may have started; `schedules`: those that go on from now. */
+  /**
+   * `failedJobs` counts `atMostOnce` jobs that were failed because they may have started. `schedules` counts schedules
+   * that resume from now.
+   */
   released: record({ type: only('released'), failedJobs: count, schedules: count }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),

@@ -4,7 +4,7 @@ import { REVISIONS_RISE_LEVEL } from './feature-levels.js';
 import type { JobsState } from './jobs-state.js';
 import type { StoredReply } from './replies.js';
 
-/** Whether the level is one that this program can apply was looked at before the entry; here it can only rise. */
+/** Raises the feature level. Support for the level was already checked before the entry was applied. */
 export function setFeatureLevel(state: JobsState, { level }: SetFeatureLevel): StoredReply {
   assert(level <= state.options.maxFeatureLevel, 'the feature level is supported', () => `${level}`);
   if (state.featureLevel < REVISIONS_RISE_LEVEL && level >= REVISIONS_RISE_LEVEL) state.passOwnRevisions();

@@ -26,7 +26,10 @@ export interface AppliedEntry {
   readonly retired: readonly JobRecord[];
 }
 
-/** Ready jobs that need the same of a worker; the planner looks at heads only, so its cost doesn't follow the backlog. */
+/**
+ * Ready jobs with the same requirements for a worker. The planner reads only the first jobs of each class, so its cost
+ * does not grow with the backlog.
+ */
 export interface ReadyClass {
   readonly classKey: string;
   readonly queue: string;
@@ -38,7 +41,7 @@ export interface ReadyClass {
   readonly resources?: Resources | undefined;
   readonly constraints?: readonly string[] | undefined;
   first(): ReadyJob;
-  /** In the order in which they are to be assigned: higher priorities first, then by job id. */
+  /** The jobs in assignment order: higher priorities first, then by job id. */
   jobs(): IterableIterator<ReadyJob>;
 }
 
@@ -47,7 +50,7 @@ export interface ReadyJob extends PlacementWish {
   readonly revision: number;
   readonly priority: number;
   readonly placementKey: string;
-  /** Workers that lost attempts of it; absent: none did. */
+  /** The workers that lost attempts of this job. Absent if there are none. */
   readonly lostOn?: readonly string[];
 }
 
@@ -55,26 +58,26 @@ export interface ReadyJob extends PlacementWish {
 export interface JobsView {
   readonly appliedSlot: number;
   readonly timeMs: number;
-  /** What the replicated behaviour is at, as the log says; see `FEATURE_LEVELS`. */
+  /** The feature level that the log has enabled. See `FEATURE_LEVELS`. */
   readonly featureLevel: number;
-  /** The highest that was given out. */
+  /** The highest fencing token issued so far. */
   readonly lastFencingToken: FencingToken;
-  /** The members of the group; undefined as long as they are those of its first start. */
+  /** The members of the group, or undefined while they are still the founding members. */
   readonly members: GroupMembers | undefined;
-  /** There while the group, made from a backup, starts nothing. */
+  /** Set while the group is on hold after a restore from a backup, and starts nothing. */
   readonly hold: Hold | undefined;
   readonly access: AccessView;
   readonly notifications: NotificationsView;
-  /** When something is due next, in applied time: then `advanceTime` is to be proposed. Undefined: nothing waits for time. */
+  /** The applied time at which the leader should next propose `advanceTime`. Undefined if no timer is pending. */
   readonly nextDueMs: number | undefined;
   job(jobId: JobId): JobRecord | undefined;
   /** Whether a submission was accepted under this idempotency key, and is still remembered. */
   knowsKey(idempotencyKey: string): boolean;
-  /** Whether this id belongs to a large submission that is accepted, and whose job is still to be made. */
+  /** Whether this id belongs to a job of an accepted large submission that has not been created yet. */
   isStillStaged(jobId: JobId): boolean;
-  /** Newest first, from below `beforeJobId` (exclusive; undefined: from the newest). */
+  /** Lists matching jobs, newest first, starting below `beforeJobId` (exclusive) or at the newest job. */
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[];
-  /** The same for who lets others get between: it looks at `maxScanned` jobs at the most. */
+  /** Like `listJobs`, but scans at most `maxScanned` jobs, so that the caller can yield to other work between calls. */
   findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs;
   counts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;
@@ -82,42 +85,46 @@ export interface JobsView {
   workers(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
   /**
-   * Rises when a worker comes, goes, describes itself anew or is scheduled otherwise, and not with its load: what is computed of the workers alone
-   * may be kept until then. No part of the state: replicas may differ in it.
+   * Increases when a worker joins, leaves, or changes its description or scheduling, but not when its load changes.
+   * Anything computed from the workers alone can be cached until then. Not replicated: replicas may have different
+   * values.
    */
   readonly workersRevision: number;
   /** Attempts of this worker that have not ended, by rising fencing token. */
   activeAttempts(workerId: string): readonly ActiveAttempt[];
   /** The attempt of this job that has not ended. */
   activeAttempt(jobId: JobId): ActiveAttempt | undefined;
-  /** What its worker is told of a part that has not ended. */
+  /** Returns the input that a worker receives with an unfinished child job. */
   partInput(part: ChildPlace): PartInput;
-  /** A part that is a job, and has not ended. */
+  /** Returns the child job at this index if it has been created and has not finished. */
   livePart(parent: JobId, index: number): JobRecord | undefined;
   /** Workers that have active attempts of this queue, and how many. */
   activeInQueue(queue: string): ReadonlyMap<string, number>;
   /**
-   * How many more of this queue's jobs the log would let start at the applied time: 0 for one that is paused, full or out of tokens,
-   * Infinity without limits. What is proposed and not applied is not counted.
+   * How many more of the queue's jobs may start at the applied time: 0 if the queue is paused, full or rate limited,
+   * and Infinity if it has no limits. Assignments that are proposed but not yet applied are not counted.
    */
   queueRoom(queue: string): number;
-  /** How jobs of the queue are placed that leave it open; undefined where nothing is set. */
+  /** The queue's default placement for jobs that specify none, or undefined if the queue has no default. */
   queuePlacement(queue: string): Placement | undefined;
-  /** Where a job stands that is ready, or would stand that waits; undefined for any other. */
+  /**
+   * A ready job's position among the ready jobs, or the position that a waiting job would have. Undefined for other
+   * jobs.
+   */
   readyPlace(jobId: JobId): ReadyPlace | undefined;
-  /** The ready job of this queue that was submitted first; undefined also when it isn't among the queue's oldest 2,000 jobs. */
+  /** The queue's oldest ready job. Only the queue's oldest 2,000 jobs are searched. */
   oldestReady(queue: string): JobRecord | undefined;
   queue(queue: string): QueueRecord | undefined;
-  /** Those that have jobs of the active state, or of which something is set; sorted by name. */
+  /** All queues that have settings or jobs in the active state, sorted by name. */
   queues(): readonly QueueRecord[];
-  /** In the order of their first jobs. */
+  /** The classes of ready jobs, in the assignment order of their first jobs. */
   readyClasses(): IterableIterator<ReadyClass>;
-  /** Jobs in `readyClasses`: those that wait for another of their key are not among them. */
+  /** The number of jobs in `readyClasses`. Jobs held back by a per-key limit are not included. */
   readyCount(): number;
   schedule(scheduleId: string): ScheduleRecord | undefined;
-  /** All, in no order. */
+  /** The ids of all schedules, in no particular order. */
   scheduleIds(): IterableIterator<string>;
-  /** Sorted by scheduleId, from above `afterScheduleId` (exclusive; empty: from the first). */
+  /** Lists schedules sorted by id, starting after `afterScheduleId`. An empty id starts at the first schedule. */
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[];
   /** Unfinished jobs of a schedule, which may have been deleted since. */
   scheduleJobs(scheduleId: string): ScheduleJobs;
@@ -125,34 +132,36 @@ export interface JobsView {
   nodes(): readonly NodeRecord[];
 }
 
-/** Where a job stands among those that are ready. For people who ask: it looks at all classes. */
+/** A job's position among the ready jobs. Computing it scans all classes, so it is meant for user queries. */
 export interface ReadyPlace {
-  /** Jobs of its queue that may be assigned, and are to be before it. */
+  /** The number of assignable jobs of the same queue that are ahead of this job. */
   readonly jobsBefore: number;
-  /** By class, those of any queue that are to be before it; classes without are left out. */
+  /** The jobs of any queue that are ahead of this job, by class. Classes without such jobs are left out. */
   readonly classesBefore: readonly ReadyBefore[];
-  /** There while it waits for others of its key, or would. */
+  /** Set if the per-key limit holds the job back, or would once the job is ready. */
   readonly key: KeyPlace | undefined;
 }
 
 export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'> {
   readonly count: number;
-  /** Of the first of them. */
+  /** The priority of the first job in the class. */
   readonly highestPriority: number;
 }
 
 export interface KeyPlace {
   readonly limitKey: string;
   readonly limit: number;
-  /** Attempts under way. */
+  /** The number of active attempts with this key. */
   readonly active: number;
-  /** Ready jobs of the key that are to be before it. */
+  /** The number of ready jobs with this key that are ahead of the job. */
   readonly before: number;
-  /** Of the first of them; undefined when there is none. */
+  /** The highest priority among the jobs counted in `before`, or undefined if there are none. */
   readonly highestPriority: number | undefined;
-  /** Keys whose first waiting job is to be before it: a higher limit would let these start as well. */
+  /**
+   * The number of other keys whose first held-back job is ahead of the job. A higher limit would start those jobs too.
+   */
   readonly otherKeys: number;
-  /** Of the first of those; undefined when there is none. */
+  /** The highest priority among the held-back jobs of `otherKeys`, or undefined if there are none. */
   readonly othersHighestPriority: number | undefined;
 }
 
@@ -161,38 +170,38 @@ export interface ActiveAttempt extends AttemptRef {
   readonly spec: JobSpec;
   readonly started: boolean;
   readonly cancelRequested: boolean;
-  /** Its worker was drained and is to end it; how it ends will say `lost`. */
+  /** True if the worker is draining and must stop the attempt. The attempt's outcome will be `lost`. */
   readonly evicting: boolean;
-  /** There, and true, where a cancellation is to leave it no grace. */
+  /** Set if the cancellation allows no grace period. */
   readonly terminated?: true;
-  /** Of the schedule that submitted its job. */
+  /** The schedule firing that submitted the job, if any. */
   readonly firing?: Firing;
   readonly part?: ChildPlace;
   readonly gpus?: readonly number[];
 }
 
-/** Some jobs of a filter, and below which one to go on; undefined: there are no more. */
+/** One page of matching jobs. The search continues below the id `next`, which is undefined after the last page. */
 export interface FoundJobs {
   readonly jobs: readonly JobRecord[];
   readonly next: JobId | undefined;
 }
 
 export interface JobFilter {
-  /** Empty: all. */
+  /** The states to match. Empty matches all states. */
   readonly states: readonly JobState[];
-  /** Empty: all. */
+  /** The queue to match. Empty matches all queues. */
   readonly queue: string;
-  /** All of these, with these values; absent: whatever they are. */
+  /** Labels that the job must have, with exactly these values. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** In lower case: a part of its task, its schedule or the value of a label. */
+  /** Lower-case text to find in the job's task, schedule id or label values. */
   readonly text?: string;
-  /** Submitted by this schedule; empty or absent: whoever did. */
+  /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
   readonly schedule?: string;
-  /** One of the attempts that are kept was given to this worker; empty or absent: whoever had it. */
+  /** Matches jobs that have a kept attempt on this worker. Empty or absent matches any job. */
   readonly worker?: string;
-  /** Parts of this job. Without it, and without `worker`, parts are left out. */
+  /** Matches the children of this job. Child jobs are only listed if `parent` or `worker` is set. */
   readonly parent?: string;
-  /** With `parent`: only indexes of this `childGroupOf`. */
+  /** With `parent`: matches only the children for which `childGroupOf(index)` has this value. */
   readonly partGroup?: number;
   /** Submitted at this time or later. */
   readonly sinceMs?: number;
@@ -203,34 +212,37 @@ export interface JobFilter {
 /** The replicated state machine. Pure: same entries, same state, same hash, on every machine. */
 export interface JobsStateMachine extends JobsView {
   /**
-   * Slots come once, in order, without gaps; an entry without commands is a no-op. Throws `featureLevelUnsupported` for an entry with which a
-   * level begins that this program doesn't know, and applies nothing of it.
+   * Applies one log entry. Slots must come once, in order and without gaps. An entry without commands is a no-op. If
+   * the entry enables a feature level that this program does not know, throws `featureLevelUnsupported` and applies
+   * nothing.
    */
   apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry;
-  /** Applies an entry that says who is in the group. */
+  /** Applies a log entry that changes the group's members. */
   applyMembers(slot: number, set: GroupMembers): AppliedEntry;
   /**
-   * Begins another life of the group with this state, after the slot `base`: above all that an earlier one can have used. `restoredAtMs`: from a
-   * backup; then it starts nothing before it is released.
+   * Reuses this state for a new group whose log starts after slot `base`, which must exceed every slot that the
+   * previous group can have used. Pass `restoredAtMs` for a state from a backup: the group then starts nothing until it
+   * is released.
    */
   beginNewGroup(base: number, restoredAtMs?: number): void;
-  /** Goes on from the later state of another machine, as a snapshot brings it; that machine is of no more use. */
+  /** Takes over the later state of another state machine, restored from a snapshot. Do not use `later` afterwards. */
   become(later: JobsStateMachine): void;
   /** A version, a colon and 16 hexadecimal digits over the whole active state; equal on replicas with equal `appliedSlot` (I11). */
   stateHash(): string;
   /**
-   * Does a part of what `stateHash` and `takeChanges` have to do when much has changed: for about this many rows. True when nothing is left. It changes no
-   * answer, only how long those two take.
+   * Does the pending work of `stateHash` and `takeChanges` in advance, for about `rowCount` rows. Returns true when no
+   * work is left. This only makes those two calls faster and never changes their results.
    */
   prepareChanges(rowCount: number): boolean;
   /**
-   * What changed since the last call, each key once and in no order, with the record as it is now: applied to a checkpoint of the
-   * state at the last call it gives the checkpoint of the state now. On a restored machine: since it was restored. The cost follows
-   * what changed, not the state. Values never change afterwards. Who never asks pays one pointer for each record.
+   * Returns the records that changed since the last call or the restore, each key once and in no particular order.
+   * Applying them to the previous checkpoint gives a checkpoint of the current state. The cost depends on the size of
+   * the changes, not of the state. Returned values are immutable. Never calling this method costs one pointer per
+   * record.
    */
   takeChanges(): readonly StateChange[];
-  /** Records that changed since changes were last taken; at least as many as `takeChanges` will give. */
+  /** An upper bound on the number of records that `takeChanges` would return now. */
   readonly changedCount: number;
-  /** The whole state in order of keys: a checkpoint. Valid until the next apply. */
+  /** Returns a full checkpoint: all records of the state, in key order. Valid until the next apply. */
   records(): IterableIterator<StateRecord>;
 }

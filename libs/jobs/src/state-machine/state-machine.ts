@@ -37,11 +37,11 @@ import { JobsState } from './jobs-state.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 
-/** The state machine with what tests and the simulator ask of it besides. */
+/** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
-  /** The state hash from nothing, in time of the whole state: must equal `stateHash()`. */
+  /** Computes the state hash from scratch, reading the whole state. The result must equal `stateHash()`. */
   recomputeStateHash(): string;
-  /** Throws `InvariantViolation` unless every invariant holds, in time of the whole state. */
+  /** Throws `InvariantViolation` unless every invariant holds. Reads the whole state. */
   checkInvariants(): void;
 }
 
@@ -51,20 +51,21 @@ export function createJobsStateMachine(options: Partial<JobsOptions> = {}): Chec
   return new StateMachine(resolved, new JobsState(resolved));
 }
 
-/** A state machine in the making, from the records of a checkpoint, a portion at a time. */
+/** Builds a state machine from the records of a checkpoint, one batch at a time. */
 export interface JobsRestore {
-  /** In any order; a checkpoint's own order of keys is the quickest. Throws `imageDamaged`; then this is of no more use. */
+  /** Adds records in any order; key order is fastest. Throws `imageDamaged`, after which the restore is unusable. */
   add(records: Iterable<StateRecord>): void;
   /**
-   * The state machine, once all records are in. Throws `imageDamaged` when some are missing or don't go together, and when the
-   * hash over them isn't `stateHash`. Undefined skips that last check, which alone tells records of one state from a mixture.
+   * Returns the state machine after all records were added. Throws `imageDamaged` if records are missing or
+   * inconsistent, or if their hash is not `stateHash`. Passing undefined skips the hash check, which is the only check
+   * that detects a mixture of records from different states.
    */
   finish(stateHash: string | undefined): CheckedJobsStateMachine;
 }
 
 /**
- * Begins to restore the state right after `slot`. `options` must be those under which it came about. `add` throws
- * `featureLevelUnsupported` for the checkpoint of a newer program.
+ * Starts restoring the state as it was right after `slot`. `options` must equal the options that produced the state.
+ * `add` throws `featureLevelUnsupported` for a checkpoint written by a newer program.
  */
 export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
   const resolved = resolveJobsOptions(options);
@@ -77,7 +78,7 @@ export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): J
   };
 }
 
-/** All of {@link beginJobsRestore} in one step. */
+/** Restores a state machine in one call. See {@link beginJobsRestore}. */
 export function restoreJobsStateMachine(
   options: Partial<JobsOptions>,
   slot: number,
@@ -152,7 +153,7 @@ class StateMachine implements CheckedJobsStateMachine {
   apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry {
     const { state } = this;
     assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
-    // All are looked at before the first is applied: a replica that can't apply an entry must stop without a trace of it.
+    // Check all commands before applying any: a replica that can't apply an entry must stop with its state unchanged.
     for (const envelope of commands) assertApplicable(envelope, this.options);
     const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0 };
     const replies = commands.map((envelope) => this.applyOnce(entry, envelope));

@@ -7,7 +7,7 @@ import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js'
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { compareText } from '../collections/compare.js';
 
-/** A checkpoint as a store keeps it: values as the bytes that an encoder made of them. */
+/** A checkpoint as a store keeps it: encoded values by key. */
 export type Checkpoint = ReadonlyMap<string, string>;
 
 export function encoded(value: unknown): string {
@@ -29,7 +29,7 @@ export class CheckpointedReplica {
   readonly checkpoint: Map<string, string>;
   checkpointSlot: number;
   checkpointHash: string;
-  /** What happened to checkpoints, for a test to see that it isn't idle. */
+  /** Counts the kinds of changes to the checkpoint, so that a test can check its own coverage. */
   readonly seen = new Map<string, number>();
   private lastTaken: readonly StateChange[] = [];
   private lastTakenText = '[]';
@@ -43,10 +43,10 @@ export class CheckpointedReplica {
     this.checkpointHash = machine.stateHash();
   }
 
-  /** Takes what changed into the checkpoint, which must then be the state's own. */
+  /** Applies the machine's changes to the checkpoint, and checks that the checkpoint then matches the state. */
   flush(): void {
     const { machine } = this;
-    // What was given out before is still what it was then, however the state has changed since.
+    // Changes that were returned earlier must be unaffected by later changes to the state.
     expect(encoded(this.lastTaken)).toBe(this.lastTakenText);
     const atMost = machine.changedCount;
     const changes = machine.takeChanges();
@@ -66,7 +66,7 @@ export class CheckpointedReplica {
     this.expectCheckpointOfState();
   }
 
-  /** The machine that a restart would begin with, before it replays the log. */
+  /** Restores a replica from the checkpoint, as a restart would before it replays the log. */
   restored(options: Partial<JobsOptions>, order: (records: StateRecord[]) => StateRecord[]): CheckpointedReplica {
     const records = order(recordsOf(this.checkpoint));
     const machine = restoreJobsStateMachine(options, this.checkpointSlot, records, this.checkpointHash);
@@ -79,7 +79,7 @@ export class CheckpointedReplica {
 
   private expectCheckpointOfState(): void {
     const records = [...this.machine.records()];
-    // One comparison of texts: thousands of single expectations would take most of the time.
+    // Compare as one string, because thousands of separate expectations would dominate the run time.
     const text = records.map(({ key, value }) => `${key} ${encoded(value)}`).join('\n');
     const keys = [...this.checkpoint.keys()].sort(compareText);
     expect(text).toBe(keys.map((key) => `${key} ${this.checkpoint.get(key) as string}`).join('\n'));
@@ -91,7 +91,7 @@ export class CheckpointedReplica {
   }
 }
 
-/** All that readers see of a state, in text; with `undefined` told apart from what isn't there. */
+/** Serializes everything that readers can see of a state, distinguishing `undefined` from a missing field. */
 export function viewOf(machine: CheckedJobsStateMachine): string {
   const classes = Array.from(machine.readyClasses(), ({ classKey, queue, task, workerLabels, jobs }) => ({
     classKey,
@@ -118,18 +118,18 @@ export function viewOf(machine: CheckedJobsStateMachine): string {
   });
 }
 
-/** Applies the entry to each; their answers must not differ. */
+/** Applies the entry to every replica, and expects identical results. */
 export function applyToAll(
   replicas: readonly CheckpointedReplica[],
   commands: readonly CommandEnvelope[],
 ): AppliedEntry | undefined {
   const [first, ...others] = replicas.map(({ machine }) => machine.apply(machine.appliedSlot + 1, commands));
-  // Texts are slow to make, and only wanted where there is a difference to read.
+  // Serializing is slow, so do it only when there is a difference to show.
   for (const other of others) if (!isDeepStrictEqual(other, first)) expect(textOf(other)).toBe(textOf(first));
   return first;
 }
 
-/** The same for equal values, in whatever order their fields came. */
+/** Serializes a value so that equal values give the same text, whatever the order of their fields. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_, field: unknown) => {
     if (field === undefined) return '(undefined)';

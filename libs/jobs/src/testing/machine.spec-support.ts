@@ -116,7 +116,7 @@ export function anEnd(outcome: AttemptOutcome, changes: Partial<AttemptEnd> = {}
   return { outcome, exitCode, signal: '', message: '', result: '', stdoutTail: 'b2s=', stderrTail: '', ...changes };
 }
 
-/** A state machine with the log that it applied, driven command by command. Every entry is followed by the full check. */
+/** Drives a state machine command by command and keeps its log. Checks all invariants after every entry. */
 export class Driver {
   readonly machine: CheckedJobsStateMachine;
   readonly log: (readonly CommandEnvelope[])[] = [];
@@ -212,7 +212,7 @@ export class Driver {
     return this.report(workerId, ref, { startedAtMs: this.nowMs, finishedAtMs: this.nowMs, end });
   }
 
-  /** From here on everything that this program can do, unless told otherwise. */
+  /** Raises the feature level, by default to the highest that this program supports. */
   raiseLevel(level = MAX_FEATURE_LEVEL): void {
     this.command({ type: 'setFeatureLevel', level });
   }
@@ -223,7 +223,7 @@ export class Driver {
     return this.command({ type: 'retryJob', jobId, ifRevision, ...(ended === undefined ? {} : { ended }) });
   }
 
-  /** As an operator, or as the worker's incarnation. */
+  /** Sets a worker's scheduling as an operator or, if `incarnation` is given, as the worker itself. */
   schedule(workerId: string, scheduling: WorkerScheduling, evictAtMs?: number, incarnation?: number): CommandReply {
     return this.command({ type: 'setWorkerScheduling', workerId, scheduling, evictAtMs, incarnation, reason: 'r' });
   }
@@ -239,7 +239,7 @@ export class Driver {
     return jobId;
   }
 
-  /** The job; one that has left the state, as it was then. */
+  /** Returns the job's record, or its last record if the job has left the state. */
   job(jobId: JobId): JobRecord {
     const job = this.machine.job(jobId) ?? this.lastSeen(jobId);
     if (job === undefined) throw new Error(`${jobId} is unknown`);

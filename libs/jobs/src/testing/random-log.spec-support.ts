@@ -16,7 +16,7 @@ import type { JobsOptions } from '../state-machine/options.js';
 import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
 import type { JobsView } from '../state-machine/state-machine-port.js';
 
-/** Small bounds, so that much is dropped, forgotten and retired in a short run. */
+/** Small limits, so that even a short run drops, expires and retires many records. */
 export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   groupId: 7,
   generation: 3,
@@ -48,7 +48,7 @@ export const COMMAND_KINDS = [
   'queue',
 ] as const;
 
-/** One command by numbers for choices, resolved against the state when it comes. */
+/** Random numbers that select one command. They are resolved against the state when the command is generated. */
 export interface Choice {
   readonly kind: (typeof COMMAND_KINDS)[number];
   readonly a: number;
@@ -57,7 +57,7 @@ export interface Choice {
   readonly d: number;
 }
 
-/** Ids that would be confused if keys of a checkpoint were told apart by what follows an id. */
+/** Ids with slashes, which would collide if checkpoint keys were built by appending to an id. */
 const COORDINATORS = ['c1', 'c1/2', 'c1/00000000002', 'c2'] as const;
 export const WORKERS = ['w1', 'w1/x', 'w2', 'w3', 'w4'] as const;
 export const SCHEDULES = ['backup', 'backup/x', 'mail'] as const;
@@ -74,7 +74,7 @@ interface Session {
   acknowledgedBelow: number;
 }
 
-/** Makes envelopes of choices; what is there to choose from it reads from the state. */
+/** Turns choices into command envelopes, picking jobs and workers from the current state. */
 export class CommandGenerator {
   private readonly sessions = new Map<string, Session>();
   private nowMs = START_MS;
@@ -86,7 +86,7 @@ export class CommandGenerator {
     private readonly retired: readonly JobRecord[] = [],
   ) {}
 
-  /** With the command that the numbers choose, or with this one. */
+  /** Builds an envelope for `body`, which defaults to the command that the choice selects. */
   envelope(choice: Choice, body = this.command(choice)): CommandEnvelope {
     const { a, b, c, d } = choice;
     this.nowMs += (a + b) % 7 === 0 ? 150 : c % 20;
@@ -108,7 +108,7 @@ export class CommandGenerator {
     this.sessions.set(nodeId, session);
     if (b % 29 === 0)
       Object.assign(session, { incarnation: session.incarnation + 1, sequence: 0, acknowledgedBelow: 1 });
-    // Mostly the next one; at times a repetition, a stale incarnation, or a jump that moves the window.
+    // Usually take the next sequence number. Sometimes repeat one, use a stale incarnation, or jump to move the window.
     if (c % 31 === 0) session.sequence += CLIENT_SESSION_WINDOW - 2;
     const repeats = d % 9 === 0 && session.sequence > 0;
     if (!repeats) session.sequence += 1 + (c % 3 === 0 ? 1 : 0);
@@ -204,7 +204,7 @@ export class CommandGenerator {
     };
   }
 
-  /** An attempt of any job, ended or not. */
+  /** Picks an attempt of any job, whether or not the attempt has finished. */
   private anyRef(choice: number): AttemptRef {
     const job = this.view.job(this.jobId(choice));
     const attempts = job?.attempts ?? [];
@@ -286,7 +286,7 @@ export class CommandGenerator {
     const held = this.view.activeAttempts(workerId).filter((_, at) => ((d >> at) & 1) === 1);
     const worker = aWorker(workerId, {
       incarnation: Math.max(0, known + (b % 3 === 0 ? 1 : 0) - (b % 13 === 0 ? 2 : 0)),
-      // At times less than it holds.
+      // The capacity is sometimes less than the number of attempts that the worker holds.
       capacity: 1 + (c % 5),
       runsExec: c % 7 !== 0,
       runsHttp: b % 2 === 0,
@@ -339,7 +339,7 @@ function placementFor(shape: number): PlacementWish {
   }
 }
 
-/** With a name that plain objects treat in a way of their own. */
+/** Returns labels that include a name with a special meaning for plain objects. */
 function labelsOf(choice: number): Readonly<Record<string, string>> {
   if (choice % 4 === 0) return {};
   return Object.fromEntries([

@@ -18,15 +18,16 @@ import { named, fieldsOf } from './positions.js';
 import type { Fields } from './positions.js';
 
 /**
- * Turns the checkpoint of the first release into one of today: there each job, worker and so on was a record of its own, with its fields by position.
- * Its records may come in any order, and are of one slot. Nothing is checked here: the restored state is.
+ * Converts a checkpoint of the first release (0.1) to the current format. That release stored each job, worker and so
+ * on as a separate record with positional fields. Records may arrive in any order and must be from one slot. Nothing is
+ * validated here, because the restore validates the result.
  */
 export class ReleasedCheckpoint {
   private readonly pages = new Pages();
   private readonly sessions = new Map<string, SessionRow>();
   private readonly replies: { readonly nodeId: string; readonly sequence: number; readonly values: Fields }[] = [];
 
-  /** What is whole with this record. */
+  /** Adds an old record. Returns the new records that are now complete. */
   add({ key, value }: StateRecord): readonly StateRecord[] {
     const { pages } = this;
     const values = fieldsOf(value);
@@ -63,7 +64,9 @@ export class ReleasedCheckpoint {
     }
   }
 
-  /** The rest, once all records are in: stored replies are part of their session now. */
+  /**
+   * Returns the remaining records after all old ones were added. Stored replies are merged into their sessions here.
+   */
   finish(): readonly StateRecord[] {
     this.replies.sort((left, right) => left.sequence - right.sequence);
     for (const { nodeId, sequence, values } of this.replies) {
@@ -75,7 +78,7 @@ export class ReleasedCheckpoint {
   }
 }
 
-/** Gathers rows of each kind until they make a page. */
+/** Collects the rows of each kind until they fill a page. */
 class Pages {
   private readonly open = new Map<RowKind<Row, unknown>, unknown[]>();
   private number = 0;
@@ -104,7 +107,10 @@ function countersOf(values: Fields): StateCounters {
   return { ...(named(names, values) as unknown as StateCounters), leftSucceeded: 0, leftCancelled: 0 };
 }
 
-/** Hashes of what was submitted were made in another way: 0 and 0 fit any submission of as many jobs. */
+/**
+ * Converts an idempotency key. The old release hashed specs differently, so the hash is set to 0, which matches any
+ * submission with the same job count.
+ */
 function keyOf(order: string, values: Fields): object {
   const key = named('key specsHashA specsHashB slot firstIndex count atMs lifetimeMs', values);
   return { ...key, specsHashA: 0, specsHashB: 0, order: Number.parseInt(order, 32) };

@@ -1,7 +1,10 @@
 import { named, fieldsOf } from './positions.js';
 import type { Fields } from './positions.js';
 
-/** The values of a job, and what of it was written only where it was not as usual. */
+/**
+ * Converts a job from its positional fields. The trailing fields were written only if they differed from their
+ * defaults.
+ */
 export function jobOf(jobId: string, values: Fields): object {
   const names =
     'state revision submittedAtMs finishedAtMs finishedOrder cancelRequested cancelReason lostAttempts principal';
@@ -62,7 +65,10 @@ export function specOf(values: Fields): object {
   };
 }
 
-/** The policy; or with the job's own word; or with that and the options. */
+/**
+ * Converts a job's placement, stored as a policy, as `[policy, ownPlacement]`, or as `[policy, ownPlacement,
+ * ...options]`.
+ */
 function wishOf(value: unknown): object {
   if (!Array.isArray(value)) return { placement: value };
   const [placement, own, ...options] = value as Fields;
@@ -75,7 +81,7 @@ function wishOf(value: unknown): object {
 
 const OPTIONS = 'choices loadFactorPercent spreadLabel';
 
-/** Of a queue. */
+/** Converts a queue's default placement. */
 export function placementOf(value: unknown): object | undefined {
   if (value === null) return undefined;
   const [policy, ...options] = fieldsOf(value);

@@ -5,7 +5,7 @@ export function fieldsOf(value: unknown): Fields {
   return Array.isArray(value) ? (value as Fields) : [];
 }
 
-/** Fields by these names, in this order; without those that had no value. */
+/** Builds an object from positional values and their space-separated names. Null and missing values are left out. */
 export function named(names: string, values: Fields): Readonly<Record<string, unknown>> {
   const fields = names.split(' ').map((name, at) => [name, values[at] ?? undefined] as const);
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));

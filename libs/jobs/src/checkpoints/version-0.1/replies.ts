@@ -30,7 +30,10 @@ const REFUSAL_FIELDS: Readonly<Record<string, string>> = {
   jobStateUnfit: 'jobId state',
 };
 
-/** Many words were one digit of 36 each; by type, what they stood for. */
+/**
+ * Some replies stored a list as one base-36 digit per element. For each reply type: the field's name, then the value of
+ * each digit.
+ */
 const DIGITS: Readonly<Record<string, readonly [field: string, ...words: (string | undefined)[]]>> = {
   jobsAssigned: [
     ...(['refusals', undefined, 'jobChanged', 'jobUnknown', 'workerGone', 'workerFull', 'workerUnfit'] as const),
@@ -45,7 +48,7 @@ export function replyOf([type, ...values]: Fields): object {
     const [code, ...rest] = values as unknown as readonly [string, ...unknown[]];
     return { type, refusal: { code, ...named(REFUSAL_FIELDS[code] ?? '', rest) } };
   }
-  // Every group begins at the level that was the highest of that release.
+  // Every group now starts at the highest level of the first release, so lower levels are raised to it.
   if (type === 'featureLevelSet') return { type, level: Math.max(FIRST_FEATURE_LEVEL, values[0] as number) };
   const digits = DIGITS[type as string];
   if (digits === undefined) return { type, ...named(FIELDS[type as string] ?? '', values) };

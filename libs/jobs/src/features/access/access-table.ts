@@ -24,7 +24,7 @@ export const TOKEN_ROWS: RowKind<ValueEntry<TokenRecord>, TokenRecord> = {
   rowsPerPage: 16,
 };
 
-/** Whether tokens are needed, and which there are. */
+/** Holds the access mode and all access tokens. */
 export class AccessTable {
   private setting: ValueEntry<AccessMode> | undefined = undefined;
   private readonly byId = new Map<string, ValueEntry<TokenRecord>>();
@@ -34,7 +34,7 @@ export class AccessTable {
     private readonly tokenRows: RowTable<ValueEntry<TokenRecord>>,
   ) {}
 
-  /** Undefined while it was never set. */
+  /** The access mode, or undefined if it was never set. */
   get mode(): AccessMode | undefined {
     return this.setting?.value;
   }
@@ -53,7 +53,7 @@ export class AccessTable {
     return this.byId.get(tokenId)?.value;
   }
 
-  /** Oldest first. */
+  /** Returns all tokens, oldest first. */
   tokens(): readonly TokenRecord[] {
     const tokens = [...this.byId.values()].map(({ value }) => value);
     return tokens.sort(
@@ -74,12 +74,12 @@ export class AccessTable {
     this.byId.delete(tokenId);
   }
 
-  /** The row of a checkpoint; undefined when there is one already. */
+  /** Restores the access mode from a checkpoint. Returns undefined if the mode was already restored. */
   restoreMode(mode: AccessMode): ValueEntry<AccessMode> | undefined {
     return this.setting === undefined ? (this.setting = new ValueEntry(mode)) : undefined;
   }
 
-  /** A row of a checkpoint; undefined when the token is there already. */
+  /** Restores a token from a checkpoint. Returns undefined if the token already exists. */
   restoreToken(token: TokenRecord): ValueEntry<TokenRecord> | undefined {
     if (this.byId.has(token.tokenId)) return undefined;
     const entry = new ValueEntry(token);

@@ -5,20 +5,20 @@ import type { AuditRecord } from './audit.js';
 import { checkCaller } from './check-caller.js';
 import type { AccessMode, CommandCaller, TokenRecord } from './tokens.js';
 
-/** Who may do what, and who did what. */
+/** Read access to the access mode, the tokens and the audit log. */
 export interface AccessView {
-  /** Undefined while it was never set. */
+  /** The access mode, or undefined if it was never set. */
   mode(): AccessMode | undefined;
   token(tokenId: string): TokenRecord | undefined;
-  /** Oldest first. */
+  /** All tokens, oldest first. */
   tokens(): readonly TokenRecord[];
-  /** Newest first. */
+  /** The matching audit records, newest first. */
   audit(matches: (record: AuditRecord) => boolean, limit: number): readonly AuditRecord[];
-  /** What apply would say now of this caller's right to this command. */
+  /** Returns the refusal that this caller would get for this command now, or undefined if the command is allowed. */
   refusalOf(command: Command, caller: CommandCaller | undefined): CommandRefusal | undefined;
 }
 
-/** `state` is asked each time, as a snapshot replaces it. */
+/** Creates the view. `state` is a function because installing a snapshot replaces the state object. */
 export function accessView(state: () => JobsState): AccessView {
   return {
     mode: () => state().access.mode,

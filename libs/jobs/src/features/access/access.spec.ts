@@ -17,7 +17,10 @@ const schedule = (queue: string): Command => ({
   paused: false,
 });
 
-/** A group that needs tokens, with `all` for all queues, `red` for that queue, and `brief` for a second. `as('')` is a caller without one. */
+/**
+ * A group that requires tokens. Token `all` covers all queues, `red` covers the queue red, and `brief` expires after a
+ * second. `as('')` is a caller without a token.
+ */
 function group() {
   const driver = new Driver();
   const envelope = (tokenId: string, body: Command) =>

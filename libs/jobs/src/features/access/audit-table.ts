@@ -4,14 +4,16 @@ import { writeOne } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
-// Each subject has bounds of its own, so that a flood of submissions or cancellations doesn't push out who made a token.
+// The limits apply per subject, so that a flood of submissions or cancellations can't push out records about tokens.
 export const MAX_AUDIT_RECORDS = 5_000;
 const MAX_CHARACTERS = 4 * 1024 * 1024;
-/** What is repeated within a minute is counted in one record. */
+/** Identical submissions and requests within this time are counted in a single audit record. */
 const FOLD_MS = 60_000;
 
 export class AuditEntry extends Row {
-  /** Without the count, which changes: a replica that read the record from a checkpoint has to find the same. */
+  /**
+   * The record's encoded size. It ignores `count`, which changes, so that a restored replica computes the same size.
+   */
   readonly characters: number;
 
   constructor(public record: AuditRecord) {
@@ -33,7 +35,7 @@ interface Section {
   characters: number;
 }
 
-/** The newest records of who did what. */
+/** The audit log: a bounded list of the most recent actions by users. */
 export class AuditTable {
   private readonly sections = new Map<AuditSubject, Section>();
   /** The newest record for each {@link foldKey}. */
@@ -57,7 +59,7 @@ export class AuditTable {
       this.dropOldest(section);
   }
 
-  /** Newest first. */
+  /** Returns the matching records, newest first. */
   find(matches: (record: AuditRecord) => boolean, limit: number): readonly AuditRecord[] {
     const newest = [...this.sections.values()].flatMap(({ entries }) =>
       entries.filter(({ record }) => matches(record)).slice(-limit),
@@ -68,7 +70,7 @@ export class AuditTable {
       .slice(0, limit);
   }
 
-  /** A row of a checkpoint; they come in any order. */
+  /** Restores a record from a checkpoint. Records may arrive in any order. */
   restore(record: AuditRecord): AuditEntry {
     const entry = new AuditEntry(record);
     this.restored.push(entry);
@@ -102,12 +104,15 @@ export class AuditTable {
   }
 }
 
-/** Submissions come by the thousand, and clients repeat requests by themselves. Empty for all else, whose order matters. */
+/**
+ * Returns the key under which repeated events are merged: submissions come by the thousand, and clients retry requests.
+ * The key is empty for other events, which are never merged because their order matters.
+ */
 function foldKey({ principal, address, action, target, detail }: Omit<AuditRecord, 'sequence'>): string {
   return action === 'submitted' || action === 'requested' ? `${principal}\n${address}\n${target}\n${detail}` : '';
 }
 
-/** Whether a record of a checkpoint is a page of the audit. */
+/** Whether the checkpoint record with this key is a page of the audit log. */
 export function isAuditPage(key: string): boolean {
   return key.startsWith(`${AUDIT_ROWS.letter}/`);
 }

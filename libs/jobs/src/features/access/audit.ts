@@ -10,28 +10,28 @@ const auditSubject = word('submission', 'job', 'queue', 'schedule', 'worker', 't
 export type AuditSubject = ValueOf<typeof auditSubject>;
 
 export const auditRecord = record({
-  /** Rises with each record. */
+  /** Increases with each audit record. */
   sequence: count,
   atMs: count,
   principal: text,
   address: text,
   subject: auditSubject,
-  /** Id of the job, schedule and so on; of a submission the queue of its first job. */
+  /** The id of the affected job, schedule and so on. For a submission, the queue of its first job. */
   target: text,
   action: text,
   detail: text,
-  /** How often it was done within a minute from `atMs`; of submissions the number of jobs. */
+  /** How often the action happened within a minute of `atMs`. For submissions, the number of jobs. */
   count,
-  /** What was deleted or replaced. */
+  /** The schedule or queue settings that the action deleted or replaced. */
   formerSchedule: optional(scheduleSpec),
   formerQueue: optional(queueSettings),
 });
-/** Who did what, and from where. */
+/** One entry of the audit log: who did what, and from which address. */
 export type AuditRecord = ValueOf<typeof auditRecord>;
 
 export type AuditEvent = Pick<AuditRecord, 'subject' | 'target' | 'action' | 'detail'>;
 
-/** What a command of a person or program does, in the words of the audit. Undefined for those of coordinators and workers. */
+/** Describes a user's command for the audit log. Returns undefined for commands from coordinators and workers. */
 export function auditEventOf(command: Command): AuditEvent | undefined {
   switch (command.type) {
     case 'submitJobs':

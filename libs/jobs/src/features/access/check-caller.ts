@@ -8,8 +8,9 @@ import { coversQueue, tokenState } from './tokens.js';
 import type { CommandCaller, TokenRecord } from './tokens.js';
 
 /**
- * Why this caller may not have this command applied. A coordinator asks before it proposes, so that refusals stay out of the log. Apply asks
- * again: meanwhile the token may have been revoked, or the job moved to another queue. A role never changes, so the coordinator's check of it stands.
+ * Returns the reason to refuse this caller's command, if any. A coordinator checks before it proposes, to keep refused
+ * commands out of the log. Apply checks again, because the token may since have been revoked or the job moved to
+ * another queue. A token's role never changes, so only the coordinator checks the role.
  */
 export function checkCaller(
   state: JobsState,
@@ -18,7 +19,7 @@ export function checkCaller(
 ): CommandRefusal | undefined {
   if (caller?.trusted === true) return undefined;
   const isOfWorker = auditEventOf(command) === undefined;
-  // What agents and coordinators do has no caller.
+  // Commands from agents and coordinators have no caller.
   if (isOfWorker && caller === undefined) return undefined;
   const token = validToken(state, caller?.tokenId);
   if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
@@ -33,7 +34,10 @@ function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
   return token !== undefined && tokenState(token, state.timeMs) === 'valid' ? token : undefined;
 }
 
-/** A token speaks for its own workers alone. It may take over the id of a handler worker that has gone, or whose token has ended. */
+/**
+ * A token may act only for its own workers. It may take over the id of a handler worker that is offline or whose token
+ * is no longer valid.
+ */
 function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
   const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';
   const known = state.workers.get(workerId);
@@ -44,7 +48,7 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
   return mayTake ? undefined : { code: 'workerIdTaken', workerId };
 }
 
-/** All queues that a command touches: those that it names, and those of what it changes. */
+/** Returns all queues that a command touches, either by name or through the jobs and schedules that it changes. */
 function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),

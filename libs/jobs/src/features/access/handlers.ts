@@ -24,7 +24,7 @@ export function createToken(
   return { type: 'accessChanged', changed: true };
 }
 
-/** The token stays known, so that whoever still shows it can be named. */
+/** Revokes a token but keeps its record, so that a caller who still presents the token can be identified. */
 export function revokeToken({ access }: JobsState, { tokenId }: RevokeToken): StoredReply {
   const token = access.token(tokenId);
   if (token === undefined) return { type: 'refused', refusal: { code: 'tokenUnknown', tokenId } };

@@ -5,7 +5,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import { auditEventOf } from './audit.js';
 import type { AuditRecord } from './audit.js';
 
-/** Applies a command, and writes it into the audit if somebody from outside asked for it and it changed something. */
+/** Applies a command, and writes an audit record if the command came from a user and changed something. */
 export function recordAuditEvent(
   state: JobsState,
   { body, principal, caller, stampMs }: CommandEnvelope,
@@ -17,7 +17,7 @@ export function recordAuditEvent(
   const reply = apply();
   if (changedNothing(reply)) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
-  // The time of a restored group stands still until it is released.
+  // Applied time is frozen while a restored group is on hold, so the command's stamp may be later.
   const atMs = Math.max(state.timeMs, stampMs);
   state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, count, ...former });
   return reply;

@@ -3,7 +3,7 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const accessMode = word('open', 'tokens');
-/** `open`: whoever can connect may do everything. `tokens`: people and programs need one. */
+/** With `open`, anyone who can connect may do everything. With `tokens`, users and programs need an access token. */
 export type AccessMode = ValueOf<typeof accessMode>;
 
 const tokenRole = word('reader', 'submitter', 'worker', 'operator', 'admin');
@@ -11,12 +11,12 @@ export type TokenRole = ValueOf<typeof tokenRole>;
 
 export const newToken = record({
   tokenId: text,
-  /** For people; several tokens may have the same. */
+  /** A display name, which need not be unique. */
   name: text,
-  /** SHA-256 of the secret, which is kept nowhere. */
+  /** SHA-256 of the token's secret. The secret itself is never stored. */
   hash: text,
   role: tokenRole,
-  /** It counts for these alone; none: for all. */
+  /** The queues that the token is limited to. Empty means all queues. */
   queues: texts,
   expiresAtMs: orUndefined(count),
 });
@@ -28,15 +28,15 @@ export type TokenRecord = ValueOf<typeof tokenRecord>;
 export const commandCaller = record({
   /** The host that the request came from. */
   address: text,
-  /** Empty without a token. */
+  /** The id of the caller's access token. Empty if the caller presented none. */
   tokenId: text,
-  /** It needs no token: it is a coordinator, or can write the directory of one. */
+  /** True if the caller needs no token, because it is a coordinator or can write to a coordinator's data directory. */
   trusted: flag,
 });
-/** Who asked for a command from outside. What the cluster does by itself has none. */
+/** The external caller of a command. Commands that the cluster issues itself have no caller. */
 export type CommandCaller = ValueOf<typeof commandCaller>;
 
-/** Tokens that have ended make room for new ones. */
+/** The most tokens kept. At the limit, an expired or revoked token is dropped to make room for a new one. */
 export const MAX_TOKENS = 10_000;
 
 export function tokenState({ revoked, expiresAtMs }: TokenRecord, nowMs: number): 'valid' | 'expired' | 'revoked' {

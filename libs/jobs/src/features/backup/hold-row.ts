@@ -5,14 +5,17 @@ import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
 
 const hold = record({
-  /** Applied time of the backup: it stands still since. */
+  /** The applied time of the backup. Applied time stays at this value during the hold. */
   backupMs: count,
-  /** Wall time at which the group was made from it. */
+  /** The wall-clock time at which the group was restored. */
   restoredAtMs: count,
-  /** The longest `lostAfterMs` of its unfinished jobs: so long a worker may go on with one that nobody here knows of. */
+  /**
+   * The longest `lostAfterMs` among unfinished jobs: how long a worker may keep running an attempt that the backup
+   * lacks.
+   */
   lostAfterMs: count,
 });
-/** A group that was made from a backup does nothing until somebody lets it. */
+/** A group that was restored from a backup is on hold: it starts nothing until an operator releases it. */
 export type Hold = ValueOf<typeof hold>;
 
 export class HoldEntry extends Row {
@@ -28,7 +31,7 @@ export const HOLD_ROWS: RowKind<HoldEntry, Hold> = {
   rowsPerPage: 1,
 };
 
-/** Whether the group is held. */
+/** Stores the group's hold, if there is one. */
 export class HoldRow {
   private entry: HoldEntry | undefined = undefined;
 
@@ -49,7 +52,7 @@ export class HoldRow {
     this.entry = undefined;
   }
 
-  /** The row of a checkpoint; undefined when there is one already. */
+  /** Restores the hold from a checkpoint. Returns undefined if a hold was already restored. */
   restore(value: Hold): HoldEntry | undefined {
     if (this.entry !== undefined) return undefined;
     this.entry = new HoldEntry(value);

@@ -9,7 +9,10 @@ import { finishJob } from '../jobs/transitions.js';
 import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/handlers/staged-jobs.js';
 
-/** What would start something, or let time pass: refused while the group is held. All else helps to look at it, and to put it right before. */
+/**
+ * Commands that start jobs or advance time, which are refused during a hold. All others stay allowed, so that operators
+ * can inspect and fix the state before the release.
+ */
 const STARTS_SOMETHING: ReadonlySet<CommandType> = new Set([
   ...(['submitJobs', 'stageJobs', 'retryJob', 'assignJobs', 'redriveQueue'] as const),
   ...(['fireSchedules', 'triggerSchedule', 'backfillSchedule', 'advanceTime'] as const),
@@ -20,8 +23,9 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
 }
 
 /**
- * The group goes on. What may run at most once and hadn't started at the time of the backup may have started since: it fails. Schedules go on
- * from now. Attempts that the backup knows are left to their workers: those that hold one still report it, those that don't lose it.
+ * Ends the hold. `atMostOnce` jobs that had not started at the time of the backup fail, because they may have started
+ * since. Schedules resume from now. An active attempt in the backup is left to its worker, which reports the attempt if
+ * it still holds it; otherwise the attempt is lost.
  */
 export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: Release): StoredReply {
   const { hold } = state;
@@ -30,7 +34,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
-  // Accepted slices have become jobs since the backup, and those may have started like any other.
+  // Accepted slices became jobs after the backup was taken, and those jobs may have started too.
   for (const slice of state.staged.all()) endSlice(state, entry, slice);
   let failedJobs = 0;
   for (const job of [...state.jobs.values()]) {
@@ -53,7 +57,10 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   return { type: 'released', failedJobs, schedules };
 }
 
-/** Parts that were no jobs yet may have started since, too. Gives how many fail. */
+/**
+ * Fails `atMostOnce` children that were not yet created, since they may have started after the backup. Returns their
+ * number.
+ */
 function failWaitingChildren(state: JobsState, parent: ParentEntry): number {
   const { parts, spec } = parent;
   const before = parts.states.counts.failed;

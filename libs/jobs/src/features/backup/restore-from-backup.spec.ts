@@ -4,7 +4,7 @@ import type { AttemptRecord } from '../jobs/job.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 const HOUR = 3_600_000;
-/** Above all slots of the group before. */
+/** A base above all slots that the group used before the restore. */
 const BASE = 1_000_000;
 
 /** A group with a job in each state, restored from a backup an hour later. */

@@ -6,7 +6,7 @@ import type { JobOrigin } from './state/job-origins.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { SharedSpec } from './state/shared-specs.js';
 
-/** A new job with the next id and the time of this entry, in no state that it could run from yet: `beginJob` follows. */
+/** Creates a job with the entry's next id and current time. The job cannot run until `beginJob` is called. */
 export function createJob(state: JobsState, entry: EntryContext, shared: SharedSpec, origin: JobOrigin): JobEntry {
   const { slot, nextJobIndex: index } = entry;
   entry.nextJobIndex += 1;

@@ -1,15 +1,18 @@
 import type { FencingToken, JobRecord, JobState } from './job.js';
 
-/** Whether a fencing token may still write. */
+/** Says whether the holder of a fencing token may still write. */
 export interface FenceCheck {
-  /** It is the token of the job's newest attempt, and that attempt has not ended. */
+  /** True if the token belongs to the job's newest attempt and that attempt has not finished. */
   readonly current: boolean;
-  /** Of the newest attempt; undefined before the first. A resource that remembers the highest token it saw may refuse all below. */
+  /**
+   * The token of the newest attempt, or undefined before the first. A resource may refuse tokens below the highest that
+   * it has seen.
+   */
   readonly newestToken: FencingToken | undefined;
   readonly jobState: JobState;
 }
 
-/** Of a job as it is now: linearizable if the record was read so. */
+/** Checks a token against a job record. The result is linearizable if the record came from a linearizable read. */
 export function checkFence({ state, attempts }: JobRecord, token: FencingToken): FenceCheck {
   const newest = attempts.at(-1);
   const current =

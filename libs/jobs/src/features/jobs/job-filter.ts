@@ -2,7 +2,7 @@ import type { JobRecord } from './job.js';
 import { childGroupOf } from '../workflows/records.js';
 import type { JobFilter } from '../../state-machine/state-machine-port.js';
 
-/** What a filter asks of a job. */
+/** The fields of a job that filters read. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
   readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
   readonly firing?: { readonly scheduleId: string } | undefined;
@@ -10,7 +10,7 @@ export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> 
   readonly attempts: readonly { readonly workerId: string }[];
 }
 
-/** Whether a job is among those that a filter wants. */
+/** Whether the job matches the filter. */
 export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   const { state, submittedAtMs } = job;
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
@@ -19,7 +19,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && job.firing?.scheduleId !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
-  // The spec last: it may have to be unpacked.
+  // Check the spec last, because reading it may require unpacking.
   if (queue !== '' && queue !== job.spec.queue) return false;
   for (const label in labels) {
     const own = job.spec.labels;
@@ -28,7 +28,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   return filter.text === undefined || searchedText(job).toLowerCase().includes(filter.text);
 }
 
-/** Nothing of it is ever secret. */
+/** Returns the text that a search covers. It contains no field that can be marked as secret. */
 function searchedText({ spec: { task, labels }, firing }: FilteredJob): string {
   const parts = [firing?.scheduleId ?? '', ...Object.values(labels)];
   if (task.kind === 'exec') parts.push([task.command, ...task.args].join(' '));

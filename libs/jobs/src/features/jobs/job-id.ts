@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import type { JobId } from './job.js';
 
-/** Crockford's base32 in lower case: its digits rise in ASCII, so that ids compare as text the way their numbers do. */
+/** Crockford's base32 in lower case. The digits are in ASCII order, so ids sort as text in their numeric order. */
 const ALPHABET = '0123456789abcdefghjkmnpqrstvwxyz';
 const CODES = Uint8Array.from(ALPHABET, (digit) => digit.charCodeAt(0));
 const NO_DIGIT = 255;
@@ -12,29 +12,32 @@ const PREFIX_CODE = 'j'.charCodeAt(0);
 const HALF_SLOT = 2 ** 25;
 
 export const JOB_ID_LENGTH = 17;
-/** Two digits of ten bits. */
+/** The group id takes two digits, or 10 bits. */
 export const MAX_GROUP_ID = 2 ** 10 - 1;
-/** Ten digits of fifty bits: at 10,000 slots a second, three thousand years. */
+/** The slot takes ten digits, or 50 bits: enough for three thousand years at 10,000 slots per second. */
 export const MAX_JOB_SLOT = 2 ** 50 - 1;
-/** Four digits of twenty bits. An entry submits at most half as many jobs (`maxJobsPerEntry`), and its schedules have the rest. */
+/**
+ * The index takes four digits, or 20 bits. Submissions use at most half of the range (`maxJobsPerEntry`), leaving the
+ * rest for schedules.
+ */
 export const MAX_JOB_INDEX = 2 ** 20 - 1;
 
 export interface JobIdComponents {
   readonly groupId: number;
   /** Slot of the log entry that submitted the job. */
   readonly slot: number;
-  /** Place among all jobs of that entry, from 0. */
+  /** The job's position among all jobs of that log entry, from 0. */
   readonly index: number;
 }
 
-/** `j`, two digits of group, ten of slot, four of index: sorts by creation within a group. */
+/** Builds a job id: `j`, two digits of group, ten of slot and four of index. Within a group, ids sort by creation. */
 export function mintJobId(groupId: number, slot: number, index: number): JobId {
   assert(Number.isInteger(groupId) && groupId >= 0 && groupId <= MAX_GROUP_ID, 'job id: group in range');
   assert(Number.isInteger(slot) && slot >= 0 && slot <= MAX_JOB_SLOT, 'job id: slot in range');
   assert(Number.isInteger(index) && index >= 0 && index <= MAX_JOB_INDEX, 'job id: index in range');
   const high = Math.floor(slot / HALF_SLOT);
   const low = slot % HALF_SLOT;
-  // One call with all codes makes one flat string; concatenation would keep a tree of parts in memory for each id.
+  // A single call builds a flat string. With concatenation, V8 would keep a tree of fragments in memory for each id.
   return String.fromCharCode(
     PREFIX_CODE,
     code(groupId >> 5),
@@ -56,7 +59,7 @@ export function mintJobId(groupId: number, slot: number, index: number): JobId {
   );
 }
 
-/** The parts of a job id, or undefined when the text is none. Only the canonical form is one: `mintJobId` gives it back. */
+/** Parses a job id. Returns undefined unless the text is in the canonical form that `mintJobId` produces. */
 export function parseJobId(text: string): JobIdComponents | undefined {
   if (text.length !== JOB_ID_LENGTH || text.charCodeAt(0) !== PREFIX_CODE) return undefined;
   const groupId = digits(text, 1, 3);
@@ -71,7 +74,7 @@ function code(value: number): number {
   return CODES[value & 31] as number;
 }
 
-/** The number that these digits write; -1 when one of them is no digit. At most five digits. */
+/** Parses up to five base32 digits as a number. Returns -1 if a character is not a digit. */
 function digits(text: string, start: number, end: number): number {
   let value = 0;
   for (let at = start; at < end; at += 1) {

@@ -72,7 +72,7 @@ describe('where a job comes from', () => {
     driver.command(set);
     const other = { submitter: 'ben@web2', file: '' };
     const sources = [fired()];
-    // The same definition again changes nothing.
+    // Setting the same definition again changes nothing, not even the source.
     driver.command({ ...set, source: other });
     sources.push(fired());
     driver.command({ ...set, spec: aScheduleSpec({ jitterMs: 1 }), source: other });

@@ -1,20 +1,20 @@
 import type { JobSpec, RetryPolicy } from './job.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
-// When a job may start, when it expires, and when it runs again. Integers only: all replicas have the same answers.
+// Computes when a job may start, expires and is retried. Only integers are used, so all replicas get the same results.
 
-/** Mixed into the hash from which jitter comes; never changes. */
+/** Seeds the hash that jitter is derived from. Must never change. */
 const JITTER_KIND = 101;
 
 type StartTimes = Pick<JobSpec, 'delayMs' | 'runAtMs' | 'expiresAtMs' | 'scheduleToStartTimeoutMs'>;
 
-/** When the job may first run; not later than its submission: at once. */
+/** Returns the earliest time at which the job may run, which is never before its submission. */
 export function notBeforeMs({ delayMs, runAtMs }: StartTimes, submittedAtMs: number): number {
   if (runAtMs !== undefined) return Math.max(runAtMs, submittedAtMs);
   return submittedAtMs + (delayMs ?? 0);
 }
 
-/** When a job that no worker has started expires; undefined: never. */
+/** Returns when the job expires if no worker has started it, or undefined if it never expires. */
 export function expiryMs(spec: StartTimes, submittedAtMs: number): number | undefined {
   const { expiresAtMs, scheduleToStartTimeoutMs } = spec;
   if (scheduleToStartTimeoutMs === undefined) return expiresAtMs;
@@ -23,8 +23,8 @@ export function expiryMs(spec: StartTimes, submittedAtMs: number): number | unde
 }
 
 /**
- * How long a job waits after so many failures, from 1. Jitter is a hash of the job's place and of the failure's number, so
- * that it needs no randomness, and is taken off: no wait is longer than `maxMs`.
+ * Returns how long a job waits after failure number `failures` (from 1). Jitter is a hash of the job's id and the
+ * failure number, so it needs no randomness. Jitter is subtracted, so no wait exceeds `maxMs`.
  */
 export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: number; index: number }): number {
   const waitMs = Math.min(plainBackOffMs(retry, failures), retry.maxMs);
@@ -34,13 +34,14 @@ export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: num
   return waitMs - ((a >>> 0) % (spreadMs + 1));
 }
 
-/** Doubled with each further loss. */
+/** The wait after a job's second lost attempt. It doubles with each further loss. */
 const FIRST_LOSS_BACK_OFF_MS = 500;
 const MAX_LOSS_BACK_OFF_MS = 30_000;
 
 /**
- * How long a job waits after so many lost attempts. Not after the first: hosts die, and the job runs elsewhere at once. A job that loses
- * one after the other meets hosts that can't run it, or ends them; that takes minutes, not an instant, until it has lost all that it may.
+ * Returns how long a job waits after `losses` lost attempts. There is no wait after the first: hosts do die, and the
+ * job should run elsewhere at once. Repeated losses suggest that the hosts can't run the job or that the job kills
+ * them. The back-off makes such a job use up its allowed losses over minutes rather than instantly.
  */
 export function lossBackOffMs(losses: number): number {
   return losses < 2 ? 0 : Math.min(FIRST_LOSS_BACK_OFF_MS * 2 ** (losses - 2), MAX_LOSS_BACK_OFF_MS);
@@ -54,7 +55,7 @@ function plainBackOffMs({ backoff, initialMs, maxMs }: RetryPolicy, failures: nu
       return initialMs * failures;
     case 'exponential': {
       let waitMs = initialMs;
-      // Ends: it doubles, unless it is 0 and stays so for all failures.
+      // The loop is short: the wait doubles until it reaches `maxMs`, and a wait of 0 stops the loop immediately.
       for (let at = 1; at < failures && waitMs > 0 && waitMs < maxMs; at += 1) waitMs *= 2;
       return waitMs;
     }

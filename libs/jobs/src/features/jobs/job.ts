@@ -43,21 +43,23 @@ const ulimit = record({ name: ulimitName, soft: integer, hard: integer });
 export type Ulimit = ValueOf<typeof ulimit>;
 
 const limitsPolicy = word('require', 'prefer');
-/** What happens where the host can't enforce a limit of a control group: the attempt fails, or runs with a warning. */
+/**
+ * What happens if the host can't enforce a cgroup limit: `require` fails the attempt, `prefer` runs it with a warning.
+ */
 export type LimitsPolicy = ValueOf<typeof limitsPolicy>;
 
 const execLimits = record({
-  /** File mode bits to clear, 0 to 0o777; absent means the agent's own. */
+  /** File mode bits to clear, 0 to 0o777. Defaults to the agent's umask. */
   umask: optional(count),
-  /** Sorted by name, each once. */
+  /** Sorted by name, without duplicates. */
   ulimits: list(ulimit),
   memoryMaxBytes: count,
-  /** Of one processor: 150 is one and a half. */
+  /** Percent of one processor: 150 means one and a half processors. */
   cpuMaxPercent: count,
   pidsMax: count,
   policy: limitsPolicy,
 });
-/** Limits of an exec task. 0 of a control group's limit means none. */
+/** Limits of an exec task. For the cgroup limits (memory, CPU, pids), 0 means unlimited. */
 export type ExecLimits = ValueOf<typeof execLimits>;
 
 const execTask = record({
@@ -70,37 +72,40 @@ const execTask = record({
   stdin: base64,
   /** User to run as; empty: the agent decides. */
   user: text,
-  /** What the process may use; absent means the agent's own limits. */
+  /** Resource limits for the process. If absent, the process inherits the agent's limits. */
   limits: optional(execLimits),
-  /** Variables, each with the name of the agent's file that has its value. This and the next two: from feature level 7. */
+  /**
+   * Maps environment variables to the names of secret files on the agent. This and the next two fields need feature
+   * level 7.
+   */
   secrets: added(labels),
-  /** Names in `env` whose values no reader gets; sorted, at least one. */
+  /** The names in `env` whose values are hidden from readers. Sorted and not empty. */
   secretEnv: added(secretMark(texts)),
   secretStdin: added(secretMark(only(true))),
 });
-/** A process: started by the guard as the leader of a process group of its own. */
+/** A command that the agent's guard process runs as the leader of a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
 
 const statusRange = record({ from: count, to: count });
-/** An inclusive range of statuses. */
+/** An inclusive range of HTTP status codes. */
 export type StatusRange = ValueOf<typeof statusRange>;
 
 const httpTask = record({
   kind: only('http'),
   method: text,
-  /** Absolute, http or https. */
+  /** An absolute http or https URL. */
   url: text,
   headers: labels,
   body: base64,
-  /** At least one. */
+  /** The status codes that count as success. At least one range. */
   expectedStatuses: list(statusRange),
-  /** From the first connection to the end of the last answer, redirects included. */
+  /** Timeout from the first connection to the end of the last response, including redirects. */
   requestTimeoutMs: count,
-  /** Redirects that are followed; 0: an answer that redirects is an answer like any other. */
+  /** The most redirects to follow. With 0, a redirect is treated like any other response. */
   maxRedirects: count,
-  /** Headers, each with the name of the agent's file that has its value. This and the next two: from feature level 7. */
+  /** Maps headers to the names of secret files on the agent. This and the next two fields need feature level 7. */
   secrets: added(labels),
-  /** Names in `headers` whose values no reader gets; sorted, at least one. */
+  /** The names in `headers` whose values are hidden from readers. Sorted and not empty. */
   secretHeaders: added(secretMark(texts)),
   secretBody: added(secretMark(only(true))),
 });
@@ -111,7 +116,7 @@ const handlerTask = record({
   kind: only('handler'),
   handler: text,
   payload: base64,
-  /** There, and true, when no reader gets the payload. From feature level 7. */
+  /** Set if the payload is hidden from readers. From feature level 7. */
   secretPayload: added(secretMark(only(true))),
 });
 /** A function that a handler worker registered under a name. */
@@ -127,21 +132,26 @@ const backoffKind = word('fixed', 'linear', 'exponential');
 export type BackoffKind = ValueOf<typeof backoffKind>;
 
 const retryPolicy = record({
-  /** Attempts that may fail before the job does, the first one included; 1 to 1,000. */
+  /** The job fails after this many failed attempts, including the first. 1 to 1,000. */
   maxAttempts: count,
   backoff: backoffKind,
-  /** Wait after the first failure. `linear` adds as much with each further one, `exponential` doubles it. */
+  /**
+   * The wait after the first failure. With each further failure, `linear` adds this amount and `exponential` doubles
+   * the wait.
+   */
   initialMs: count,
-  /** The longest wait. */
+  /** The upper limit for the wait between attempts. */
   maxMs: count,
-  /** So much of a wait, 0 to 100 per cent, may be taken off it, so that jobs that failed together don't return together. */
+  /**
+   * Up to this percentage (0 to 100) is subtracted from a wait, so that jobs that failed together don't retry together.
+   */
   jitterPercent: count,
-  /** Exit statuses after which the job fails at once; rising. */
+  /** Exit codes that fail the job without a retry, in ascending order. */
   notRetriedExitCodes: list(integer),
-  /** Types of errors after which it fails at once (`AttemptEnd.errorType`, or `timedOut`); sorted. */
+  /** Error types (`AttemptEnd.errorType`, or `timedOut`) that fail the job without a retry. Sorted. */
   notRetriedErrors: texts,
 });
-/** When a job whose attempt failed or timed out runs again. Lost attempts are another matter: see `maxLostAttempts`. */
+/** Decides when a job is retried after a failed or timed-out attempt. For lost attempts, see `maxLostAttempts`. */
 export type RetryPolicy = ValueOf<typeof retryPolicy>;
 
 const releasedSpec = record({
@@ -154,66 +164,69 @@ const releasedSpec = record({
   /** Key of `consistentHash` and `boundedHash`: equal keys go to the same worker while it can take them. */
   placementKey: text,
   mode: executionMode,
-  /** How long a worker may be unheard before its attempts count as lost; 3 s to 24 h. */
+  /** How long the worker may be unreachable before the attempt counts as lost. 3 s to 24 h. */
   lostAfterMs: count,
-  /** Time from start to forced end; 0 means none. */
+  /** How long an attempt may run before it is killed. 0 means no limit. */
   startToCloseTimeoutMs: count,
   /** Time between SIGTERM and SIGKILL. */
   killGraceMs: count,
-  /** After so many lost attempts the job fails rather than run again; 1 to 1,000. */
+  /** The job fails after this many lost attempts. 1 to 1,000. */
   maxLostAttempts: count,
-  /** What the policy goes by; absent: its defaults. */
+  /** Parameters of the placement policy. If absent, the policy's defaults apply. */
   placementOptions: optional(placementOptions),
-  /** There, and true, where the job itself asks for `leastLoaded`, so that its queue's default does not count. */
+  /** Set if the job explicitly asks for `leastLoaded`, which then overrides the queue's default placement. */
   ownPlacement: optional(only(true)),
-  /** Higher ones are assigned first; absent means 0. -1,000 to 1,000. */
+  /** Jobs with a higher priority are assigned first. -1,000 to 1,000, default 0. */
   priority: optional(integer),
-  /** The job waits so long from its submission; not together with `runAtMs`. */
+  /** How long the job waits after its submission. Cannot be combined with `runAtMs`. */
   delayMs: optional(count),
-  /** The job waits until this time; one that has passed means no wait. */
+  /** The job waits until this time. A time in the past means no wait. */
   runAtMs: optional(integer),
-  /** A job that no worker has started by then expires. */
+  /** The job expires if no worker has started it by this time. */
   expiresAtMs: optional(integer),
-  /** The same, counted from the submission, or from the end of its delay. */
+  /** The job expires if no worker starts it within this duration after its submission, or after its delay ends. */
   scheduleToStartTimeoutMs: optional(count),
-  /** Absent: an attempt that failed ends the job. */
+  /** Without a retry policy, the first failed attempt fails the job. */
   retry: optional(retryPolicy),
   /** Jobs of a queue with equal keys share the queue's `maxRunningPerKey`. */
   limitKey: optional(text),
 });
 
-/** From feature level 8. */
+/** The fields of a job spec that were added with feature level 8. */
 const laterFields = {
   array: added(arraySpec),
-  /** One part on each worker that fits when it begins. */
+  /** Runs one child job on each worker that matches when the broadcast starts. */
   broadcast: added(only(true)),
-  /** What an attempt holds of its worker; at least one. */
+  /** The resources that an attempt reserves on its worker. Not empty. */
   resources: added(amounts),
-  /** On labels of workers, as `parseConstraint` reads them; at least one. */
+  /** Constraints on worker labels, in the syntax of `parseConstraint`. Not empty. */
   constraints: added(texts),
-  /** It is accepted although no known worker could hold it. */
+  /** Accepts the job even if no known worker could run it. */
   waitForWorker: added(flag),
 };
 
 const innerSpec = record({ ...releasedSpec.fields, ...laterFields });
-/** The job of a step: it is no workflow, and has no `onFailure`. */
+/** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
 const step = record({
   name: text,
   job: innerSpec,
-  /** By step: `succeeded`, `failed` or `finished`. Those that `when` and `forEach` read are among them. */
+  /**
+   * Maps each step that this step depends on to the required outcome: `succeeded`, `failed` or `finished`. Includes the
+   * steps that `when` and `forEach` read.
+   */
   needs: labels,
-  /** As `parseCondition` reads it. */
+  /** The condition under which the step runs, in the syntax of `parseCondition`. */
   when: optional(text),
-  /** As `parseResultPath` reads it; not together with `items`. */
+  /** The result list to loop over, in the syntax of `parseResultPath`. Cannot be combined with `items`. */
   forEach: optional(text),
   items: optional(texts),
 });
 export type Step = ValueOf<typeof step>;
 
 const workflowTask = record({ kind: only('workflow'), steps: hashedOnce(list(step)) });
-/** At least one step, and no cycle. From feature level 8. */
+/** A workflow: one or more steps whose dependencies have no cycle. From feature level 8. */
 export type WorkflowTask = ValueOf<typeof workflowTask>;
 
 const task = choice('kind', { ...WORKER_TASKS, workflow: workflowTask });
@@ -222,7 +235,7 @@ export type Task = ValueOf<typeof task>;
 export const jobSpec = record({
   ...releasedSpec.fields,
   task,
-  /** Submitted when this job has failed or expired. Without an `onFailure` of its own. */
+  /** A job to submit when this job fails or expires. It cannot have an `onFailure` of its own. */
   onFailure: optional(record({ ...innerSpec.fields, task })),
   ...laterFields,
 });
@@ -251,14 +264,14 @@ export const attemptEnd = record({
   exitCode: orUndefined(integer),
   /** Signal that ended the process, such as `SIGKILL`; empty when none. */
   signal: text,
-  /** Why, for people; empty on success. */
+  /** A human-readable reason for the outcome. Empty on success. */
   message: text,
-  /** Result of a handler; at most 64 KiB. */
+  /** The value that a handler returned, at most 64 KiB. */
   result: base64,
-  /** The last part of the output of an exec task. */
+  /** The end of an exec task's output. */
   stdoutTail: base64,
   stderrTail: base64,
-  /** What kind of error a failed attempt met, for `notRetriedErrors`; absent when its worker doesn't say. */
+  /** The error type of a failed attempt, matched against `notRetriedErrors`. Absent if the worker reports none. */
   errorType: optional(text),
 });
 /** How an attempt ended, as its worker saw it. */
@@ -266,7 +279,7 @@ export type AttemptEnd = ValueOf<typeof attemptEnd>;
 
 export const FIRING_ORIGINS = ['timer', 'trigger', 'backfill'] as const;
 export const firingOrigin = word(...FIRING_ORIGINS);
-/** Where a firing comes from: its time, somebody who wanted one now, or somebody who wanted past times again. */
+/** What caused a firing: the schedule's timer, a manual trigger, or a backfill of past times. */
 export type FiringOrigin = ValueOf<typeof firingOrigin>;
 
 const firing = record({ scheduleId: text, nominalMs: integer, origin: firingOrigin });
@@ -274,16 +287,16 @@ const firing = record({ scheduleId: text, nominalMs: integer, origin: firingOrig
 export type Firing = ValueOf<typeof firing>;
 
 export const jobSource = record({
-  /** Such as `anna@web1`. */
+  /** The user and host that submitted the job, such as `anna@web1`. */
   submitter: text,
-  /** The file that it stood in. */
+  /** The job file that defined the job. */
   file: text,
 });
-/** Where a job comes from, as whoever submitted it said. What wasn't said is empty. */
+/** Where a job comes from, as reported by the submitter. Fields that were not reported are empty. */
 export type JobSource = ValueOf<typeof jobSource>;
 
 const attemptRecord = record({
-  /** From 1. */
+  /** The attempt number, starting at 1. */
   attempt: count,
   fencingToken,
   workerId: text,
@@ -293,9 +306,9 @@ const attemptRecord = record({
   startedAtMs: orUndefined(integer),
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
-  /** There, and true, once its worker was drained and told to end it. */
+  /** Set once the attempt's draining worker has been asked to stop it. */
   evicting: optional(only(true)),
-  /** Which of its worker's GPUs it has, from 0. This and the next: from feature level 8. */
+  /** The indexes (from 0) of the worker's GPUs that the attempt holds. This and the next field need feature level 8. */
   gpus: added(list(count)),
   choice: added(workerChoice),
 });
@@ -305,7 +318,7 @@ export const jobRecord = record({
   jobId: text,
   spec: jobSpec,
   state: jobState,
-  /** Rises with each change of the job: an assignment that was planned on an older one is refused. */
+  /** Increases with each change to the job. An assignment that was planned for an older revision is refused. */
   revision: count,
   submittedAtMs: count,
   finishedAtMs: orUndefined(count),
@@ -314,28 +327,28 @@ export const jobRecord = record({
   lostAttempts: count,
   /** Attempts that were ended because their worker was drained; they don't count towards `maxLostAttempts`. */
   drainedAttempts: count,
-  /** Who submitted it; empty without authentication. */
+  /** The authenticated submitter. Empty without authentication. */
   principal: text,
   /** The last attempts, oldest first; at most 16 are kept. */
   attempts: list(attemptRecord),
-  /** Attempts that failed or timed out, since the job was last retried by hand. Absent: none that a retry policy counted. */
+  /** Failed or timed-out attempts that the retry policy has counted since the last manual retry. Absent means 0. */
   failedAttempts: optional(count),
-  /** There while the job waits. */
+  /** Set while the job is waiting. */
   waitReason: optional(waitReason),
-  /** With `waitReason`: when the wait ends; 0 with `overlap`, whose end no clock knows. */
+  /** With `waitReason`: when the wait ends. 0 for `overlap`, which ends when other jobs finish. */
   waitsUntilMs: optional(count),
-  /** When it was last retried by hand; from then on no deadline for its start holds. */
+  /** When the job was last retried manually. After a manual retry, its start deadlines no longer apply. */
   retriedAtMs: optional(count),
-  /** There for a job that a schedule submitted. */
+  /** Set if a schedule submitted the job. */
   firing: optional(firing),
-  /** There, and true, once it was told to end without grace. */
+  /** Set once the job has been asked to stop without a grace period. */
   terminated: optional(only(true)),
-  /** There where something was said. From feature level 7. */
+  /** Set if the submitter reported where the job comes from. From feature level 7. */
   source: added(jobSource),
-  /** There for a part of a workflow or an array. This and the next: from feature level 8. */
+  /** Set for a child job of a workflow or an array. This and the next field need feature level 8. */
   part: added(childPlace),
-  /** There for a workflow, an array or a broadcast. */
+  /** The progress of the child jobs. Set for a workflow, an array or a broadcast. */
   parts: added(childrenRecord),
 });
-/** A job, as readers see it. It never changes: the next state of the job is another record. */
+/** A job as readers see it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

@@ -1,12 +1,15 @@
 import { unreachable } from '@synod/base';
 import type { JobId, JobSpec, Task } from './job.js';
 
-/** How a job that was submitted because another had failed says which. */
+/** The label, environment variable and header that give an `onFailure` job the id of the job that failed. */
 export const FAILED_JOB_LABEL = 'synod.failed-job';
 export const FAILED_JOB_ENV = 'SYNOD_FAILED_JOB_ID';
 export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';
 
-/** The spec of the job that follows a failure: with the failed job's id among its labels, and where its task can read it. */
+/**
+ * Returns the spec of an `onFailure` job, with the failed job's id in its labels and in its task's environment or
+ * headers.
+ */
 export function onFailureSpec(spec: JobSpec, failedJobId: JobId): JobSpec {
   const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failedJobId };
   return { ...spec, labels, task: withFailedJob(spec.task, failedJobId) };

@@ -5,15 +5,15 @@ export const SECRET_MASK = '[synod:secret]';
 export const SECRET_MASK_BASE64: Base64 = 'W3N5bm9kOnNlY3JldF0=';
 
 /**
- * Agents with a directory of secrets have this label, and jobs that name a secret need it. So an older agent, which would run such a job
- * without its secrets, is never given one.
+ * Agents with a secrets directory have this label, and jobs that name a secret require it. This keeps such jobs away
+ * from older agents, which would run them without their secrets.
  */
 export const SECRETS_LABEL = 'synod.secrets';
 export const SECRETS_LABELS = { [SECRETS_LABEL]: 'true' } as const;
 
 /**
- * The spec as readers may see it: each value that is marked as secret is {@link SECRET_MASK}, in what follows a failure too. Marks and names of
- * files stay. A spec without such values is returned as it is.
+ * Returns the spec as readers may see it: each value marked as secret, also in `onFailure`, is replaced by {@link
+ * SECRET_MASK}. The marks and the names of secret files stay. A spec without such values is returned unchanged.
  */
 export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   if (!someTask(spec, hasMarks)) return spec;
@@ -21,18 +21,18 @@ export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   return { ...spec, task: maskedTask(task), ...(onFailure && { onFailure: withoutSecrets(onFailure) }) };
 }
 
-/** The same of a whole job. */
+/** Applies {@link withoutSecrets} to the spec of a job record. */
 export function jobWithoutSecrets(job: JobRecord): JobRecord {
   const spec = withoutSecrets(job.spec);
   return spec === job.spec ? job : { ...job, spec };
 }
 
-/** Whether the spec has marked values, or names files of secrets. */
+/** Whether the spec has values marked as secret, or names secret files. */
 export function usesSecrets(spec: JobSpec): boolean {
   return someTask(spec, hasMarks) || someTask(spec, namesSecrets);
 }
 
-/** Whether it came through {@link withoutSecrets}, and lost values there: it must not run. */
+/** Whether {@link withoutSecrets} has masked values in the spec. Such a spec must not be run. */
 export function lacksSecrets(spec: JobSpec): boolean {
   return someTask(spec, (task) => {
     const { texts, content } = secretValues(task);
@@ -40,12 +40,15 @@ export function lacksSecrets(spec: JobSpec): boolean {
   });
 }
 
-/** Whether it needs files of its agent. */
+/** Whether the task needs secret files from its agent. */
 export function namesSecrets(task: Task): boolean {
   return (task.kind === 'exec' || task.kind === 'http') && task.secrets !== undefined;
 }
 
-/** What is marked: values of variables or headers, and stdin, body or payload, which is empty when it isn't. */
+/**
+ * Returns the values marked as secret: variables or headers in `texts`, and stdin, body or payload in `content` (empty
+ * if not secret).
+ */
 export function secretValues(task: Task): { readonly texts: readonly string[]; readonly content: Base64 } {
   if (task.kind === 'workflow') return { texts: [], content: '' };
   if (task.kind === 'handler') return { texts: [], content: task.secretPayload ? task.payload : '' };

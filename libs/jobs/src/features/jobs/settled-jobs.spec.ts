@@ -3,7 +3,7 @@ import type { JobRecord } from './job.js';
 import type { JobsOptions } from '../../state-machine/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
-/** A group at level 4, or at another, with one worker. */
+/** Creates a group with one worker, at feature level 4 by default. */
 function begun(level = 4, options: Partial<JobsOptions> = {}): Driver {
   const driver = new Driver(options);
   driver.raiseLevel(level);

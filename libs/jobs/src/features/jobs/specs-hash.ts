@@ -2,13 +2,16 @@ import { jobSpec } from './job.js';
 import type { JobSpec } from './job.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
-/** What an idempotency key remembers of its submission. 0 and 0 stand for a key from before feature level 4, of which it isn't known. */
+/**
+ * The hash of a submission, stored with its idempotency key. Both halves are 0 for keys from before feature level 4,
+ * whose hash is unknown.
+ */
 export interface SpecsHash {
   readonly specsHashA: number;
   readonly specsHashB: number;
 }
 
-/** The hash of a submission's specs, one after the other. */
+/** Hashes the specs of a submission, in order. */
 export class SpecsHasher {
   private readonly all = new HashLanes().begin(0);
   private readonly one = new HashLanes();
@@ -20,7 +23,7 @@ export class SpecsHasher {
     this.addHashed(this.one.a, this.one.b);
   }
 
-  /** A spec of which `hashSpec` is known. */
+  /** Adds a spec whose `hashSpec` result is already known. */
   addHashed(hashA: number, hashB: number): void {
     this.all.word(hashA).word(hashB);
   }

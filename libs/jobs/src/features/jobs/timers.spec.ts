@@ -9,7 +9,7 @@ function begun(): Driver {
   return driver;
 }
 
-/** Time passes, and the leader says so. */
+/** Advances the clock and applies `advanceTime`, as the leader would. */
 function advance(driver: Driver, byMs: number) {
   driver.nowMs += byMs;
   return driver.command({ type: 'advanceTime' });

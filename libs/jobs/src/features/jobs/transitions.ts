@@ -15,16 +15,17 @@ import type { JobEntry } from './state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
 
-// Every change in a job's life is one of these; handlers check, then call. Each leaves job, worker and events consistent.
+// All state transitions of a job. Handlers validate a command and then call these functions, each of which keeps the
+// job, its worker and the events consistent.
 
-/** A job that was just created, or is to begin anew: it waits for its time, or is ready. */
+/** Starts the life cycle of a new job: the job waits for its start time, or becomes ready at once. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const startMs = notBeforeMs(job.spec, job.submittedAtMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
   else makeReady(state, entry, job);
 }
 
-/** A parent needs no worker: it runs at once. */
+/** Makes a job ready. A parent (workflow, array or broadcast) needs no worker, so it goes straight to `running`. */
 function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (!hasChildren(job)) return state.jobs.move(job, 'ready');
   const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
@@ -51,7 +52,7 @@ function waitUntil(state: JobsState, entry: EntryContext, job: JobEntry, reason:
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }
 
-/** The job's wait is over, or it was not started in time. Expiry goes first: a job that is due for both is too late. */
+/** Handles a job's timer: its wait is over, or it was not started in time. If both are due, the job expires. */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
   const { expiryMs } = job;
@@ -60,13 +61,13 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
   endWait(state, entry, job);
 }
 
-/** A waiting job is ready, whatever it waited for. */
+/** Makes a waiting job ready, whatever it was waiting for. */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
   makeReady(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 
-/** A job that had ended is ready again: its attempts go on, what was counted of its failures is forgotten. */
+/** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, fromChild?: number): void {
   state.jobs.reopen(job, entry.timeMs);
   if (hasChildren(job)) {
@@ -123,7 +124,7 @@ export function startAttempt(
   emitJobEvent(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
 }
 
-/** The attempt ended as its worker saw it; an end `lost` goes through {@link loseAttempt}. */
+/** Finishes the active attempt with the outcome that its worker reported. For `lost`, use {@link loseAttempt}. */
 export function finishAttempt(
   state: JobsState,
   entry: EntryContext,
@@ -138,7 +139,7 @@ export function finishAttempt(
   finishJob(state, entry, job, finalStateAfter(end.outcome, job.cancelRequested));
 }
 
-/** Whether the job's policy lets it run again after this failure, which is counted here. */
+/** Counts the failure, and returns whether the job's retry policy allows another attempt. */
 function isRetried(job: JobEntry, end: AttemptEnd): boolean {
   const { retry, mode } = job.spec;
   if (retry === undefined) return false;
@@ -171,10 +172,12 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
 }
 
 /**
- * The attempt is lost: its worker is gone, or ended it without a result. The job runs again, unless it was cancelled, must
- * run at most once, or has lost as many attempts as it may. The end's message says which. One that was `drained` was ended by
- * an operator's wish: it says nothing against the job and doesn't count towards `maxLostAttempts`. One that was `neverBegun`, or of which
- * its worker says so, leaves a job that must run at most once free to run.
+ * Marks the active attempt as lost: its worker is gone, or stopped it without a result. The job runs again unless it
+ * was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`; the end's message gives the reason.
+ *
+ * A `drained` attempt was stopped by a drain, which is not the job's fault, so it does not count towards
+ * `maxLostAttempts`. An `atMostOnce` job may still run again if `neverBegun` is set or the worker reports that the
+ * attempt never started.
  */
 export function loseAttempt(
   state: JobsState,
@@ -198,7 +201,7 @@ export function loseAttempt(
   runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
 }
 
-/** All active attempts of the worker that `isLost` picks are lost, in order of token. Returns how many. */
+/** Marks the worker's active attempts that match `isLost` as lost, in fencing token order. Returns their number. */
 export function loseAttemptsOf(
   state: JobsState,
   entry: EntryContext,
@@ -220,7 +223,7 @@ export function loseAttemptsOf(
   return lost.length;
 }
 
-/** The attempt's worker is to end it; until it has, the attempt is as current as ever. */
+/** Asks the attempt's worker to stop it. The attempt stays current until the worker has done so. */
 export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntry, attempt: AttemptEntry): void {
   assert(attempt.isActive && !attempt.evicting, 'an active attempt is evicted once', () => job.jobId);
   attempt.evicting = true;
@@ -229,7 +232,10 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
   emitJobEvent(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
 }
 
-/** What runs is told to end, and its end decides; a job that nothing runs is finished by the caller. */
+/**
+ * Requests cancellation. An active attempt is asked to stop and its outcome decides; without one, the caller must
+ * finish the job.
+ */
 export function requestCancel(
   state: JobsState,
   entry: EntryContext,
@@ -253,7 +259,7 @@ export function requestCancel(
   });
 }
 
-/** A job that waits is cancelled at once; one under way is asked to end. */
+/** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */
 export function cancelUnfinished(
   state: JobsState,
   entry: EntryContext,
@@ -269,13 +275,13 @@ export function cancelUnfinished(
   }
 }
 
-/** A job that nothing runs fails, for a reason that no attempt tells. */
+/** Fails a job that has no active attempt. The reason is stored on the job, since no attempt explains the failure. */
 export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
   job.cancelReason = reason;
   finishJob(state, entry, job, 'failed');
 }
 
-/** When nothing of a schedule is active any more, what waited for it first begins. */
+/** If the finished job's schedule has no active job left, starts the schedule's oldest buffered job. */
 function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
   if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
   const next = state.schedules.firstWaiting(firing.scheduleId);
@@ -296,7 +302,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
-  // People hear of a workflow or an array as of one job.
+  // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
   if (job.part === undefined) noteJobEnd(state, job);
   beginNextFiring(state, entry, job);
   const { onFailure } = job.spec;
@@ -307,7 +313,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }
 
-/** How an attempt ends that the control plane gave up. */
+/** Builds the end of an attempt that the coordinators declared lost. */
 export function lostEnd(message: string): AttemptEnd {
   return { outcome: 'lost', exitCode: undefined, signal: '', message, result: '', stdoutTail: '', stderrTail: '' };
 }

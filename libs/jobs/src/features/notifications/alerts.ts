@@ -15,9 +15,10 @@ import {
 } from './incidents.js';
 import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert } from './records.js';
 
-// What counts as trouble, and as its end. It is noted by the same log entry that causes it, so no change of leader can come between.
+// Decides what raises an alert and what clears it. An alert is recorded by the same log entry that causes it, so a
+// change of leader can't lose it.
 
-/** Of base64, and so a multiple of four. */
+/** How much of a job's output an alert includes, in base64 characters. Must be a multiple of four. */
 const TAIL_CHARACTERS = 2_000;
 const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
@@ -26,7 +27,7 @@ const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
 
-/** The job has reached its final state. */
+/** Raises or clears alerts for a job that has reached its final state. */
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
   const scheduleId = recordScheduleResult(state, job);
   const hasFailed = (job.state === 'failed' || job.state === 'expired') && !job.cancelRequested;
@@ -49,12 +50,12 @@ export function noteJobEnd(state: JobsState, job: JobEntry): void {
   }
 }
 
-/** The schedule was deleted, or is measured anew. */
+/** Ends a schedule's open incidents of this kind, because the schedule was deleted or its lateness rules changed. */
 export function clearAlert(state: JobsState, alert: Alert, scheduleId: string): void {
   for (const incident of openIncidentsFor(state, ofSchedule(alert, scheduleId))) end(state, incident, 'changed');
 }
 
-/** All lost workers are one incident: a rack that fails is one message. */
+/** Raises an alert for a lost worker. All lost workers share one incident, so a failed rack causes one message. */
 export function noteWorkerLost(state: JobsState, workerId: string, host: string): void {
   for (const name of subscribers(state, 'workerLost')) {
     const { workers = [], unnamedWorkers = 0 } = openIncident(state, name, WORKERS)?.facts ?? {};
@@ -65,7 +66,7 @@ export function noteWorkerLost(state: JobsState, workerId: string, host: string)
   }
 }
 
-/** A worker that was lost is online again. */
+/** Removes a worker that is online again from the incident for lost workers. */
 export function noteWorkerBack(state: JobsState, workerId: string): void {
   for (const incident of openIncidentsFor(state, WORKERS)) {
     const { workers: named = [], unnamedWorkers: unnamed = 0 } = incident.facts;
@@ -80,7 +81,7 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
 export function reviewIncidents(state: JobsState, review: ReviewIncidents): void {
   for (const { scheduleId, revision, nominalMs } of review.late) {
     const schedule = state.schedules.get(scheduleId);
-    // It may have been changed, or have succeeded, since the leader looked.
+    // The schedule may have changed, or one of its jobs may have succeeded, since the leader checked.
     if (schedule?.revision !== revision || successOwedAfterMs(schedule) >= nominalMs) continue;
     for (const name of subscribers(state, 'late', schedule.job, scheduleId))
       recordOngoing(state, name, ofSchedule('late', scheduleId), { nominalMs });
@@ -94,13 +95,15 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
   settleDueIncidents(state);
 }
 
-/** Each new leader says it again, which doesn't count. */
+/**
+ * Records a lasting condition. Each new leader reports the condition again, which does not count as another occurrence.
+ */
 function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);
   if (known === undefined || isCalming(known)) recordOccurrence(state, name, subject, facts);
 }
 
-/** Gives the id of the job's schedule, if that is still there. */
+/** Stores the job's result on its schedule. Returns the schedule's id, or undefined if nothing was stored. */
 function recordScheduleResult(state: JobsState, job: JobEntry): string | undefined {
   const schedule = job.firing && state.schedules.get(job.firing.scheduleId);
   if (schedule === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;
@@ -115,7 +118,7 @@ function openIncidentsFor(state: JobsState, subject: Subject): readonly Incident
   return state.notifications.all().flatMap(({ name }) => openIncident(state, name, subject) ?? []);
 }
 
-/** Names of the notifications that want to hear of it. */
+/** Returns the names of the notifications that subscribe to this alert and whose filters match the job. */
 function subscribers(state: JobsState, alert: Alert, job?: JobSpec, scheduleId?: string): readonly string[] {
   return state.notifications
     .all()

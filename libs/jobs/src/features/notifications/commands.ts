@@ -7,7 +7,7 @@ const setNotification = record({
   type: only('setNotification'),
   name: text,
   notification: notificationSpec,
-  /** Nobody chose its key: one that it has already stays. */
+  /** True if the user did not choose a signing key. An existing notification then keeps its current key. */
   keepsKey: flag,
 });
 export type SetNotification = ValueOf<typeof setNotification>;
@@ -22,15 +22,17 @@ const reviewIncidents = record({
   membersBack: texts,
   membersRemoved: texts,
 });
-/** The troubles that only a leader sees. With it, summaries and endings that are due are made. */
+/**
+ * Reports the alerts that only the leader can detect. Also creates the summaries and ends the incidents that are due.
+ */
 export type ReviewIncidents = ValueOf<typeof reviewIncidents>;
 
 const reportMessage = record({
   type: only('reportMessage'),
   order: count,
-  /** Empty: it arrived. */
+  /** The delivery error, or empty if the message was delivered. */
   error: text,
-  /** Its receiver will never take it. */
+  /** True if the receiver rejected the message permanently, so that retrying is pointless. */
   isRefused: flag,
 });
 export type ReportMessage = ValueOf<typeof reportMessage>;

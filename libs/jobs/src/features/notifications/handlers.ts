@@ -6,7 +6,7 @@ import { reviewIncidents } from './alerts.js';
 import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
-/** Each job that ends is compared with all of them. A change needs a feature level. */
+/** Limited because each finished job is matched against all notifications. Changing it needs a new feature level. */
 const MAX_NOTIFICATIONS = 200;
 
 export function applyNotificationCommand(state: JobsState, command: NotificationCommand): StoredReply {
@@ -35,7 +35,8 @@ function setNotification(state: JobsState, { name, notification, keepsKey }: Set
   const spec = keepsKey && signingKey !== '' ? { ...notification, signingKey } : notification;
   if (notificationSpec.equal(spec, known.spec)) return changed('unchanged');
   notifications.set({ ...known, spec });
-  // A receiver in the place of another is a corrected address: it gets what didn't arrive there.
+  // A receiver that replaces another is treated as a corrected address, and gets the old receiver's undelivered
+  // messages.
   const gone = known.spec.to.filter((to) => !spec.to.includes(to));
   const come = spec.to.filter((to) => !known.spec.to.includes(to));
   for (const message of messagesOf(state, name).filter(({ to }) => gone.includes(to))) {

@@ -3,23 +3,27 @@ import { post } from './outbox.js';
 import { placeOfIncident } from './records.js';
 import type { Ending, Facts, IncidentRecord, Subject } from './records.js';
 
-// The life of an incident: one message when it begins, a summary at most hourly, one when it is over. A change of a figure needs a feature level.
+// An incident sends one message when it starts, at most one summary per hour, and one message when it ends. Changing
+// any of the constants below needs a new feature level.
 
 const SUMMARY_EVERY_MS = 3_600_000;
-/** A trouble that is back within this time comes and goes. */
+/** An alert that recurs within this time after its incident ended counts as flapping. */
 const REMEMBERED_MS = 3_600_000;
 const QUEUE_CALM_MS = 10 * 60_000;
-/** A queue may never get another job, and a worker may never come back. */
+/**
+ * An incident ends after this long without an occurrence, since a queue may never get another job and a worker may
+ * never return.
+ */
 export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
 
-/** The one that is not over. */
+/** Returns the notification's open incident for this subject, if there is one. */
 export function openIncident(state: JobsState, notification: string, subject: Subject): IncidentRecord | undefined {
   const incident = state.incidents.get(placeOfIncident({ notification, subject }));
   return incident?.isOver === false ? incident : undefined;
 }
 
-/** The trouble has happened, for the first time or again. */
+/** Records one occurrence of an alert: opens an incident, or updates the open one. */
 export function recordOccurrence(state: JobsState, notification: string, subject: Subject, facts: Facts): void {
   const { incidents, timeMs } = state;
   const known = incidents.get(placeOfIncident({ notification, subject }));
@@ -30,7 +34,7 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   const latest = { facts, lastAtMs: timeMs, ends };
   if (known?.isOver === false) return incidents.set({ ...known, ...latest, count: known.count + 1 });
   if (known !== undefined) incidents.delete(known);
-  // In a queue, one job's success says little about the others.
+  // A queue must stay healthy for a while, because one job's success says little about the queue's other jobs.
   const calmMs = known !== undefined ? REMEMBERED_MS : subject.kind === 'queue' ? QUEUE_CALM_MS : 0;
   const begun = {
     order: state.nextOrder(),
@@ -44,7 +48,10 @@ export function recordOccurrence(state: JobsState, notification: string, subject
   notify(state, { ...begun, ...latest }, 'began');
 }
 
-/** Its subject is well again. */
+/**
+ * Handles a subject that is healthy again: ends the incident now, or once `calmMs` has passed since the last
+ * occurrence.
+ */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
   if (incident === undefined || isCalming(incident)) return;
   const atMs = incident.lastAtMs + incident.calmMs;
@@ -52,7 +59,7 @@ export function recovered(state: JobsState, incident: IncidentRecord | undefined
   else state.incidents.set({ ...incident, ends: { atMs, ending: 'recovered' } });
 }
 
-/** Its subject is well, and has to stay so for a while. */
+/** Whether the incident's subject is healthy again but must stay healthy for longer before the incident ends. */
 export function isCalming({ ends }: IncidentRecord): boolean {
   return ends?.ending === 'recovered';
 }
@@ -62,7 +69,7 @@ export function end(state: JobsState, incident: IncidentRecord | undefined, endi
     notify(state, { ...incident, isOver: true, ends: { atMs: state.timeMs, ending } }, 'over');
 }
 
-/** When `reviewIncidents` has something to do for it; Infinity: never. */
+/** Returns when `reviewIncidents` must next summarize, end or delete the incident. Infinity means never. */
 export function incidentDueMs({ isOver, toldAtMs, toldCount, count, ends }: IncidentRecord): number {
   if (isOver) return toldAtMs + REMEMBERED_MS;
   return Math.min(ends?.atMs ?? Infinity, count > toldCount ? toldAtMs + SUMMARY_EVERY_MS : Infinity);

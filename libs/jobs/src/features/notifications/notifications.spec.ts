@@ -42,7 +42,7 @@ beforeEach(() => {
   set();
 });
 
-// Whatever a test has left is the same from a checkpoint that is read in another order.
+// After each test, check that the state restores identically from checkpoint records read in a different order.
 afterEach(() => {
   const { machine } = driver;
   const restored = restoreJobsStateMachine(

@@ -2,14 +2,14 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ReportMessage } from './commands.js';
 import type { IncidentRecord, OutboxMessage } from './records.js';
 
-// A change of any of these needs a feature level.
+// Changing any of these constants needs a new feature level.
 export const MAX_OUTBOX_MESSAGES = 5_000;
-/** About ten hours. */
+/** The most delivery attempts for one message. With back-off they span about ten hours. */
 export const MAX_TRIES = 50;
 const FIRST_WAIT_MS = 1_000;
 const MAX_WAIT_MS = 15 * 60_000;
 
-/** One message for each receiver of the incident's notification. */
+/** Adds one message to the outbox for each receiver of the incident's notification. */
 export function post(state: JobsState, incident: IncidentRecord, phase: OutboxMessage['phase']): void {
   for (const to of state.notifications.get(incident.notification)?.spec.to ?? []) {
     if (state.outbox.size >= MAX_OUTBOX_MESSAGES) dropOldest(state);
@@ -31,7 +31,8 @@ export function reportMessage({ outbox, timeMs }: JobsState, { order, error, isR
   if (error === '') {
     outbox.delete(message);
     if (message.phase !== 'over') return;
-    // Sent again after the end, a dead letter would open the incident at its receiver for good.
+    // Drop the incident's earlier messages. If one were redriven later, it would reopen the incident at the receiver
+    // forever.
     for (const older of outbox.all())
       if (older.incident.order === message.incident.order && older.to === message.to) outbox.delete(older);
     return;

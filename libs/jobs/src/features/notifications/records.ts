@@ -21,21 +21,24 @@ export type Alert = ValueOf<typeof alert>;
 export const notificationSpec = record({
   to: texts,
   on: list(alert),
-  /** This and the next two choose jobs and schedules; empty: all. */
+  /** `queue`, `schedule` and `labels` filter the jobs and schedules to watch. An empty filter matches all. */
   queue: text,
   schedule: text,
   labels,
-  /** There when a receiver is a URL, and empty for Slack alone. Its mark keeps those URLs out of plain backups, too. */
+  /**
+   * Set if any receiver is a URL, and empty if those are all Slack URLs. Its secret mark also keeps the URLs out of
+   * unencrypted backups.
+   */
   signingKey: optional(secretMark(text)),
 });
-/** Who is told of what. */
+/** Defines which receivers are notified of which alerts. */
 export type NotificationSpec = ValueOf<typeof notificationSpec>;
 
 export const notificationRecord = record({
   order: count,
   name: text,
   spec: notificationSpec,
-  /** Messages that had to make room in the outbox. */
+  /** The number of messages that were dropped because the outbox was full. */
   dropped: count,
 });
 export type NotificationRecord = ValueOf<typeof notificationRecord>;
@@ -49,41 +52,47 @@ const failedJob = record({
   message: text,
   workerId: text,
   host: text,
-  /** Base64. */
+  /** The end of the job's output, in base64. */
   stdoutTail: text,
   stderrTail: text,
 });
-/** What a message says of a job. It is a copy: the job may be run again before the message is sent. */
+/**
+ * The details of a failed job for a message. They are copied, because the job may be retried before the message is
+ * sent.
+ */
 export type FailedJob = ValueOf<typeof failedJob>;
 
 const subject = record({
   trouble: alert,
-  /** `others`: whatever found no room for an incident of its own. */
+  /** `others` collects the alerts that got no incident of their own because the incident limit was reached. */
   kind: word('schedule', 'queue', 'workers', 'member', 'others'),
-  /** Of the schedule, queue or member. */
+  /** The id of the schedule, queue or member. */
   id: text,
 });
 /** What an incident is about. */
 export type Subject = ValueOf<typeof subject>;
 
 const facts = record({
-  /** The last that failed. */
+  /** The job that failed most recently. */
   job: optional(failedJob),
   /** The nominal time since which a late schedule has had no success. */
   nominalMs: optional(integer),
-  /** Those that are not back. */
+  /** The lost workers that have not come back. */
   workers: optional(list(record({ workerId: text, host: text, lostAtMs: count }))),
-  /** Lost workers that found no room among those. */
+  /** The number of further lost workers that did not fit into `workers`. */
   unnamedWorkers: optional(count),
 });
 export type Facts = ValueOf<typeof facts>;
 
 const ending = word('recovered', 'quiet', 'changed');
-/** Why an incident is over: all is well again; nothing has happened for a day; its subject was changed or removed. */
+/**
+ * Why an incident ended: its subject is healthy again (`recovered`), nothing happened for a day (`quiet`), or its
+ * subject was changed or removed (`changed`).
+ */
 export type Ending = ValueOf<typeof ending>;
 
 export const incidentRecord = record({
-  /** Never used twice: its key is made of it. */
+  /** A unique number from which the incident's key is derived. */
   order: count,
   notification: text,
   subject,
@@ -91,35 +100,35 @@ export const incidentRecord = record({
   sinceMs: count,
   lastAtMs: count,
   count,
-  /** When the last message was made, and the count that it had. */
+  /** When the incident's last message was created, and the value of `count` at that time. */
   toldAtMs: count,
   toldCount: count,
-  /** It is over only when it has been well for this long. */
+  /** How long after its last occurrence the incident stays open, even if the subject is healthy again. */
   calmMs: count,
-  /** Unless it happens again before. */
+  /** When and why the incident will end, unless the alert occurs again first. */
   ends: orUndefined(record({ atMs: count, ending })),
-  /** It is kept for a while, to know a trouble that comes and goes. */
+  /** True once the incident has ended. The record is kept for a while to detect flapping. */
   isOver: flag,
 });
-/** One trouble, from its beginning until it is over, as one notification follows it. */
+/** One alert on one subject, tracked by one notification from the first occurrence to the end. */
 export type IncidentRecord = ValueOf<typeof incidentRecord>;
 
 export const outboxMessage = record({
-  /** Never used twice: its id is made of it. */
+  /** A unique number from which the message's id is derived. */
   order: count,
   to: text,
   phase: word('began', 'continues', 'over'),
-  /** As it was when the message was made. */
+  /** A copy of the incident at the time when the message was created. */
   incident: incidentRecord,
   failedTries: count,
   error: text,
-  /** Undefined: a dead letter. */
+  /** When delivery is next attempted. Undefined for a dead letter, which is no longer retried. */
   nextTryMs: orUndefined(count),
 });
-/** A message to one receiver. It stays until a leader has said that it arrived. */
+/** A message to one receiver. It stays in the outbox until a leader reports that it was delivered. */
 export type OutboxMessage = ValueOf<typeof outboxMessage>;
 
-/** Each list oldest first. */
+/** Read access to notifications, incidents and the outbox. All lists are ordered oldest first. */
 export interface NotificationsView {
   get(name: string): NotificationRecord | undefined;
   all(): readonly NotificationRecord[];
@@ -127,7 +136,7 @@ export interface NotificationsView {
   outbox(): readonly OutboxMessage[];
 }
 
-/** A notification has one incident at a time for each subject. */
+/** Returns the key of an incident. A notification has at most one incident for each subject. */
 export function placeOfIncident({ notification, subject }: Pick<IncidentRecord, 'notification' | 'subject'>): string {
   return `${notification} ${subject.trouble} ${subject.kind} ${subject.id}`;
 }

@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 
-/** Active attempts of each queue by worker. It follows from the attempts and is no part of the state of its own. */
+/** Counts the active attempts of each queue by worker. Derived from the attempts, and not stored. */
 export class ActiveByQueue {
   private readonly byQueue = new Map<string, Map<string, number>>();
 
@@ -22,12 +22,12 @@ export class ActiveByQueue {
     if (byWorker.size === 0) this.byQueue.delete(queue);
   }
 
-  /** Workers that have any. */
+  /** Returns the queue's active attempts by worker id. Workers without any are left out. */
   of(queue: string): ReadonlyMap<string, number> {
     return this.byQueue.get(queue) ?? NONE;
   }
 
-  /** For checks. */
+  /** Returns all counts, for invariant checks. */
   entries(): IterableIterator<[queue: string, byWorker: ReadonlyMap<string, number>]> {
     return this.byQueue.entries();
   }

@@ -6,7 +6,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import { assignJob } from '../jobs/transitions.js';
 import { workerFits } from './worker-fit.js';
 
-/** Each assignment that still holds is made; the others are refused one by one. */
+/** Applies each proposed assignment that is still valid, and refuses the others individually. */
 export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
   const refusals = command.assignments.map((proposed) => assign(state, entry, proposed));
   return { type: 'jobsAssigned', refusals };

@@ -1,21 +1,25 @@
 import { COMPARISON_SIGNS, isOrdering, literalOf, signHolds } from './comparison.js';
 
-/** In a constraint: the id of the worker. */
+/** The pseudo-label by which a constraint refers to the worker's id. */
 export const WORKER_ID_LABEL = 'synod.worker';
 
-/** `os != windows`, `zone in (a, b)`, `ssd exists`, `driver >= 1.2`. */
+/**
+ * A parsed constraint on a worker label, such as `os != windows`, `zone in (a, b)`, `ssd exists` or `driver >= 1.2`.
+ */
 export interface Constraint {
   readonly label: string;
-  /** Undefined: the worker doesn't have the label. */
+  /** Tests the label's value, which is undefined if the worker doesn't have the label. */
   readonly accepts: (value: string | undefined) => boolean;
-  /** A value that it accepts, for advice; undefined where a worker without the label will do. */
+  /**
+   * A value that satisfies the constraint, for hints to the user. Undefined if a worker without the label satisfies it.
+   */
   readonly example: string | undefined;
 }
 
 const COMPARISON = new RegExp(`^(version +)?(${COMPARISON_SIGNS})(.+)$`);
 const VERSION = /^v?(\d{1,15}(?:\.\d{1,15})*)(?:[-+].*)?$/;
 
-/** Undefined when the text is none. */
+/** Parses a constraint. Returns undefined if the text is invalid. */
 export function parseConstraint(text: string): Constraint | undefined {
   const [, label, rest = ''] = /^([A-Za-z0-9][\w.:/-]*) *(.*)$/.exec(text.trim()) ?? [];
   if (label === undefined) return undefined;
@@ -47,16 +51,16 @@ function ofVersion(label: string, sign: string, wanted: readonly number[] | unde
   return { label, accepts, example: [wanted.join('.'), `${wanted.join('.')}.1`, '0'].find(accepts) };
 }
 
-/** What follows `-` or `+` doesn't count. */
+/** Parses a version such as `v1.2.3` into numbers, ignoring any suffix after `-` or `+`. */
 function versionOf(text = ''): readonly number[] | undefined {
   return VERSION.exec(text)?.[1]?.split('.').map(Number);
 }
 
 const MAX_PARSED = 4_096;
-/** A cache: what is in it never changes a result. */
+/** A cache of parsed constraints. Its contents never affect a result. */
 const parsed = new Map<string, Constraint | undefined>();
 
-/** No worker meets a text that is no constraint. */
+/** Whether the worker satisfies the constraint. No worker satisfies an invalid constraint. */
 export function meetsConstraint(
   { labels, workerId }: { readonly labels: Readonly<Record<string, string>>; readonly workerId?: string },
   text: string,

@@ -2,7 +2,7 @@ import { count, optional, text, word } from '../../record-declarations/cells.js'
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-/** All of them, in the order of the documentation. */
+/** All placement policies, in the order of the documentation. */
 export const PLACEMENT_POLICIES = [
   'leastLoaded',
   'consistentHash',
@@ -20,27 +20,32 @@ export const placementPolicy = word(...PLACEMENT_POLICIES);
 export type PlacementPolicy = ValueOf<typeof placementPolicy>;
 
 export const placementOptions = record({
-  /** `powerOfChoices`: workers that are drawn, 2 to 16; default 2. */
+  /** For `powerOfChoices`: how many workers are sampled. 2 to 16, default 2. */
   choices: optional(count),
-  /** `boundedHash`: the most that a worker may be loaded, in percent of the mean by capacity, 101 to 1,000; default 125. */
+  /**
+   * For `boundedHash`: a worker's maximum load, in percent of the capacity-weighted mean. 101 to 1,000, default 125.
+   */
   loadFactorPercent: optional(count),
-  /** `spread`: the label of workers over whose values jobs are spread first; default: over workers alone. */
+  /**
+   * For `spread`: jobs are first spread over the values of this worker label. By default they are spread over workers
+   * only.
+   */
   spreadLabel: optional(text),
 });
-/** What a policy goes by; each belongs to one policy and is absent for its default. */
+/** Parameters of the placement policies. Each belongs to one policy, and is absent when its default applies. */
 export type PlacementOptions = ValueOf<typeof placementOptions>;
 
 export const placement = record({ policy: placementPolicy, options: optional(placementOptions) });
 export type Placement = ValueOf<typeof placement>;
 
-/** What a job says of its placement. */
+/** The placement fields of a job spec. */
 export interface PlacementWish {
   readonly placement: PlacementPolicy;
   readonly placementOptions?: PlacementOptions;
   readonly ownPlacement?: true;
 }
 
-/** What counts: the job's own word, else its queue's, else `leastLoaded`. */
+/** Returns the effective placement: the job's own, else its queue's default, else `leastLoaded`. */
 export function placementOf(job: PlacementWish, queueDefault?: Placement): Placement {
   const { placement: policy, placementOptions: options } = job;
   if (queueDefault !== undefined && policy === 'leastLoaded' && job.ownPlacement !== true) return queueDefault;
@@ -49,10 +54,10 @@ export function placementOf(job: PlacementWish, queueDefault?: Placement): Place
 
 export const workerChoice = record({
   policy: placementPolicy,
-  /** Workers that fitted and had room. */
+  /** The number of workers that matched the job and had room. */
   candidates: count,
-  /** The chosen one, then the least loaded others; each with the part of it that would be in use with the job. */
+  /** The chosen worker, then the least loaded other candidates, each with the load that it would have with the job. */
   scores: list(record({ workerId: text, loadPercent: count })),
 });
-/** What the planner saw when it placed a job with resources or constraints. It is for people, and decides nothing. */
+/** What the planner saw when it placed a job with resources or constraints. Shown to users; it affects no decision. */
 export type WorkerChoice = ValueOf<typeof workerChoice>;

@@ -1,11 +1,13 @@
-/** Amounts by name: `cpu` in processors, to a thousandth; `memory` in bytes; all others in whole pieces. */
+/**
+ * Amounts by resource name: `cpu` in processors (to a thousandth), `memory` in bytes, and all others in whole units.
+ */
 export type Resources = Readonly<Record<string, number>>;
 
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * What a worker offers lies among its labels, under names that no user can give. So its description has the same form at every feature level, and
- * a session that was opened during an upgrade needn't be opened again.
+ * A worker's resources are stored among its labels, under a prefix that users can't set. The worker's description
+ * therefore has the same form at every feature level, and a session opened during an upgrade need not be reopened.
  */
 const OFFER_PREFIX = '!has.';
 
@@ -18,7 +20,7 @@ export function offeredResources(labels: Labels): Resources {
   return Object.fromEntries(offers.map(([name, amount]) => [name.slice(OFFER_PREFIX.length), Number(amount)]));
 }
 
-/** Those that people gave. */
+/** Returns the labels that users set, without the internal ones that start with `!`. */
 export function visibleLabels(labels: Labels): Labels {
   return Object.fromEntries(Object.entries(labels).filter(([name]) => !name.startsWith('!')));
 }
@@ -28,14 +30,14 @@ export function freeAmount(labels: Labels, held: Resources | undefined, name: st
   return sum(Number(labels[OFFER_PREFIX + name] ?? 0), -amountOf(held, name));
 }
 
-/** Whether a worker with these labels has `wanted` beside what is `held`. */
+/** Whether a worker with these labels has `wanted` available in addition to what is already `held`. */
 export function hasResources(labels: Labels, wanted: Resources | undefined, held?: Resources): boolean {
   if (wanted === undefined) return true;
   for (const name in wanted) if ((wanted[name] as number) > freeAmount(labels, held, name)) return false;
   return true;
 }
 
-/** With `change` added or taken away; undefined when nothing is left. */
+/** Adds `change` to `held`, or subtracts it if `sign` is -1. Returns undefined if nothing is left. */
 export function withResources(
   held: Resources | undefined,
   change: Resources | undefined,
@@ -52,7 +54,9 @@ function amountOf(resources: Resources | undefined, name: string): number {
   return resources !== undefined && Object.hasOwn(resources, name) ? (resources[name] as number) : 0;
 }
 
-/** Exact to a thousandth, in whatever order amounts come and go. */
+/**
+ * Adds two amounts and rounds to a thousandth, so that totals don't depend on the order of additions and subtractions.
+ */
 function sum(left: number, right: number): number {
   const plain = left + right;
   return Number.isInteger(plain) ? plain : Math.round(plain * 1_000) / 1_000;

@@ -5,17 +5,18 @@ import { hasResources } from './resources.js';
 import type { ReadyClass } from '../../state-machine/state-machine-port.js';
 import type { WorkerDescription } from '../workers/worker.js';
 
-/** What a job needs of a worker; a `ReadyClass` and a `JobSpec` both say it. */
+/** A job's requirements for a worker. Both `ReadyClass` and `JobSpec` satisfy this interface. */
 export interface WorkerNeeds extends Pick<ReadyClass, 'resources' | 'constraints'> {
   readonly task: ReadyClass['task'];
   readonly workerLabels: Readonly<Record<string, string>>;
-  /** Absent: any will do. */
+  /** The job's queue. If absent, the worker's access to the queue is not checked. */
   readonly queue?: string;
 }
 
 /**
- * Whether a worker can run jobs with these needs at all, full or not: it runs such tasks, has all labels and resources, meets all constraints and may serve the queue.
- * The one rule for the planner, which proposes, and for the state machine, which checks.
+ * Whether a worker can run jobs with these requirements, ignoring its current load. The worker must support the task
+ * kind, have all labels and resources, meet all constraints and be allowed to serve the queue. The planner and the
+ * state machine both use this function.
  */
 export function workerFits(
   worker: Pick<WorkerDescription, 'runsExec' | 'runsHttp' | 'handlers' | 'labels' | 'token'> & {

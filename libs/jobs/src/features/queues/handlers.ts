@@ -19,7 +19,10 @@ export function setQueue(state: JobsState, entry: EntryContext, command: SetQueu
   return changed(entry, known);
 }
 
-/** Pausing what is paused changes the reason; resuming what isn't paused changes nothing. */
+/**
+ * Pauses or resumes a queue. Pausing a paused queue updates the reason; resuming a queue that isn't paused does
+ * nothing.
+ */
 export function pauseQueue(state: JobsState, entry: EntryContext, command: PauseQueue): StoredReply {
   const { queue, paused, reason } = command;
   const setup = state.queues.find(queue)?.setup;
@@ -42,7 +45,10 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
   return changed(entry, known);
 }
 
-/** Those that ended first, first; cancelled ones are not among them, as somebody wanted them to end. */
+/**
+ * Retries a queue's dead letters in the order in which they finished. Cancelled jobs are not dead letters, and are not
+ * retried.
+ */
 export function redriveQueue(
   state: JobsState,
   entry: EntryContext,
@@ -56,7 +62,7 @@ export function redriveQueue(
   let more = false;
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
-    // The steps of a workflow may be in queues that the caller has no right to.
+    // Skip workflows that have steps in queues that the caller's token does not cover.
     if (token !== undefined && !queuesOfSpec(job.spec).every((its) => coversQueue(token, its))) continue;
     if (found.length >= room) {
       more = true;
@@ -85,14 +91,17 @@ function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply
   return { type: 'queueChanged', revision };
 }
 
-/** A copy of fixed shape: what a decoder made may carry more. */
+/** Copies only the known fields, because a decoded object may have extra properties. */
 function copyOf(settings: QueueSettings): QueueSettings {
   const { maxRunning, maxRunningPerKey, rate, placement, lostAfterMs } = settings;
   const limit = rate === undefined ? undefined : { tokens: rate.tokens, perMs: rate.perMs, burst: rate.burst };
   return { maxRunning, maxRunningPerKey, rate: limit, placement: placement && copyOfPlacement(placement), lostAfterMs };
 }
 
-/** Options of which none is set are none: they would be hashed as the same and imaged as another thing. */
+/**
+ * Copies a placement, dropping `options` if none is set. Empty options would hash the same as none but be checkpointed
+ * differently.
+ */
 function copyOfPlacement({ policy, options = {} }: Placement): Placement {
   const { choices, loadFactorPercent, spreadLabel } = options;
   const copy = {
@@ -103,7 +112,10 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
   return Object.keys(copy).length === 0 ? { policy } : { policy, options: copy };
 }
 
-/** Looks through all jobs: a limit by key is set seldom, and only then is this called. */
+/**
+ * Yields the queue's ready and active jobs that have a limit key. Scans all jobs, which is acceptable because per-key
+ * limits rarely change.
+ */
 export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
   for (const job of state.jobs.values()) {
     const { terms } = job;

@@ -5,7 +5,7 @@ import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { ReadyOrder } from '../jobs/state/ordered-jobs.js';
 import { OrderedSequence } from '../../collections/ordered-sequence.js';
 
-/** Where jobs go that may be assigned, and come back from. */
+/** The index of jobs that the planner may assign. */
 export interface ReadyJobs {
   add(job: JobEntry): void;
   remove(job: JobEntry): void;
@@ -13,11 +13,11 @@ export interface ReadyJobs {
 
 /** The ready and active jobs of one key. */
 class KeyGroup {
-  /** Attempts under way. */
+  /** The number of active attempts with this key. */
   active = 0;
-  /** Those that may be assigned, in their order; never more than the limit leaves room for. */
+  /** The jobs that may be assigned, in assignment order. There are never more than the limit has room for. */
   readonly open: JobEntry[] = [];
-  /** Those that wait for one of the others to end. */
+  /** The ready jobs that are held back until another job with this key finishes. */
   parked: OrderedSequence<JobEntry, ReadyOrder> | undefined = undefined;
 
   get isEmpty(): boolean {
@@ -29,11 +29,12 @@ const SHARDS = 64;
 const MAX_SCANNED_KEYS = 100_000;
 
 /**
- * The limit by key of one queue. At most so many jobs of a key as may still start lie in the ready index, the first in order;
- * the rest is parked. So the planner never meets a job that its key forbids, and plans as fast with a million keys as with one.
+ * Enforces one queue's per-key limit. For each key, only as many jobs as may still start are in the ready index, and
+ * the rest are parked. The planner therefore never sees a job that its key blocks, and is as fast with a million keys
+ * as with one.
  *
- * It follows from the jobs and from the limit, and is no part of the state of its own. Keys are in many maps, because one Map
- * of a million stalls for 100 ms when it grows.
+ * The groups are derived from the jobs and the limit, and are not stored. Keys are sharded over many maps, because a
+ * single Map with a million entries stalls for 100 ms when it grows.
  */
 export class KeyGroups {
   private readonly shards: (Map<string, KeyGroup> | undefined)[] = new Array<undefined>(SHARDS).fill(undefined);
@@ -44,12 +45,15 @@ export class KeyGroups {
     private readonly ready: ReadyJobs,
   ) {}
 
-  /** Jobs that wait for another of their key. */
+  /** The number of parked jobs, across all keys. */
   get waiting(): number {
     return this.parkedCount;
   }
 
-  /** How it stands with the key of a job that is ready or waits; undefined when the job may be assigned, or might. */
+  /**
+   * Explains how the per-key limit holds back a ready or waiting job. Returns undefined if the limit has room for the
+   * job.
+   */
   placeOf(limitKey: string, job: JobEntry): KeyPlace | undefined {
     const { active = 0, open = [], parked } = this.find(limitKey) ?? {};
     const before = placeIn(open, job) + (parked?.countBefore(job) ?? 0);
@@ -58,7 +62,10 @@ export class KeyGroups {
     return { limitKey, limit: this.limit, active, before, highestPriority, ...this.othersBefore(limitKey, job) };
   }
 
-  /** Steps through the keys, the first many at least: for people who ask. */
+  /**
+   * Counts other keys whose first parked job is ahead of `job`. Scans up to `MAX_SCANNED_KEYS` keys, so it is only for
+   * user queries.
+   */
   private othersBefore(limitKey: string, job: JobEntry): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
     let otherKeys = 0;
     let scanned = 0;
@@ -73,7 +80,7 @@ export class KeyGroups {
     return { otherKeys, othersHighestPriority };
   }
 
-  /** The job is ready. `settle` follows. */
+  /** Adds a job that became ready, as parked. The caller must then call `settle`. */
   enter(key: string, job: JobEntry): void {
     const group = this.ensure(key);
     group.parked ??= new OrderedSequence<JobEntry, ReadyOrder>(isAssignedFirst);
@@ -82,7 +89,7 @@ export class KeyGroups {
     this.parkedCount += 1;
   }
 
-  /** The job is ready no more. */
+  /** Removes a job that is no longer ready. */
   leave(key: string, job: JobEntry): void {
     const group = this.ensure(key);
     if (job.parked) {
@@ -104,7 +111,7 @@ export class KeyGroups {
     assert(group.active >= 0, 'J11 a limit is freed once', () => key);
   }
 
-  /** After all changes of one step: the first jobs are open, as many as there is room for. */
+  /** Call after changing a key's group. Opens the first jobs, as many as the limit has room for, and parks the rest. */
   settle(key: string): void {
     const group = this.find(key);
     if (group === undefined) return;
@@ -124,7 +131,7 @@ export class KeyGroups {
     if (group.isEmpty) this.shards[shardOf(key)]?.delete(key);
   }
 
-  /** For checks. */
+  /** Yields the groups of all keys. */
   *groups(): IterableIterator<readonly [key: string, group: KeyGroup]> {
     for (const shard of this.shards) if (shard !== undefined) yield* shard;
   }

@@ -6,10 +6,10 @@ import { KeyGroups } from './key-groups.js';
 import type { ReadyJobs } from './key-groups.js';
 import type { QueueSetup } from './queue-setup.js';
 
-/** A queue with the jobs that it has, counted, and with what was set of it, if anything was. */
+/** A queue: its job counts and its settings, if it has any. */
 export class QueueEntry {
   setup: QueueSetup | undefined = undefined;
-  /** There while the queue has a limit by key. */
+  /** Set while the queue has a per-key limit. */
   keys: KeyGroups | undefined = undefined;
   readonly counts: Record<JobState, number> = {
     waiting: 0,
@@ -27,7 +27,7 @@ export class QueueEntry {
     private readonly ready: ReadyJobs,
   ) {}
 
-  /** Attempts under way: each holds the limits of its queue and key until it has ended. */
+  /** The number of active attempts. Each counts against the limits of its queue and key until it finishes. */
   get running(): number {
     return this.counts.assigned + this.counts.running;
   }
@@ -38,7 +38,10 @@ export class QueueEntry {
     return true;
   }
 
-  /** The job of this queue went from one state to another; undefined: it came, or went. */
+  /**
+   * Updates the counts and the ready index for a job's state change. `before` is undefined if the job enters the queue,
+   * and `after` if it leaves.
+   */
   moved(job: JobEntry, before: JobState | undefined, after: JobState | undefined): void {
     const from = before && stateInQueue(job, before);
     const to = after && stateInQueue(job, after);
@@ -59,7 +62,10 @@ export class QueueEntry {
     this.keys.settle(key);
   }
 
-  /** The limit by key is another, or the first: `jobs` are all that are ready or active here and have a key. */
+  /**
+   * Rebuilds the key groups for a new per-key limit (0 for none). `jobs` must be all of the queue's ready and active
+   * jobs that have a key.
+   */
   regroup(limit: number, jobs: Iterable<JobEntry>): void {
     const { keys: before } = this;
     this.keys = limit === 0 ? undefined : new KeyGroups(limit, this.ready);
@@ -80,7 +86,7 @@ export class QueueEntry {
     for (const key of touched) this.keys?.settle(key);
   }
 
-  /** How many more may be assigned at this time, and what holds the next one; Infinity: as many as there are. */
+  /** Returns how many more jobs may be assigned at `timeMs` (Infinity without limits) and, if none may, the reason. */
   room(timeMs: number): { readonly room: number; readonly block: QueueBlock | undefined } {
     const { setup } = this;
     if (setup === undefined) return UNLIMITED;
@@ -109,7 +115,10 @@ export class QueueEntry {
   }
 }
 
-/** A parent that runs holds no limit of its queue: there it counts as waiting, for its parts. */
+/**
+ * Returns the state under which a queue counts a job. A running parent uses none of the queue's limits, so it counts as
+ * waiting.
+ */
 export function stateInQueue(job: JobEntry, state: JobState): JobState {
   return state === 'running' && job.parts !== undefined ? 'waiting' : state;
 }

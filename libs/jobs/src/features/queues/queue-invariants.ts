@@ -9,11 +9,13 @@ import { stateInQueue } from './queue-entry.js';
 interface Counted {
   readonly queue: string;
   readonly counts: Partial<Record<JobEntry['state'], number>>;
-  /** By key: jobs with an attempt under way, open and parked ones. */
+  /** For each limit key: the number of active jobs, and the open and parked jobs. */
   readonly keys: Map<string, { active: number; open: JobEntry[]; parked: JobEntry[] }>;
 }
 
-/** J11: what queues count is what their jobs say, and of each key the first are open, as many as its limit leaves room for. */
+/**
+ * Checks J11: each queue's counts match its jobs, and the first jobs of each key are open, as many as the limit allows.
+ */
 export function checkQueues(state: JobsState): void {
   const counted = countAll(state);
   for (const { queue, counts, keys } of counted.values()) {

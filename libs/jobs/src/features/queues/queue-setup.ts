@@ -17,17 +17,17 @@ const queueRow = record({
   settings: queueSettings,
   bucket: record({ units: count, atMs: count }),
 });
-/** What of a queue is replicated. How many run follows from the jobs. */
+/** The replicated data of a queue. The number of running jobs is derived from the jobs instead. */
 export type QueueRow = ValueOf<typeof queueRow>;
 
 const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
 
-/** What was set of a queue, and the level of its bucket. */
+/** A queue's settings and pause state, and the level of its token bucket. */
 export class QueueSetup extends Row implements Timed {
   paused = false;
   pauseReason = '';
   revision = 0;
-  /** Meaningless without a rate. */
+  /** The level of the token bucket. Unused if the queue has no rate limit. */
   bucket = EMPTY;
   dueMs = 0;
   timerPlace = -1;
@@ -46,7 +46,7 @@ export class QueueSetup extends Row implements Timed {
     return this.queue < other.queue;
   }
 
-  /** A bucket that came into being is full; one that changes its rate keeps its whole tokens. */
+  /** Replaces the settings. A new token bucket starts full, and a bucket whose rate changes keeps its whole tokens. */
   set(settings: QueueSettings, timeMs: number): void {
     const before = this.settings.rate;
     const after = settings.rate;
@@ -56,13 +56,13 @@ export class QueueSetup extends Row implements Timed {
     this.settings = settings;
   }
 
-  /** Whole tokens at this time; undefined without a rate. */
+  /** Returns the number of whole tokens at `timeMs`, or undefined if the queue has no rate limit. */
   tokensAt(timeMs: number): number | undefined {
     const { rate } = this.settings;
     return rate === undefined ? undefined : tokensOf(rate, refilled(rate, this.bucket, timeMs));
   }
 
-  /** The bucket is at its level of this time, less so many tokens. */
+  /** Refills the bucket up to `timeMs`, then removes `taken` tokens. */
   settle(timeMs: number, taken: number): void {
     const { rate } = this.settings;
     if (rate === undefined) return;
@@ -70,7 +70,7 @@ export class QueueSetup extends Row implements Timed {
     this.bucket = { units: units - taken * rate.perMs, atMs };
   }
 
-  /** While there is no token: when there is one. */
+  /** When the empty bucket gets its next token. Undefined if a token is available or there is no rate limit. */
   get nextDueMs(): number | undefined {
     const { rate } = this.settings;
     return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
@@ -81,7 +81,7 @@ export class QueueSetup extends Row implements Timed {
     return { queue, paused, pauseReason, revision, settings, bucket };
   }
 
-  /** As `toRow` had it. */
+  /** The inverse of `toRow`. */
   static of({ queue, ...row }: QueueRow): QueueSetup {
     return Object.assign(new QueueSetup(queue), row);
   }

@@ -9,7 +9,7 @@ import type { QueueRow } from './queue-setup.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import type { TimerIndex } from '../../collections/timer-index.js';
 
-/** All queues that have jobs of the active state, or of which something is set. */
+/** All queues that have settings, or jobs in the active state. */
 export class QueueTable {
   private readonly byName = new Map<string, QueueEntry>();
   private setups = 0;
@@ -21,7 +21,7 @@ export class QueueTable {
     private readonly revisionAfter: (revision: number) => number,
   ) {}
 
-  /** Queues of which something is set. */
+  /** The number of queues that have settings. */
   get setupCount(): number {
     return this.setups;
   }
@@ -30,7 +30,7 @@ export class QueueTable {
     return this.byName.get(queue);
   }
 
-  /** The queue of a job that comes or is there. */
+  /** Returns the job's queue, creating the entry if necessary. */
   of(job: JobEntry): QueueEntry {
     return this.ensure(job.terms.queue);
   }
@@ -41,12 +41,15 @@ export class QueueTable {
     return entry;
   }
 
-  /** A queue without jobs of which nothing is set is none. */
+  /** Removes the queue if it has neither jobs nor settings. */
   dropIfEmpty(entry: QueueEntry): void {
     if (entry.isEmpty) this.byName.delete(entry.queue);
   }
 
-  /** From here on these settings hold. `keyed`: the ready and active jobs of the queue, looked at when its limit by key changes. */
+  /**
+   * Replaces a queue's settings. `keyed` yields the ready and active jobs with a limit key, and is called only if the
+   * per-key limit changes.
+   */
   set(entry: QueueEntry, settings: QueueSettings, timeMs: number, keyed: () => Iterable<JobEntry>): void {
     const setup = this.setUp(entry);
     const { maxRunningPerKey } = setup.settings;
@@ -62,7 +65,7 @@ export class QueueTable {
     this.changed(setup);
   }
 
-  /** Nothing is set of the queue any more. */
+  /** Removes the queue's settings and pause state. */
   reset(entry: QueueEntry, keyed: () => Iterable<JobEntry>): void {
     const { setup } = entry;
     assert(setup !== undefined, 'there is something to reset', () => entry.queue);
@@ -74,7 +77,7 @@ export class QueueTable {
     this.dropIfEmpty(entry);
   }
 
-  /** A job of the queue starts at this time: its token is taken. */
+  /** Takes one token from the queue's rate limit for a job that is assigned at `timeMs`. */
   takeToken(entry: QueueEntry, timeMs: number): void {
     const { setup } = entry;
     if (setup?.settings.rate === undefined) return;
@@ -84,7 +87,7 @@ export class QueueTable {
     this.rows.change(setup);
   }
 
-  /** The bucket of a queue has a token again: what waited for one may be planned. */
+  /** Refills the queue's bucket when its next token is due, so that rate-limited jobs can be planned again. */
   fireTimer(setup: QueueSetup, timeMs: number): void {
     setup.settle(timeMs, 0);
     this.timers.set(setup, setup.nextDueMs);
@@ -99,7 +102,10 @@ export class QueueTable {
     return this.byName.get(queue)?.room(timeMs).block;
   }
 
-  /** A row of a checkpoint; undefined when the queue has one already. Limits by key follow with `QueueEntry.regroup`. */
+  /**
+   * Restores a queue's settings from a checkpoint. Returns undefined for a duplicate. `QueueEntry.regroup` restores the
+   * per-key limits later.
+   */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);
     if (entry.setup !== undefined) return undefined;
@@ -113,14 +119,14 @@ export class QueueTable {
     return this.byName.values();
   }
 
-  /** What of queues is replicated, in no order. */
+  /** Returns the settings of all queues that have any, in no particular order. */
   setupRecords(): QueueSetup[] {
     const setups: QueueSetup[] = [];
     for (const { setup } of this.byName.values()) if (setup !== undefined) setups.push(setup);
     return setups;
   }
 
-  /** Sorted by name. */
+  /** Returns all queues, sorted by name. */
   records(timeMs: number): readonly QueueRecord[] {
     const entries = [...this.byName.values()].sort((left, right) => compareText(left.queue, right.queue));
     return entries.map((entry) => entry.toRecord(timeMs));

@@ -5,28 +5,31 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 const rateLimit = record({
-  /** 1 to 1,000,000. */
+  /** The number of starts allowed per `perMs`. 1 to 1,000,000. */
   tokens: count,
-  /** 1 to 86,400,000. */
+  /** The length of the period. 1 to 86,400,000. */
   perMs: count,
-  /** 1 to 1,000,000. */
+  /** The capacity of the bucket. 1 to 1,000,000. */
   burst: count,
 });
-/** A token bucket: so many starts in so much time, and up to `burst` at once after a pause. Integers. */
+/**
+ * A token bucket that allows `tokens` starts per `perMs`, and up to `burst` at once after an idle period. All values
+ * are integers.
+ */
 export type RateLimit = ValueOf<typeof rateLimit>;
 
 export const queueSettings = record({
-  /** Attempts at the same time; 0: no limit. */
+  /** The most attempts that may be active at once. 0 means no limit. */
   maxRunning: count,
-  /** The same for jobs with equal `limitKey`; 0: no limit. */
+  /** The most attempts with the same `limitKey` that may be active at once. 0 means no limit. */
   maxRunningPerKey: count,
   rate: orUndefined(rateLimit),
-  /** For jobs that leave open how they are placed, also those that wait already; undefined: `leastLoaded`. */
+  /** The placement for jobs that specify none, including jobs already in the queue. Undefined means `leastLoaded`. */
   placement: orUndefined(placement),
-  /** For jobs that don't say their own; 0: the cluster's default. */
+  /** The `lostAfterMs` for jobs that specify none. 0 means the cluster's default. */
   lostAfterMs: count,
 });
-/** What is set of a queue. All of it is a limit or a default; a queue of which nothing is set has neither. */
+/** A queue's limits and defaults. A queue without settings has neither. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
 
 export const NO_QUEUE_SETTINGS: QueueSettings = Object.freeze({
@@ -37,24 +40,24 @@ export const NO_QUEUE_SETTINGS: QueueSettings = Object.freeze({
   lostAfterMs: 0,
 });
 
-/** A queue as readers see it: one that has jobs, or of which something is set. */
+/** A queue as readers see it. A queue exists while it has jobs or settings. */
 export interface QueueRecord {
   readonly queue: string;
   readonly settings: QueueSettings;
-  /** Nothing of it is assigned; what runs goes on. */
+  /** While a queue is paused, none of its jobs is assigned. Running jobs continue. */
   readonly paused: boolean;
   readonly pauseReason: string;
-  /** Rises with each change of what is set, from 1; 0: nothing is. */
+  /** Increases with each change to the settings. 0 if the queue has no settings. */
   readonly revision: number;
-  /** Jobs of the active state. */
+  /** The queue's jobs in the active state, counted by job state. */
   readonly counts: Readonly<Record<JobState, number>>;
-  /** Of those that are ready, the ones that wait for another of their key to end. */
+  /** The number of ready jobs that the per-key limit holds back. */
   readonly waitingForKey: number;
-  /** Starts that the rate allows at the applied time; undefined: there is no rate. */
+  /** How many starts the rate limit allows at the applied time. Undefined without a rate limit. */
   readonly tokens: number | undefined;
-  /** With `rate`, while `tokens` is 0: when there is one again. */
+  /** When the next token is available. Set only while `tokens` is 0. */
   readonly nextTokenMs: number | undefined;
 }
 
-/** Why nothing more of a queue may be assigned now. */
+/** The reason why no more jobs of a queue may be assigned now. */
 export type QueueBlock = 'queuePaused' | 'queueFull' | 'rateLimited';

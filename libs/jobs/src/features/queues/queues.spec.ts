@@ -20,7 +20,7 @@ function pause(driver: Driver, paused: boolean) {
   return driver.command({ type: 'pauseQueue', queue: 'default', paused, reason: paused ? 'repairs' : '' });
 }
 
-/** Proposes these jobs, all in one command; what became of each. */
+/** Proposes assignments for these jobs in one command, and returns the outcome of each. */
 function assignAll(driver: Driver, jobIds: readonly string[]): readonly string[] {
   const assignments = jobIds.map((jobId) => driver.proposal(jobId, 'w1'));
   const reply = driver.command({ type: 'assignJobs', assignments });

@@ -9,7 +9,10 @@ import { OrderedSequence } from '../../collections/ordered-sequence.js';
 
 /** The ready jobs of one class, in the order in which they are to be assigned. */
 class ReadyClassEntry implements ReadyClass, ReadyOrder {
-  /** The place of its first job, by which classes are in order; set by the index, which takes it out before. */
+  /**
+   * The sort key of the class, copied from its first job. `ReadyIndex` removes the class from its order before changing
+   * the key.
+   */
   priority = 0;
   slot = 0;
   index = 0;
@@ -48,7 +51,7 @@ class ReadyClassEntry implements ReadyClass, ReadyOrder {
 function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
   const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
-  // Most have nothing more to say, and there may be a million.
+  // Fast path: most jobs have none of the optional fields, and there may be a million jobs.
   if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');
   return {
@@ -60,13 +63,15 @@ function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
 }
 
 /**
- * Ready jobs by class, but for those that wait for another of their key. It follows from the jobs' states and is no part of the
- * state of its own.
+ * The ready jobs by class, except those that a per-key limit holds back. Derived from the jobs' states, and not stored.
  */
 export class ReadyIndex {
   /** Classes that have jobs. */
   private readonly byKey = new Map<string, ReadyClassEntry>();
-  /** The same in the order of their first jobs: a plan looks at those whose turn comes, however many there are. */
+  /**
+   * The classes in the order of their first jobs, so that the planner visits only the next ones, however many there
+   * are.
+   */
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
 
@@ -101,7 +106,9 @@ export class ReadyIndex {
     this.count -= 1;
   }
 
-  /** The first job of a class is looked at again and again. */
+  /**
+   * Inserts the class at the position of its first job. That job is unpacked, because the planner reads it repeatedly.
+   */
   private file(readyClass: ReadyClassEntry, first: JobEntry): void {
     first.unpack();
     const { priority, slot, index } = first;
@@ -111,7 +118,7 @@ export class ReadyIndex {
     assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
   }
 
-  /** By class, the jobs that would be assigned before this one, which need not be here. */
+  /** Counts, by class, the jobs that would be assigned before `job`. `job` itself need not be in the index. */
   before(job: JobEntry): ReadyBefore[] {
     const found: ReadyBefore[] = [];
     for (const { queue, task, workerLabels, resources, constraints, ready } of this.byKey.values()) {
@@ -130,12 +137,12 @@ export class ReadyIndex {
     return found;
   }
 
-  /** In the order of their first jobs. */
+  /** Returns the classes in the order of their first jobs. */
   classes(): IterableIterator<ReadyClass> {
     return this.inOrder.ascending();
   }
 
-  /** Classes are in the order of their first jobs. */
+  /** Throws unless the classes are in the order of their first jobs. */
   check(): void {
     assert(this.inOrder.size === this.byKey.size, 'J6 each class has its turn');
     for (const { ready, priority, slot, index, classKey } of this.inOrder.ascending()) {
@@ -145,7 +152,7 @@ export class ReadyIndex {
     }
   }
 
-  /** For checks. */
+  /** Yields every indexed job with its class key, for invariant checks. */
   *entries(): IterableIterator<readonly [classKey: string, job: JobEntry]> {
     for (const [classKey, readyClass] of this.byKey) {
       for (const job of readyClass.ready.ascending()) yield [classKey, job];

@@ -27,7 +27,7 @@ function commandOf({ name, of, does, value }: Step): Command {
   return { type: 'pauseSchedule', scheduleId: name, paused, reason: '' };
 }
 
-/** What readers see of all names; 0 where nothing is set. */
+/** Returns the visible revision of each queue and schedule, or 0 if it has no settings. */
 function revisionsOf({ machine }: Driver): ReadonlyMap<string, number> {
   return new Map(
     NAMES.flatMap((name) => [
@@ -56,11 +56,11 @@ it('a revision is above all that its queue or schedule had before, whatever was 
         }
       };
       driver.raiseLevel(REVISIONS_RISE_LEVEL - 1);
-      // There a queue counts anew after a reset.
+      // Skip queue resets at the older level, where a reset restarts the queue's revisions.
       older.filter(({ of, does }) => of !== 'queue' || does !== 'remove').forEach(take);
       driver.raiseLevel();
       newer.forEach(take);
-      // A backup lacks what was set after it was made.
+      // Simulate revisions that were issued after the backup was taken.
       for (const [name, most] of highest) highest.set(name, most + 100);
       driver.machine.beginNewGroup(driver.machine.appliedSlot + 1_000);
       restored.forEach(take);

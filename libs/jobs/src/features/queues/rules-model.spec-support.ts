@@ -25,15 +25,15 @@ export interface ModelTask {
 const FINAL: readonly JobState[] = ['succeeded', 'failed', 'cancelled', 'expired'];
 
 /**
- * The rules of time and of one queue once more, as plainly as they can be written: no index, no group, no timer, everything found by
- * looking at all jobs.
+ * A reference model of the rules for time and for one queue, written as simply as possible. It has no indexes, groups
+ * or timers, and finds everything by scanning all jobs.
  */
 export class RulesModel {
   readonly tasks: ModelTask[] = [];
   nowMs: number;
   paused = false;
   limits: ModelLimits = { maxRunning: 0, maxRunningPerKey: 0, rate: undefined };
-  /** In parts of a token: 1/perMs. */
+  /** The level of the token bucket, in units of 1/perMs of a token. */
   private units = 0;
   private finishes = 0;
 
@@ -74,7 +74,7 @@ export class RulesModel {
     if (rate !== undefined) this.units = Math.min(rate.burst * rate.perMs, this.units + ms * rate.tokens);
   }
 
-  /** What is due happens. */
+  /** Fires the timers that are due. */
   advance(): void {
     const due = this.tasks
       .filter((task) => (this.dueMs(task) ?? Infinity) <= this.nowMs)
@@ -98,7 +98,7 @@ export class RulesModel {
     this.limits = limits;
   }
 
-  /** What becomes of a proposal that was made with the job's revision of now. */
+  /** Returns the outcome of an assignment that is proposed with the job's current revision. */
   assign(task: ModelTask): string {
     if (this.hasLeft(task)) return 'jobUnknown';
     if (task.state !== 'ready') return 'jobChanged';
@@ -140,7 +140,7 @@ export class RulesModel {
     task.waitsUntilMs = undefined;
   }
 
-  /** Nothing more is to come of it, so it is in history alone. */
+  /** Whether the job is settled and has left the state for history. */
   hasLeft({ state, lost, retried }: ModelTask): boolean {
     return this.settledLeave && (state === 'succeeded' || state === 'cancelled') && !lost && !retried;
   }
@@ -157,7 +157,7 @@ export class RulesModel {
     return true;
   }
 
-  /** Those that ended first, first. */
+  /** Retries up to `limit` dead letters, in the order in which they finished. */
   redrive(limit: number): number {
     const dead = this.tasks.filter(({ state }) => state === 'failed' || state === 'expired');
     const picked = dead.sort((left, right) => left.finishedAt - right.finishedAt).slice(0, limit);
@@ -165,7 +165,10 @@ export class RulesModel {
     return picked.length;
   }
 
-  /** Of the jobs of a key, the first ready ones are open, as many as its limit leaves room for. */
+  /**
+   * Whether the per-key limit allows the job to start. The first ready jobs of each key may, as far as the limit has
+   * room.
+   */
   isOpen(task: ModelTask): boolean {
     const { maxRunningPerKey } = this.limits;
     if (task.key === undefined || maxRunningPerKey === 0) return true;
@@ -175,7 +178,7 @@ export class RulesModel {
     return ready.indexOf(task) < maxRunningPerKey - active;
   }
 
-  /** In the order in which they are to be assigned. */
+  /** Returns the jobs that may be assigned, in assignment order. */
   open(): readonly ModelTask[] {
     return this.tasks.filter((task) => task.state === 'ready' && this.isOpen(task)).sort(byReadyOrder);
   }
@@ -187,7 +190,7 @@ export class RulesModel {
     return Math.min(free, rate === undefined ? Infinity : Math.floor(this.units / rate.perMs));
   }
 
-  /** When the first job is due. */
+  /** Returns the earliest time at which a job's timer is due. */
   nextJobDueMs(): number | undefined {
     const due = this.tasks.map((task) => this.dueMs(task)).filter((ms) => ms !== undefined);
     return due.length === 0 ? undefined : Math.min(...due);

@@ -217,12 +217,12 @@ class Comparison {
   private lost(task: ModelTask): void {
     const lost = this.driver.job(task.jobId);
     task.lost = true;
-    // Three losses are the most that the specs here allow.
+    // The specs in this test allow at most three lost attempts.
     if (lost.state === 'failed') this.model.finish(task, 'failed');
     else this.model.ready(task);
   }
 
-  /** Of the newest jobs, so that much meets. */
+  /** Picks one of the newest jobs, so that many steps affect the same jobs. */
   private task(at: number): ModelTask | undefined {
     return this.model.tasks.at(-1 - at);
   }
@@ -257,7 +257,7 @@ describe('time and queues against the plain rules', () => {
       // The seed is fixed because the assertion below depends on which cases are drawn.
       { numRuns: 60, seed: 1 },
     );
-    // Runs in which nothing happens prove nothing.
+    // Check that the random runs covered each kind of outcome.
     expect([...seen].sort()).toEqual([
       'assigned',
       'cancelled',

@@ -10,8 +10,9 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 
 /**
- * The leader's proposal of what is due, schedule by schedule. Each names the time up to which the leader saw the schedule decided:
- * where that is no longer so, its times were computed from what was, and one could be decided twice, or passed over.
+ * Applies the leader's proposal of due times, schedule by schedule. Each item names the `decidedThroughMs` that the
+ * leader saw. If that value has changed, the item is stale and is refused, because a nominal time could otherwise be
+ * decided twice or skipped.
  */
 export function fireSchedules(state: JobsState, entry: EntryContext, command: FireSchedules): StoredReply {
   return { type: 'schedulesFired', refusals: command.due.map((due) => decide(state, entry, due)) };
@@ -40,7 +41,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   return undefined;
 }
 
-/** Rising, above what is decided, within the schedule's bounds, and none of them ahead of applied time. */
+/** Whether the proposed times are ascending, not yet decided, within the schedule's bounds, and due at applied time. */
 function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: number): boolean {
   const { startAtMs, endAtMs } = schedule.rules;
   let previous = Math.max(schedule.decidedThroughMs, (startAtMs ?? 0) - 1);
@@ -52,7 +53,7 @@ function areDue(schedule: ScheduleEntry, { nominalMs }: DueSchedule, timeMs: num
   return nominalMs.length > 0 && previous <= (endAtMs ?? previous);
 }
 
-/** Whether the time fires, or why it is missed. */
+/** Applies the catch-up policy to a nominal time. Returns `fired`, `caughtUp`, or the reason why the time is missed. */
 function decideCatchUp(
   schedule: ScheduleEntry,
   nominalMs: number,

@@ -1,13 +1,16 @@
 import { unreachable } from '@synod/base';
 import type { Firing, JobSpec, Task } from '../jobs/job.js';
 
-/** How a job that a schedule submitted learns which, and for which time. */
+/** The environment variables and headers that give a scheduled job its schedule id and nominal time. */
 export const SCHEDULE_ID_ENV = 'SYNOD_SCHEDULE_ID';
 export const NOMINAL_TIME_ENV = 'SYNOD_NOMINAL_TIME_MS';
 export const SCHEDULE_ID_HEADER = 'Synod-Schedule-Id';
 export const NOMINAL_TIME_HEADER = 'Synod-Nominal-Time-Ms';
 
-/** The spec as a worker gets it: with the firing where its task can read it. It is added on the way, so that jobs share their specs. */
+/**
+ * Adds the schedule id and nominal time to a task's environment or headers. This happens when the spec is sent to a
+ * worker, so that stored jobs can share one spec.
+ */
 export function withFiring(spec: JobSpec, firing: Firing | undefined): JobSpec {
   return firing === undefined ? spec : { ...spec, task: taskOf(spec.task, firing) };
 }

@@ -9,7 +9,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
 import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
 
-/** A firing that is to be, unless its overlap policy or a limit is against it. */
+/** A firing that will create a job unless the overlap policy or a limit prevents it. */
 export interface WantedFiring {
   readonly origin: FiringOrigin;
   readonly nominalMs: number;
@@ -17,7 +17,7 @@ export interface WantedFiring {
   readonly overlap: OverlapPolicy;
 }
 
-/** Decides one firing and makes its job. The decision is not yet in the ledger. */
+/** Decides one firing and creates its job. The caller must write the returned decision to the ledger. */
 export function fire(
   state: JobsState,
   entry: EntryContext,
@@ -42,7 +42,10 @@ export function fire(
   return { ...base, outcome, jobId: job.jobId };
 }
 
-/** What the firing meets: whether it starts, waits or is skipped. Others are told to end here. */
+/**
+ * Decides whether a firing starts, waits or is skipped. For `cancelOther` and `terminateOther`, also cancels the other
+ * jobs.
+ */
 function applyOverlapPolicy(
   state: JobsState,
   entry: EntryContext,
@@ -71,7 +74,9 @@ function applyOverlapPolicy(
   }
 }
 
-/** Those that wait go first: else the end of one that is active would start one of them. */
+/**
+ * Cancels a schedule's unfinished jobs. Buffered jobs go first, or cancelling an active job would start one of them.
+ */
 function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
   const reason = 'a newer firing of its schedule takes its place';
   const end = (job: JobEntry): void => cancelUnfinished(state, entry, job, reason, withoutGrace);
@@ -79,7 +84,10 @@ function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, wi
   for (const job of state.schedules.active(scheduleId)) end(job);
 }
 
-/** Decisions of one command about one schedule, in order: what is alike and made no job becomes one line, and one event. */
+/**
+ * Records one command's decisions for one schedule, in order. Consecutive equal decisions without a job are merged into
+ * one ledger line and one event.
+ */
 export class DecisionWriter {
   private pending: FiringDecision | undefined;
 

@@ -16,7 +16,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 import { ScheduleEntry } from './schedule-entry.js';
 
-/** Makes a schedule, or changes it. The same definition again changes nothing, its revision neither. */
+/** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -55,7 +55,7 @@ export function setSchedule(
   return changed(state, entry, known, 'updated');
 }
 
-/** Its jobs go on, those that wait for others too. */
+/** Deletes a schedule. Its jobs continue, including those that are buffered by the overlap policy. */
 export function deleteSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -72,7 +72,7 @@ export function deleteSchedule(
   return { type: 'scheduleChanged', revision, change: 'deleted' };
 }
 
-/** Nothing is decided while it is paused; what falls into that time is passed over when it goes on. */
+/** Pauses or resumes a schedule. Nominal times that fall into the pause are passed over when the schedule resumes. */
 export function pauseSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -90,7 +90,9 @@ export function pauseSchedule(
   return changed(state, entry, schedule, paused ? 'paused' : 'resumed');
 }
 
-/** Fires now, paused or not. The nominal time is now, and the schedule's own times stay what they are. */
+/**
+ * Fires a schedule immediately, even if it is paused. The nominal time is now, and the regular times are unaffected.
+ */
 export function triggerSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -111,7 +113,7 @@ export function triggerSchedule(
   return { type: 'scheduleTriggered', outcome, reason, jobId };
 }
 
-/** Fires for times that somebody names, whatever was decided about them before. */
+/** Fires a schedule for the given nominal times, regardless of earlier decisions about those times. */
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -137,7 +139,7 @@ function changed(
   schedule: ScheduleEntry,
   change: 'created' | 'updated' | 'paused' | 'resumed',
 ): StoredReply {
-  // From the one counter of the state: no revision comes twice, not even when a schedule is deleted and made again.
+  // Revisions come from the global counter, so none repeats even if a schedule is deleted and created again.
   const revision = state.nextOrder();
   schedule.revision = revision;
   schedule.changedAtMs = entry.timeMs;
@@ -146,7 +148,7 @@ function changed(
   return { type: 'scheduleChanged', revision, change };
 }
 
-/** Times up to now are not taken. */
+/** Records all undecided time up to now as `notTaken`, so that no nominal time in that span fires. */
 export function passOver(state: JobsState, entry: EntryContext, schedule: ScheduleEntry, reason: FiringReason): void {
   const fromMs = schedule.decidedThroughMs;
   if (fromMs >= entry.timeMs) return;

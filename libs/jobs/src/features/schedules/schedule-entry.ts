@@ -32,19 +32,19 @@ const scheduleRow = record({
   source: added(jobSource),
   results: added(scheduleResults),
 });
-/** What of a schedule is replicated. */
+/** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
 
 export type DecisionCounts = Record<CountedOutcome, number>;
 
-/** A schedule as the state machine changes it; readers get a {@link ScheduleRecord}, which never changes after. */
+/** The mutable form of a schedule, used inside the state machine. Readers get an immutable {@link ScheduleRecord}. */
 export class ScheduleEntry extends Row {
   revision = 0;
   paused = false;
   pauseReason = '';
   changedAtMs = 0;
   principal = '';
-  /** As whoever defined it said. */
+  /** The submitter and file, as reported when the schedule was defined. */
   source: JobSource | undefined = undefined;
   results: ScheduleResults | undefined = undefined;
   decidedThroughMs = 0;
@@ -84,7 +84,7 @@ export class ScheduleEntry extends Row {
       results: this.results,
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
-      // Most readers don't ask for it.
+      // Decoded lazily, because most readers don't need the ledger.
       get ledger() {
         return ledger.decisions();
       },
@@ -99,7 +99,7 @@ export class ScheduleEntry extends Row {
     return { ...row, ...(source && { source }), ...(results && { results }) };
   }
 
-  /** As `toRow` had it. */
+  /** The inverse of `toRow`. */
   static of({ scheduleId, createdAtMs, rules, job, ledger, ...row }: ScheduleRow): ScheduleEntry {
     const schedule = new ScheduleEntry(scheduleId, createdAtMs, rules, job);
     return Object.assign(schedule, row, { ledger: ScheduleLedger.of(ledger) });

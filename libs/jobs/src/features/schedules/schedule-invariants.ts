@@ -4,8 +4,12 @@ import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
 /**
- * S1 unfinished jobs of a schedule are filed under it, as waiting or active · S2 what waits for others has some · S3 nothing ahead of
- * applied time is decided · S4 ledgers are bounded, in order of decision.
+ * Checks the invariants of schedules:
+ *
+ * - S1: Each unfinished job of a schedule is listed under that schedule, as waiting or active.
+ * - S2: If a job waits for the other jobs of its schedule, at least one of them is active.
+ * - S3: No time after applied time is decided.
+ * - S4: Ledgers are bounded and ordered by decision time.
  */
 export function checkSchedules(state: JobsState): void {
   checkFiledJobs(state);

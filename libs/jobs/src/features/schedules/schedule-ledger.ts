@@ -5,25 +5,26 @@ import type { FiringOrigin } from '../jobs/job.js';
 import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from './schedule.js';
 import type { FiringDecision, FiringOutcome, FiringReason } from './schedule.js';
 
-// Numbers of a line, in this order.
+// The offsets of the numbers that make up one ledger line.
 const FROM_MS = 0;
 const THROUGH_MS = 1;
 const COUNT = 2;
 const DECIDED_AT_MS = 3;
-/** Of the job's id; 0 where there is no job. */
+/** The slot of the job's id, or 0 if the decision created no job. */
 const JOB_SLOT = 4;
 /** Group and index of the job's id. */
 const JOB_REST = 5;
-/** Places of origin, outcome and reason in their lists. */
+/** The indexes of origin, outcome and reason in their lists, packed into one byte each. */
 const WORDS = 6;
 const LINE = 7;
-/** What fits into a byte. */
+/** The number of values that fit into one byte. */
 const WORD = 256;
 const INDEX = 2 ** 20;
 
 /**
- * The last decisions of a schedule, oldest first, at most {@link MAX_KEPT_DECISIONS}. Each value stays as it is: a record may hold it. Lines are
- * numbers in one array: as objects, those of 20,000 schedules would take 200 MB.
+ * A schedule's most recent decisions, oldest first, at most {@link MAX_KEPT_DECISIONS}. A ledger is immutable, so
+ * records can share it. Lines are stored as numbers in one array, because as objects the ledgers of 20,000 schedules
+ * would take 200 MB.
  */
 export class ScheduleLedger {
   static readonly EMPTY = new ScheduleLedger(new Float64Array(0));
@@ -49,7 +50,10 @@ export class ScheduleLedger {
     return Array.from({ length: this.length }, (_, at) => this.decision(at));
   }
 
-  /** With a line more, or with a longer last one when the same is true of what follows it and no job was made. */
+  /**
+   * Returns a new ledger that includes the decision. A decision without a job extends the last line if it continues
+   * that line.
+   */
   with(decision: FiringDecision): ScheduleLedger {
     const { length } = this;
     const last = length === 0 ? undefined : this.decision(length - 1);

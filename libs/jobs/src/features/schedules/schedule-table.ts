@@ -6,7 +6,7 @@ import type { RowTable } from '../../checkpoints/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
 
-/** Unfinished jobs of one schedule id, derived from the jobs: they outlive the schedule. */
+/** The unfinished jobs of one schedule id. Derived from the jobs, which can outlive their schedule. */
 class UnfinishedJobs {
   readonly active = new Set<JobEntry>();
   readonly waiting = new Set<JobEntry>();
@@ -14,11 +14,11 @@ class UnfinishedJobs {
 
 const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
 
-/** All schedules, and which unfinished jobs are of which. */
+/** All schedules, and an index of each schedule's unfinished jobs. */
 export class ScheduleTable {
   private readonly byId = new Map<string, ScheduleEntry>();
   private readonly unfinished = new Map<string, UnfinishedJobs>();
-  /** Ids in order; undefined after one came or went. */
+  /** Cache of the sorted ids, cleared when a schedule is added or removed. */
   private sortedIds: readonly string[] | undefined = undefined;
 
   constructor(private readonly rows: RowTable<ScheduleEntry>) {}
@@ -38,7 +38,7 @@ export class ScheduleTable {
     this.rows.add(schedule);
   }
 
-  /** A row of a checkpoint; undefined when the schedule is there already. */
+  /** Restores a schedule from a checkpoint. Returns undefined if the schedule already exists. */
   restore(row: ScheduleRow): ScheduleEntry | undefined {
     if (this.byId.has(row.scheduleId)) return undefined;
     const schedule = ScheduleEntry.of(row);
@@ -57,7 +57,7 @@ export class ScheduleTable {
     this.rows.remove(schedule);
   }
 
-  /** The job is new, or its state changed: files it among the unfinished ones of its schedule, or takes it out. */
+  /** Updates the index of unfinished jobs after a job was created or changed state. */
   file(job: JobEntry): void {
     if (job.firing === undefined) return;
     const { scheduleId } = job.firing;
@@ -84,7 +84,7 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
   }
 
-  /** In order of id, whatever the order in which they were filed: that differs after a restart. */
+  /** The schedule's active jobs, sorted by id because the insertion order differs after a restart. */
   active(scheduleId: string): readonly JobEntry[] {
     return inOrder(this.unfinished.get(scheduleId)?.active);
   }
@@ -93,7 +93,7 @@ export class ScheduleTable {
     return inOrder(this.unfinished.get(scheduleId)?.waiting);
   }
 
-  /** The waiting job that was made first. */
+  /** Returns the oldest of the schedule's buffered jobs. */
   firstWaiting(scheduleId: string): JobEntry | undefined {
     let first: JobEntry | undefined;
     for (const job of this.unfinished.get(scheduleId)?.waiting ?? []) {
@@ -108,7 +108,7 @@ export class ScheduleTable {
     return { active: ids(this.active(scheduleId)), waiting: ids(this.waiting(scheduleId)) };
   }
 
-  /** Sorted by id, from above `afterId` (exclusive; empty: from the first). */
+  /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
   list(afterId: string, limit: number): ScheduleRecord[] {
     const ids = this.ids();
     let low = 0;
@@ -120,7 +120,7 @@ export class ScheduleTable {
     return ids.slice(low, low + Math.max(limit, 0)).map((id) => (this.byId.get(id) as ScheduleEntry).toRecord());
   }
 
-  /** Sorted. */
+  /** Returns all schedule ids, sorted. */
   ids(): readonly string[] {
     this.sortedIds ??= [...this.byId.keys()].sort(compareText);
     return this.sortedIds;
@@ -134,7 +134,7 @@ export class ScheduleTable {
     return this.byId.values();
   }
 
-  /** For invariants. */
+  /** The ids of the schedules that have unfinished jobs, for invariant checks. */
   scheduleIdsWithJobs(): IterableIterator<string> {
     return this.unfinished.keys();
   }

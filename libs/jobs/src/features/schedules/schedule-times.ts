@@ -1,12 +1,13 @@
 import type { ScheduleSpec } from './schedule.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
-/** Mixed into the hash from which jitter comes; never changes. */
+/** Seeds the hash that jitter is derived from. Must never change. */
 const JITTER_KIND = 102;
 
 /**
- * When a nominal time fires: put off by a hash of the schedule's id and the time, so that it is the same for whoever asks, now and
- * after a change of leader. Firings stay in order of their nominal times: one may wait for the one before it.
+ * Returns when a nominal time fires, including jitter. The jitter is a hash of the schedule id and the time, so every
+ * coordinator computes the same value, also after a change of leader. Firings stay in the order of their nominal times,
+ * so a firing may have to wait for the previous one.
  */
 export function firingTimeMs(
   scheduleId: string,

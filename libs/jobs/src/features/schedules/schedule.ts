@@ -5,30 +5,30 @@ import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 export const overlapPolicy = word(
-  /** It is skipped. */
+  /** The new firing is skipped. */
   'skip',
-  /** It starts when the others have finished; one waits at the most, further ones are skipped. */
+  /** The new job starts when the others have finished. At most one job waits, and further firings are skipped. */
   'bufferOne',
-  /** All wait, and start one after another. */
+  /** All new jobs wait, and start one after another. */
   'bufferAll',
-  /** The others are cancelled, with their grace; it starts when they have ended. */
+  /** The other jobs are cancelled with their grace period, and the new job starts when they have finished. */
   'cancelOther',
-  /** As `cancelOther`, without grace. */
+  /** Like `cancelOther`, but without a grace period. */
   'terminateOther',
-  /** It starts at once, beside them. */
+  /** The new job starts immediately, alongside the others. */
   'allowAll',
 );
 /** What happens to a firing while a job of an earlier one is unfinished. */
 export type OverlapPolicy = ValueOf<typeof overlapPolicy>;
 
 const catchUpPolicy = word(
-  /** They are missed. */
+  /** All late times are missed. */
   'none',
-  /** The newest of them fires, unless one that is on time follows; the others are missed. */
+  /** The newest late time fires, unless an on-time firing follows it. The other late times are missed. */
   'latest',
-  /** Each fires. */
+  /** All late times fire. */
   'all',
-  /** Those not later than the window fire, the others are missed. */
+  /** Times that are late by at most `catchUpWindowMs` fire. The others are missed. */
   'window',
 );
 /** What happens to nominal times that are decided late, because no leader was there in time. */
@@ -36,32 +36,36 @@ export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
 const firingRules = record({
   /**
-   * When it is due. Opaque here: whoever leads computes nominal times from it, and only those enter the log, so that neither
-   * calendars nor time zone data are part of the replicated state.
+   * When the schedule is due. Opaque to the state machine: the leader computes nominal times from it and only those
+   * enter the log, so calendars and time zone data are not part of the replicated state.
    */
   timing: text,
   overlap: overlapPolicy,
   catchUp: catchUpPolicy,
-  /** With `window`: how late a firing may be; else 0. */
+  /** For the `window` policy: how late a firing may be. 0 for other policies. */
   catchUpWindowMs: count,
-  /** Each firing is put off by up to this, evenly, by a hash of the schedule's id and its nominal time; 0 to 24 h. */
+  /**
+   * Each firing is delayed by up to this duration, spread evenly by a hash of schedule id and nominal time. 0 to 24 h.
+   */
   jitterMs: count,
-  /** No nominal time before this. */
+  /** The schedule has no nominal times before this time. */
   startAtMs: optional(integer),
-  /** No nominal time after this. */
+  /** The schedule has no nominal times after this time. */
   endAtMs: optional(integer),
 });
 
-/** It is late when no job of it has succeeded this long after a nominal time. From feature level 8. */
+/**
+ * The schedule counts as late if none of its jobs has succeeded this long after a nominal time. From feature level 8.
+ */
 const lateMs = added(count);
 
 export const scheduleRules = record({ ...firingRules.fields, lateMs });
-/** What is set of a schedule, but for its job. */
+/** A schedule's definition without its job. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
 export const scheduleSpec = record({
   ...firingRules.fields,
-  /** What each firing submits. */
+  /** The job that each firing submits. */
   job: jobSpec,
   lateMs,
 });
@@ -71,24 +75,25 @@ export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
 export const FIRING_OUTCOMES = ['fired', 'caughtUp', 'skipped', 'missed', 'notTaken'] as const;
 export const firingOutcome = word(...FIRING_OUTCOMES);
 /**
- * What became of nominal times. `fired` and `caughtUp` (late) made a job; `skipped` met its overlap policy or a limit, `missed` was
- * too late; `notTaken` is a stretch in which none was decided, because the schedule was paused or was another.
+ * The outcome of a nominal time. `fired` and `caughtUp` (fired late) created a job. `skipped` was prevented by the
+ * overlap policy or a limit, and `missed` was too late. `notTaken` covers a span that was passed over because the
+ * schedule was paused, redefined or restored.
  */
 export type FiringOutcome = ValueOf<typeof firingOutcome>;
 
 export const FIRING_REASONS = [
-  /** As it should be. */
+  /** The job was created normally. */
   'due',
-  /** The job waits for those that run. */
+  /** The job waits for the schedule's active jobs to finish. */
   'waitsForOthers',
-  /** Others were told to end; the job waits for that. */
+  /** The schedule's other jobs were cancelled, and the new job waits for them to stop. */
   'endsOthers',
   'overlap',
   'bufferFull',
   'tooManyJobs',
-  /** Late, and the policy takes nothing that is late. */
+  /** The time was late, and the catch-up policy is `none`. */
   'late',
-  /** Late, and a newer one takes its place. */
+  /** The time was late, and a newer nominal time takes its place. */
   'superseded',
   'outsideWindow',
   'paused',
@@ -103,29 +108,29 @@ export const firingDecision = record({
   origin: firingOrigin,
   outcome: firingOutcome,
   reason: firingReason,
-  /** The first and the last nominal time; of `notTaken`, the stretch from (exclusive) to (inclusive). */
+  /** The first and last nominal time. For `notTaken`, the span from `fromMs` (exclusive) to `throughMs` (inclusive). */
   fromMs: integer,
   throughMs: integer,
-  /** How many nominal times; 0 of `notTaken`, which nobody counted. */
+  /** The number of nominal times. 0 for `notTaken`, whose times are not counted. */
   count,
-  /** Of what was fired or caught up. */
+  /** The job that was created, for `fired` and `caughtUp`. */
   jobId: orUndefined(text),
   decidedAtMs: count,
 });
-/** One line of a schedule's ledger: one nominal time, or several in a row of which the same is true. */
+/** One line of a schedule's ledger: one nominal time, or several consecutive times with the same outcome. */
 export type FiringDecision = ValueOf<typeof firingDecision>;
 
 export const scheduleResults = record({
-  /** Of its job that ended last. */
+  /** The result of the schedule's most recently finished job. */
   lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
   lastSuccessMs: optional(count),
-  /** When its times or `lateMs` were last changed: earlier nominal times can't make it late. */
+  /** When the timing or `lateMs` last changed. Earlier nominal times can't make the schedule late. */
   measuredFromMs: optional(count),
 });
-/** What became of a schedule's jobs. From feature level 8. */
+/** The results of a schedule's jobs. From feature level 8. */
 export type ScheduleResults = ValueOf<typeof scheduleResults>;
 
-/** The first nominal time after this one needs a success, or the schedule will be late. */
+/** Returns the time from which lateness is measured: the first nominal time after it needs a successful job. */
 export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord, 'createdAtMs' | 'results'>): number {
   return Math.max(createdAtMs, results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
 }
@@ -133,18 +138,18 @@ export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord
 export interface ScheduleRecord {
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
-  /** Another with each change of the definition, of pausing too, and never used twice under one id; not with firings. */
+  /** Changes when the schedule is redefined, paused or resumed, but not when it fires. Never repeats for one id. */
   readonly revision: number;
   readonly paused: boolean;
   readonly pauseReason: string;
   readonly createdAtMs: number;
   readonly changedAtMs: number;
   readonly principal: string;
-  /** Who defined it and in which file, as they said; undefined: they said nothing. */
+  /** Who defined the schedule and in which file, as reported by the client. Undefined if not reported. */
   readonly source: JobSource | undefined;
   /** Nominal times up to and including this one are decided. */
   readonly decidedThroughMs: number;
-  /** How many nominal times came to which end, since it was created. */
+  /** The number of nominal times with each outcome since the schedule was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
   readonly results?: ScheduleResults | undefined;
   /** The last decisions, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
@@ -155,20 +160,26 @@ export type CountedOutcome = Exclude<FiringOutcome, 'notTaken'>;
 
 /** Unfinished jobs of a schedule, in order of id. */
 export interface ScheduleJobs {
-  /** Those that run, or wait for anything but the others. */
+  /** The jobs that are not held back by the overlap policy. They may be running, ready, delayed or backing off. */
   readonly active: readonly JobId[];
-  /** Those that wait for the active ones to finish. */
+  /** The jobs that wait for the active jobs to finish. */
   readonly waiting: readonly JobId[];
 }
 
-/** Lines of a ledger that are kept in a schedule's record. */
+/** The most ledger lines kept in a schedule's record. */
 export const MAX_KEPT_DECISIONS = 50;
 
-/** Jobs of one schedule that wait for others: what is above is skipped. A change needs a feature level. */
+/**
+ * The most jobs of one schedule that the overlap policy buffers. Further firings are skipped. Changing it needs a new
+ * feature level.
+ */
 export const MAX_WAITING_FIRINGS = 1_000;
 
-/** Nominal times in one command: an apply stays short. */
+/** The most nominal times in one command, which keeps each apply short. */
 export const MAX_FIRINGS_PER_COMMAND = 1_000;
 
-/** A firing decided within this of its time is on time: as long as a change of leader may take. A change needs a feature level. */
+/**
+ * A firing decided within this delay counts as on time, which allows for a change of leader. Changing it needs a new
+ * feature level.
+ */
 export const ON_TIME_MS = 10_000;

@@ -4,8 +4,8 @@ import type { JobEvent } from '../../state-machine/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
 import type { CatchUpPolicy, OverlapPolicy } from './schedule.js';
 
-// The rules once more, from outside: what the events say is held against a clock on which a schedule is due each second, whichever
-// leader proposed what, however often, however late and in whatever order.
+// A black-box check of the schedule rules. The events are compared with a clock on which each schedule is due every
+// second. The rules must hold whichever leader proposes a time, however often, however late and in whatever order.
 
 const IDS = ['a', 'b'] as const;
 const OVERLAPS: readonly OverlapPolicy[] = [
@@ -19,7 +19,7 @@ const OVERLAPS: readonly OverlapPolicy[] = [
 const CATCH_UPS: readonly CatchUpPolicy[] = ['none', 'latest', 'all', 'window'];
 const SECOND = 1_000;
 
-/** The first time after this one at which a schedule is due. */
+/** Returns the first nominal time after `afterMs`. */
 const next = (afterMs: number): number => (Math.floor(afterMs / SECOND) + 1) * SECOND;
 
 type Step =
@@ -152,7 +152,7 @@ class World {
     if (reply.type === 'schedulesFired') this.seen.add(reply.refusals[0] ?? 'decided');
   }
 
-  /** Some job is assigned, or ends. */
+  /** Assigns a ready job, or finishes an assigned one. */
   private work(pick: number): void {
     const { driver } = this;
     const jobs = driver.machine.listJobs({ states: ['ready', 'assigned'], queue: '' }, undefined, 20);
@@ -163,7 +163,10 @@ class World {
   }
 }
 
-/** Throws unless each time that came while a schedule was there and not paused has one decision, up to the last one decided. */
+/**
+ * Throws unless each nominal time of an existing, unpaused schedule has exactly one decision, up to the last decided
+ * time.
+ */
 function checkCoverage(events: readonly JobEvent[], world: World): void {
   const through = new Map<string, number>();
   for (const event of events) {
@@ -177,13 +180,13 @@ function checkCoverage(events: readonly JobEvent[], world: World): void {
       if (before !== undefined) expect(fromMs).toBe(before);
       continue;
     }
-    // The first of the decision is the first after what was decided before: none lost, none twice.
+    // A decision must start at the first nominal time after the previous decision, so that none is lost or repeated.
     if (before !== undefined) expect(fromMs).toBe(next(before));
     expect(throughMs).toBe(fromMs + (count - 1) * SECOND);
   }
 }
 
-/** What the overlap policies promise, from the events alone. */
+/** Checks the guarantees of the overlap policies, using only the events. */
 function checkOverlap(events: readonly JobEvent[], overlapOf: (scheduleId: string) => OverlapPolicy | undefined): void {
   const jobs = new Map<string, string>();
   const held = new Map<string, Set<string>>();
@@ -213,7 +216,7 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
         (level, overlap, catchUp, steps) => {
           const world = new World(level);
           const at = OVERLAPS.indexOf(overlap);
-          // One policy for the whole run, so that what it promises can be held against all of it.
+          // Use one overlap policy for the whole run, so that its guarantee can be checked against all events.
           const fixed = steps.map((it) => (it.do === 'set' ? { ...it, overlap: at } : it));
           world.run([{ do: 'set', id: 0, overlap: at, catchUp, timing: 0 }, ...fixed]);
           const { events } = world.driver;

@@ -8,7 +8,7 @@ import { firingTimeMs } from './schedule-times.js';
 const ID = 'backup';
 const SECOND = 1_000;
 
-/** A group at the newest level with one worker and, unless told otherwise, the schedule. */
+/** Creates a group at the newest feature level with one worker and, unless `changes` is null, a schedule. */
 function begun(changes: Partial<ScheduleSpec> | null = {}): Driver {
   const driver = new Driver();
   driver.raiseLevel();
@@ -29,7 +29,7 @@ function schedule(driver: Driver) {
   return record;
 }
 
-/** Time passes, and the leader proposes these times, in seconds after the start. */
+/** Sets the clock to `atSecond` and proposes these nominal times, all given in seconds after the start. */
 function fire(driver: Driver, atSecond: number, seconds: readonly number[], changes: Partial<DueSchedule> = {}) {
   driver.nowMs = START_MS + atSecond * SECOND;
   const { revision, decidedThroughMs: afterMs } = schedule(driver);
@@ -197,7 +197,7 @@ describe('the definition of a schedule', () => {
 });
 
 describe('a firing while a job of an earlier one runs', () => {
-  /** The first firing's job runs; the others come while it does. */
+  /** Starts the first firing's job, then fires the schedule again while that job runs. */
   function overlapping(overlap: OverlapPolicy, firings: number) {
     const driver = begun({ overlap });
     fire(driver, 1, [1]);

@@ -3,7 +3,9 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 
-/** A node is gone. One that has registered with a newer incarnation since stays; an unknown one is gone already. */
+/**
+ * Removes a node from the node store. Does nothing if the node is unknown or has since registered a newer incarnation.
+ */
 export function deregisterNode(state: JobsState, entry: EntryContext, command: DeregisterNode): StoredReply {
   const { nodeId, incarnation } = command;
   const known = state.nodes.get(nodeId);

@@ -5,8 +5,8 @@ import type { StoredReply } from '../../state-machine/replies.js';
 import { evictAttempt } from '../jobs/transitions.js';
 
 /**
- * What runs on a draining worker is to end, if its deadline has passed by the log's own time. Left alone: what ends already,
- * and what may run at most once, for it could not run elsewhere.
+ * Asks a draining worker to stop its attempts, if its deadline has passed in applied time. Skips attempts that are
+ * already being stopped, and those of `atMostOnce` jobs, which could not run elsewhere.
  */
 export function evictWorker(state: JobsState, entry: EntryContext, { workerId }: EvictWorker): StoredReply {
   const worker = state.workers.get(workerId);

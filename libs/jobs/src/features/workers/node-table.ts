@@ -27,7 +27,10 @@ export const NODE_ROWS: RowKind<NodeEntry, NodeRow> = {
   rowsPerPage: 16,
 };
 
-/** The embedded node store: who says it is there. Discovery only; no attempt is ever lost because of it. */
+/**
+ * The embedded node store, which lists registered nodes. It is used only for discovery, and never causes a lost
+ * attempt.
+ */
 export class NodeTable {
   private readonly byId = new Map<string, NodeEntry>();
 
@@ -61,7 +64,7 @@ export class NodeTable {
     return dropped;
   }
 
-  /** A row of a checkpoint; undefined when the node is there already. */
+  /** Restores a node from a checkpoint. Returns undefined if the node already exists. */
   restore({ node, registeredOrder }: NodeRow): NodeEntry | undefined {
     if (this.byId.has(node.nodeId)) return undefined;
     const entry = new NodeEntry(node, registeredOrder);

@@ -10,7 +10,9 @@ import type { WorkerEntry } from './worker-entry.js';
 import { loseAttemptsOf } from '../jobs/transitions.js';
 import { refersTo } from '../jobs/handlers/attempt-ref.js';
 
-/** A worker is there, anew or again. Of an older incarnation's attempts it takes over what it still holds. */
+/**
+ * Brings a new or reconnecting worker online. A new incarnation takes over the earlier attempts that it still holds.
+ */
 export function openAgentSession(
   state: JobsState,
   entry: EntryContext,
@@ -31,7 +33,7 @@ export function openAgentSession(
   const { workerId, incarnation } = worker;
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {
-    // An earlier incarnation drained because it was to stop; it has.
+    // An earlier incarnation drained itself in order to shut down. It is gone, so the worker is active again.
     state.workers.schedule(worker, ACTIVE_SCHEDULING);
     entry.events.push({
       type: 'workerSchedulingChanged',
@@ -46,8 +48,8 @@ export function openAgentSession(
 }
 
 /**
- * Active attempts of older incarnations: lost unless held. Held ones that are no longer current need nothing here; the
- * coordinator tells the worker to end them.
+ * Moves the active attempts that the worker still holds to its new incarnation, and marks the others as lost. Held
+ * attempts that are no longer current need no change here, because the coordinator tells the worker to stop them.
  */
 function takeOver(
   state: JobsState,

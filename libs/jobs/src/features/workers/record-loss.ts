@@ -4,7 +4,9 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from './worker-entry.js';
 
-/** For people who ask later: the worker is not heard, it has just lost these jobs, and those of them that run again have moved. */
+/**
+ * Records, for display, that an unreachable worker has just lost these jobs, and how many of them will run elsewhere.
+ */
 export function recordLoss(
   state: JobsState,
   entry: EntryContext,

@@ -3,7 +3,9 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
 
-/** A node says that it is there. The same or a newer incarnation replaces what was known of it. */
+/**
+ * Adds a node to the node store. The same or a newer incarnation replaces the stored record; an older one is refused.
+ */
 export function registerNode(state: JobsState, entry: EntryContext, { node }: RegisterNode): StoredReply {
   const known = state.nodes.get(node.nodeId);
   if (known !== undefined && node.incarnation < known.incarnation) {

@@ -5,7 +5,10 @@ import type { StoredReply } from '../../state-machine/replies.js';
 import { ACTIVE_SCHEDULING } from './worker-entry.js';
 import type { SchedulingEntry, WorkerEntry } from './worker-entry.js';
 
-/** The last word of an operator holds. A worker speaks for its own incarnation only, and only where no operator has spoken. */
+/**
+ * Cordons, drains or reactivates a worker. The latest operator setting wins. A worker may change only its own
+ * incarnation, and only if no operator has cordoned or drained it.
+ */
 export function setWorkerScheduling(state: JobsState, entry: EntryContext, command: SetWorkerScheduling): StoredReply {
   const { workerId, incarnation } = command;
   const worker = state.workers.get(workerId);

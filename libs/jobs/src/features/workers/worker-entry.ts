@@ -14,11 +14,11 @@ import type { RowKind } from '../../checkpoints/rows.js';
 const schedulingEntry = record({
   scheduling: workerScheduling,
   evictAtMs: orUndefined(count),
-  /** The incarnation with which it ends; undefined: with none. */
+  /** The incarnation that this setting is limited to. Undefined if the setting survives restarts of the worker. */
   incarnation: orUndefined(count),
   reason: text,
 });
-/** How a worker is scheduled. */
+/** Whether a worker is active, cordoned or draining, and why. */
 export type SchedulingEntry = ValueOf<typeof schedulingEntry>;
 
 const workerRow = record({
@@ -30,7 +30,7 @@ const workerRow = record({
   scheduled: schedulingEntry,
   loss: added(workerLoss),
 });
-/** What of a worker is replicated. Not its active attempts: the jobs that have them say it. */
+/** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
 export type WorkerRow = ValueOf<typeof workerRow>;
 
 export const ACTIVE_SCHEDULING: SchedulingEntry = Object.freeze({
@@ -40,21 +40,26 @@ export const ACTIVE_SCHEDULING: SchedulingEntry = Object.freeze({
   reason: '',
 });
 
-/** A worker as the state machine changes it; readers get a {@link WorkerRecord}, which never changes after. */
+/** The mutable form of a worker, used inside the state machine. Readers get an immutable {@link WorkerRecord}. */
 export class WorkerEntry extends Row {
   state: WorkerState = 'online';
   coordinatorId = '';
   registeredAtMs = 0;
-  /** Place in the order of going offline, which decides who is dropped first; 0 while online. */
+  /**
+   * The worker's position in the order of going offline, which decides which record is dropped first. 0 while online.
+   */
   offlineOrder = 0;
   scheduled = ACTIVE_SCHEDULING;
-  /** There from the first job that it lost as it was not heard; gone when it is online again. */
+  /** Set when the worker becomes unreachable and loses its first job. Cleared when the worker comes online again. */
   loss: WorkerLoss | undefined = undefined;
-  /** Jobs whose active attempt is here. In order of fencing token: a set keeps insertion order, and tokens rise. */
+  /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
-  /** Most attempts that may be active: the capacity, or what a restart with less capacity still held. */
+  /**
+   * The most attempts that may be active: the capacity, or more if the worker restarted with less capacity than it
+   * held.
+   */
   allowance = 0;
-  /** What its active jobs hold. */
+  /** The total resources that the worker's active jobs reserve. */
   held: Resources | undefined = undefined;
   private record: WorkerRecord | undefined = undefined;
 
@@ -83,7 +88,10 @@ export class WorkerEntry extends Row {
     this.forgetRecord();
   }
 
-  /** An active job of a checkpoint, by rising token; a worker may hold more than its capacity when it restarted with less. */
+  /**
+   * Restores an active job from a checkpoint; call in fencing token order. A worker that restarted with less capacity
+   * may exceed it.
+   */
   restoreActive(job: JobEntry): void {
     this.activeJobs.add(job);
     this.held = withResources(this.held, job.spec.resources, 1);
@@ -96,7 +104,7 @@ export class WorkerEntry extends Row {
     return this.activeJobs.delete(job);
   }
 
-  /** The lowest indexes that no attempt has. */
+  /** Returns the lowest `count` GPU indexes that no active attempt uses. */
   freeGpus(count: number | undefined): readonly number[] | undefined {
     if (count === undefined) return undefined;
     const taken = new Set([...this.activeJobs].flatMap((job) => job.activeAttempt?.gpus ?? []));
@@ -105,7 +113,7 @@ export class WorkerEntry extends Row {
     return free;
   }
 
-  /** Every change of a field that readers see comes with this. */
+  /** Clears the cached record. Call this after every change to a field that readers see. */
   forgetRecord(): void {
     this.record = undefined;
   }
@@ -148,7 +156,7 @@ export class WorkerEntry extends Row {
     return loss === undefined ? row : { ...row, loss };
   }
 
-  /** As `toRow` had it; its active attempts follow. */
+  /** The inverse of `toRow`. The caller restores the active attempts afterwards. */
   static of(row: WorkerRow): WorkerEntry {
     const worker = new WorkerEntry(row.description);
     worker.state = row.state;

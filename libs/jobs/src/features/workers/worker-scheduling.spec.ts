@@ -15,7 +15,7 @@ function tryAssign(driver: Driver, workerId: string) {
   return reply.type === 'jobsAssigned' ? reply.refusals[0] : reply;
 }
 
-/** A worker with one running attempt, whose deadline has passed. */
+/** Sets up a draining worker that has one running attempt and whose drain deadline has passed. */
 function overdue(mode: ExecutionMode = 'oneLiveHolder', maxLostAttempts = 1) {
   const driver = withWorkers();
   const jobId = driver.submitOne({ mode, maxLostAttempts });

@@ -7,12 +7,12 @@ import type { RowTable } from '../../checkpoints/rows.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
 
-/** All known workers; those that went offline are bounded. */
+/** All known workers. Only a limited number of offline workers is kept. */
 export class WorkerTable {
   private readonly byId = new Map<string, WorkerEntry>();
-  /** Sorted by id; undefined when a worker came or went since. */
+  /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
   private sorted: WorkerEntry[] | undefined = undefined;
-  /** Longest gone first: a set keeps insertion order. */
+  /** The offline workers, longest offline first (a Set keeps insertion order). */
   private readonly offline = new Set<WorkerEntry>();
   private changes = 0;
 
@@ -21,7 +21,10 @@ export class WorkerTable {
     private readonly rows: RowTable<WorkerEntry>,
   ) {}
 
-  /** Rises when a worker comes, goes, describes itself or is scheduled otherwise; not with its load. No part of the state. */
+  /**
+   * Increases when a worker joins, leaves, or changes its description or scheduling, but not with its load. Not
+   * replicated.
+   */
   get revision(): number {
     return this.changes;
   }
@@ -44,7 +47,7 @@ export class WorkerTable {
     return worker;
   }
 
-  /** The worker is online, as described. */
+  /** Marks the worker as online and updates its description. */
   goOnline(worker: WorkerEntry, description: WorkerDescription, coordinatorId: string, registeredAtMs: number): void {
     this.offline.delete(worker);
     worker.state = 'online';
@@ -57,8 +60,9 @@ export class WorkerTable {
   }
 
   /**
-   * What runs on the workers now counts as later incarnations, each of which says what it still holds when it opens its session. Else an attempt that
-   * has ended since the group was last heard of would be sent to its worker again. Gives the jobs that this changes.
+   * Lowers each worker's incarnation, so that the running worker counts as a new incarnation and declares which
+   * attempts it still holds when it connects. Otherwise an attempt that finished after this state was saved would be
+   * sent to its worker again. Yields the jobs that this changes.
    */
   *beginNewGroup(): Generator<JobEntry> {
     for (const worker of this.byId.values()) {
@@ -78,14 +82,14 @@ export class WorkerTable {
     this.changed(worker);
   }
 
-  /** It isn't heard, and so many more of its jobs run again elsewhere. */
+  /** Records that the worker is unreachable and that `movedJobs` more of its jobs will run elsewhere. */
   recordLoss(worker: WorkerEntry, lostAtMs: number, movedJobs: number): void {
     worker.loss = { lostAtMs, movedJobs: (worker.loss?.movedJobs ?? 0) + movedJobs };
     worker.forgetRecord();
     this.changed(worker);
   }
 
-  /** The worker went; the one that is gone for longest is dropped when there are too many. */
+  /** Marks the worker as offline. If too many workers are offline, drops the record of the longest offline. */
   goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number): void {
     assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
     this.offline.delete(worker);
@@ -97,7 +101,10 @@ export class WorkerTable {
     if (this.offline.size > this.maxOffline) this.dropLongestGone();
   }
 
-  /** A row of a checkpoint, but for its place among those offline; undefined when the worker is there already. */
+  /**
+   * Restores a worker from a checkpoint; `restoreOffline` orders offline workers later. Returns undefined for a
+   * duplicate.
+   */
   restore(row: WorkerRow): WorkerEntry | undefined {
     const worker = WorkerEntry.of(row);
     if (this.byId.has(worker.workerId)) return undefined;
@@ -107,7 +114,7 @@ export class WorkerTable {
     return worker;
   }
 
-  /** The offline workers of a checkpoint, longest gone first. */
+  /** Restores the list of offline workers. `workers` must be ordered longest offline first. */
   restoreOffline(workers: readonly WorkerEntry[]): void {
     assert(this.offline.size === 0, 'offline workers are restored once');
     for (const worker of workers) this.offline.add(worker);

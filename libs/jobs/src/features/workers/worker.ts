@@ -5,63 +5,72 @@ import type { Resources } from '../placement/resources.js';
 
 export const workerDescription = record({
   workerId: text,
-  /** Restart number: the higher one wins, the older is told to stop. */
+  /** The worker's restart number. A higher incarnation wins, and the older one is asked to stop. */
   incarnation: count,
   labels,
-  /** Attempts at the same time, 1 to 10,000. */
+  /** The most attempts that the worker runs at once, 1 to 10,000. */
   capacity: count,
-  /** Whether it runs exec tasks. */
+  /** Whether the worker runs exec tasks. */
   runsExec: flag,
-  /** Names of the handlers that it serves, sorted. */
+  /** The names of the handlers that the worker serves, sorted. */
   handlers: texts,
   version: text,
   host: text,
-  /** Whether it makes requests for http tasks; absent means no. */
+  /** Whether the worker runs http tasks. Absent means false. */
   runsHttp: optional(flag),
-  /** The token that it has shown; it gets jobs of its queues alone. Set by the coordinator, from feature level 7. */
+  /**
+   * The access token that the worker presented; the worker gets only jobs from the token's queues. Set by the
+   * coordinator, from feature level 7.
+   */
   token: added(record({ tokenId: text, queues: texts })),
 });
-/** What a worker says of itself when it opens an agent session. */
+/** The description that a worker sends when it opens an agent session. */
 export type WorkerDescription = ValueOf<typeof workerDescription>;
 
 export const workerState = word('online', 'lost', 'left');
-/** `online`: may be given work. `lost`: unheard too long. `left`: said goodbye. Only workers that are `online` are planned for. */
+/**
+ * Only `online` workers are given work. A `lost` worker was unreachable for too long, and `left` means an orderly
+ * shutdown.
+ */
 export type WorkerState = ValueOf<typeof workerState>;
 
 export const workerScheduling = word('active', 'cordoned', 'draining');
 /**
- * Whether an online worker may be given new attempts. `cordoned`: not. `draining`: not, and what runs there is to end: by
- * itself, or when the deadline has passed by eviction. It is an operator's word and outlives restarts of the worker.
+ * Whether an online worker may be given new attempts. Only an `active` worker may. A `draining` worker's attempts must
+ * also finish, or be evicted when the deadline passes. An operator's setting survives restarts of the worker.
  */
 export type WorkerScheduling = ValueOf<typeof workerScheduling>;
 
 export const workerLoss = record({
   lostAtMs: count,
-  /** Jobs that ran there, and run again elsewhere. */
+  /** The number of the worker's jobs that run again elsewhere. */
   movedJobs: count,
 });
-/** What was lost with a worker that is not heard any more. */
+/** When a worker became unreachable, and how many jobs that affected. */
 export type WorkerLoss = ValueOf<typeof workerLoss>;
 
 export interface WorkerRecord extends WorkerDescription {
   readonly state: WorkerState;
-  /** Coordinator that holds its agent session, as of the last opening. */
+  /** The coordinator at which the worker last opened its agent session. */
   readonly coordinatorId: string;
   readonly registeredAtMs: number;
   readonly scheduling: WorkerScheduling;
-  /** When what runs on a draining worker is evicted, in Unix milliseconds; undefined: never. */
+  /** When a draining worker's remaining attempts are evicted, in Unix milliseconds. Undefined means never. */
   readonly evictAtMs: number | undefined;
-  /** Why it is not active, for people; empty when it is. */
+  /** A human-readable reason why the worker is cordoned or draining. Empty while it is active. */
   readonly schedulingReason: string;
-  /** It is the worker itself that takes no work, since it stops or its host can't run jobs: only that brings it back, and no operator. */
+  /**
+   * True if the worker itself refuses work, because it is stopping or its host can't run jobs. Only the worker can undo
+   * that, not an operator.
+   */
   readonly closedByItself: boolean;
-  /** Attempts assigned to it that have not ended. */
+  /** The number of unfinished attempts assigned to the worker. */
   readonly activeAttempts: number;
-  /** What those hold; absent: nothing. */
+  /** The resources that the active attempts reserve. Absent if they reserve none. */
   readonly heldResources?: Resources;
-  /** When it was lost; undefined unless it is, and for one that was lost below level 7. */
+  /** When the worker was lost. Undefined if it is not lost, or was lost below feature level 7. */
   readonly lostAtMs: number | undefined;
-  /** How many of its jobs run again elsewhere since. */
+  /** For a lost worker: the number of its jobs that run again elsewhere. */
   readonly movedJobs: number;
 }
 

@@ -7,8 +7,9 @@ import type { ParentEntry } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
 
 /**
- * After each command: parents that it changed make their next parts, cancel the rest, or end. That may change others, which join the set. So a
- * thousand reports cost a parent one look, and a long chain of steps needs no recursion.
+ * Runs after each command. Every parent that the command changed creates its next children, cancels the remaining ones,
+ * or finishes. That may change other parents, which join the same set. A thousand reports therefore cost a parent one
+ * pass, and a long chain of steps needs no recursion.
  */
 export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;
@@ -33,7 +34,8 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
     if (parts.live.size > 0) emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
-  // A cancellation or a time limit came too late: a retry must not take it for work that is still to do.
+  // If no child failed or was cancelled, the cancellation or timeout came too late. The parent succeeds, so that a
+  // retry doesn't mistake it for unfinished work.
   if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
   else if (parent.cancelRequested) return finishJob(state, entry, parent, 'cancelled');
   if (failed + cancelled > 0) parts.failure ||= failureOf(parts);

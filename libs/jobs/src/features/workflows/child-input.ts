@@ -4,24 +4,27 @@ import type { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from './records.js';
 import { graphOf, reachable } from './step-graph.js';
 
-/** What a part is told beside its spec. */
+/** The input that a step or array task receives in addition to its spec. */
 export interface PartInput {
-  /** The outermost: of an item of a step, the workflow. */
+  /** The id of the outermost parent. For an item of a looping step, this is the workflow. */
   readonly parent: string;
   readonly step?: string | undefined;
-  /** In its array. */
+  /** For an array task: its index in the array. */
   readonly index?: number | undefined;
   readonly size?: number | undefined;
   readonly item?: string | undefined;
-  /** Of earlier steps that succeeded, by name. */
+  /** The results of earlier steps that succeeded, by step name. */
   readonly results?: Readonly<Record<string, string>> | undefined;
   readonly firing?: Firing | undefined;
 }
 
-/** Beyond those that a step needs itself. Without a bound, a chain would cost the square of its length. */
+/**
+ * The most indirect dependencies whose results a step receives. Without a limit, a chain's cost would be quadratic in
+ * its length.
+ */
 const MAX_EARLIER_STEPS = 100;
 
-/** Of a part that has not ended. */
+/** Returns the input of a child job that has not finished. */
 export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const { parts, part: outer, firing } = parents.of(place);
   const { parent, index, step } = place;

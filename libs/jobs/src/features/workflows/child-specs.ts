@@ -2,7 +2,7 @@ import { WORKER_ID_LABEL } from '../placement/constraints.js';
 import type { JobSpec, Step } from '../jobs/job.js';
 import { PARTS_LABEL } from './records.js';
 
-/** A step as a job: labels and priority of its workflow count where it has none of its own. */
+/** Returns the job spec of a step. The step inherits the workflow's labels and priority unless it sets its own. */
 export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobSpec {
   const isLoop = forEach !== undefined || items !== undefined;
   return {
@@ -15,7 +15,10 @@ export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobS
   };
 }
 
-/** An index of an array or a broadcast as a job: without what is said of the whole. */
+/**
+ * Returns the job spec of one task of an array or broadcast: the parent's spec without the fields that apply to the
+ * whole.
+ */
 export function indexSpec(parent: JobSpec): JobSpec {
   const {
     array: _array,
@@ -28,7 +31,7 @@ export function indexSpec(parent: JobSpec): JobSpec {
   return { ...spec, workerLabels: { ...spec.workerLabels, [PARTS_LABEL]: '' } };
 }
 
-/** For this worker and no other. */
+/** Adds a constraint so that only this worker can run the job. */
 export function pinnedSpec(spec: JobSpec, workerId: string): JobSpec {
   return { ...spec, constraints: [`${WORKER_ID_LABEL} = ${workerId}`, ...(spec.constraints ?? [])] };
 }

@@ -1,14 +1,17 @@
 import { damaged } from '../../record-declarations/shape.js';
 
 const STATES = ['waiting', 'ready', 'running', 'succeeded', 'failed', 'cancelled', 'skipped'] as const;
-/** `waiting`: it is no job yet. `ready`: it is one, and no worker has it. */
+/**
+ * The state of a child. `waiting` means that its job is not created yet; `ready` that the job exists but is not
+ * assigned.
+ */
 export type PartState = (typeof STATES)[number];
 
-/** One for each state; they lie on the disk. */
+/** One letter for each of `STATES`. The letters are stored on disk. */
 const LETTERS = 'wqrsfck';
 const CHUNK_SIZE = 4_096;
 
-/** Neighbours in the same state. */
+/** A run of consecutive children in the same state. */
 export interface StateRun {
   readonly from: number;
   readonly length: number;
@@ -20,8 +23,9 @@ export function hasEnded(state: PartState): boolean {
 }
 
 /**
- * The state of each part. A chunk of 4,096 is a text of runs, such as `4000sf95s`, and has a byte for each part only while it changes. A million
- * parts take about a kilobyte when they end alike, and a megabyte at the worst.
+ * The states of all children of one parent. Each chunk of 4,096 children is a run-length encoded string, such as
+ * `4000sf95s`, and is expanded to one byte per child only while in use. A million children take about a kilobyte if
+ * they all finish the same way, and a megabyte at worst.
  */
 export class ChildStates {
   readonly counts: Record<PartState, number> = {
@@ -35,10 +39,10 @@ export class ChildStates {
   };
   private readonly chunks: string[];
   private readonly open = new Map<number, Uint8Array>();
-  /** No part below this one is waiting. */
+  /** No child with a lower index is waiting. */
   private lowestWaiting = 0;
 
-  /** Without `written`, all are waiting. Throws `recordDamaged`. */
+  /** Reads the chunks in `written`, or starts with all children waiting. Throws `recordDamaged` for invalid chunks. */
   constructor(
     readonly size: number,
     written?: readonly string[],
@@ -64,7 +68,10 @@ export class ChildStates {
     if (state === 'waiting') this.lowestWaiting = Math.min(this.lowestWaiting, index);
   }
 
-  /** All parts in one state get another. Runs that become alike are joined, so that equal states are always equal texts. */
+  /**
+   * Moves all children in state `from` to state `to`. Adjacent equal runs are merged, so equal states always encode the
+   * same.
+   */
   replace(from: PartState, to: PartState): void {
     if (this.counts[from] === 0) return;
     const old = STATES.indexOf(from);
@@ -84,7 +91,7 @@ export class ChildStates {
     this.lowestWaiting = 0;
   }
 
-  /** There must be one. */
+  /** Returns the index of the first waiting child. At least one child must be waiting. */
   firstWaiting(): number {
     for (;;) {
       const within = this.lowestWaiting % CHUNK_SIZE;
@@ -94,7 +101,7 @@ export class ChildStates {
     }
   }
 
-  /** By rising index; a run ends with its chunk. */
+  /** Yields the runs in index order. A run never crosses a chunk boundary. */
   *runs(): Generator<StateRun> {
     let from = 0;
     for (const chunk of this.write()) {

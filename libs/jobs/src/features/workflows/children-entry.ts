@@ -7,19 +7,24 @@ import type { PartState } from './child-states.js';
 import type { ChildNote, ChildrenRecord } from './records.js';
 import { graphOf, reachable, stepsOf } from './step-graph.js';
 
-/** Whether parts run in its place. */
+/** Whether the spec is a workflow, an array or a broadcast: a job that runs child jobs instead of running itself. */
 export function isParent({ task, array, broadcast }: JobSpec): boolean {
   return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
 }
 
 interface StepOrder {
-  /** By step, how many of those that it needs have not ended, or were cancelled before their turn and it hasn't come. */
+  /**
+   * For each step, the number of dependencies that are not done. A dependency that was cancelled early counts until its
+   * own turn comes.
+   */
   readonly unmet: number[];
-  /** Steps with none left, lowest first: the same order on a replica that restored a checkpoint. */
+  /** The steps without unmet dependencies, lowest index first, so that a restored replica uses the same order. */
   readonly due: Heap<number>;
 }
 
-/** The parts of one parent, as the state machine changes them. Fields are those of {@link ChildrenRecord}, or follow from the state. */
+/**
+ * The mutable state of one parent's children. Each field is stored in {@link ChildrenRecord} or derived from the state.
+ */
 export class ChildrenEntry {
   readonly steps: readonly Step[];
   states: ChildStates;
@@ -28,10 +33,10 @@ export class ChildrenEntry {
   resumeAtMs: number;
   deadlineMs: number;
   failedBefore: number;
-  /** Parts that are jobs and have not ended, by index. */
+  /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
-  /** What all indexes of an array share, once one was made. */
+  /** The spec that all tasks of an array share, cached when the first task is created. */
   indexSpec: SharedSpec | undefined = undefined;
   private readonly notes = new Map<number, ChildNote>();
   private order: StepOrder | undefined = undefined;
@@ -52,7 +57,7 @@ export class ChildrenEntry {
     return dueMs === Infinity ? undefined : dueMs;
   }
 
-  /** One part for each. */
+  /** Sets the items, with one waiting child for each. */
   setItems(items: readonly string[]): void {
     this.items = items;
     this.states = new ChildStates(items.length);
@@ -69,7 +74,7 @@ export class ChildrenEntry {
     this.notes.set(index, after);
   }
 
-  /** The part has ended, or will never run. Reasons are kept of steps only. */
+  /** Records that a child has finished or will never run. The reason is stored only for steps. */
   end(index: number, state: PartState, reason: string): void {
     this.states.set(index, state);
     this.live.delete(index);
@@ -77,21 +82,24 @@ export class ChildrenEntry {
     if (this.order?.unmet[index] === 0) this.reach(this.order, [index]);
   }
 
-  /** The first waiting step whose needs have all ended. */
+  /** Returns the index of the first waiting step whose dependencies have all finished. */
   dueStep(): number | undefined {
     const { due } = (this.order ??= this.orderOfSteps());
     while (due.first !== undefined && this.states.get(due.first) !== 'waiting') due.pop();
     return due.first;
   }
 
-  /** No more parts are made. */
+  /** Cancels the children that have not been created yet, and clears the parent's timers. */
   close(): void {
     this.states.replace('waiting', 'cancelled');
     this.resumeAtMs = this.deadlineMs = 0;
     this.order = this.indexSpec = undefined;
   }
 
-  /** Parts wait again, with all steps behind them: the one at `from`, else those that didn't succeed, else all. */
+  /**
+   * Prepares a retry. Resets the child at `from`, or else the failed and cancelled children, or else all. Steps that
+   * depend on a reset step are reset too.
+   */
   reset(from: number | undefined): void {
     const { states, steps } = this;
     const again: readonly PartState[] =
@@ -127,7 +135,9 @@ export class ChildrenEntry {
     return order;
   }
 
-  /** The turn of these steps has come. Those that have ended pass it on. */
+  /**
+   * Marks steps whose dependencies are met as due. A step that has already finished unblocks its dependents instead.
+   */
   private reach({ unmet, due }: StepOrder, reached: number[]): void {
     const { behind } = graphOf(this.steps);
     for (const index of reached) {

@@ -1,13 +1,13 @@
 import { COMPARISON_SIGNS, isOrdering, literalOf, signHolds } from '../placement/comparison.js';
 import { plainText } from './result-values.js';
 
-/** `extract.files`: a step, and the way into its result. */
+/** A step and a path into the step's result, such as `extract.files`. */
 export interface ResultPath {
   readonly step: string;
   readonly path: readonly string[];
 }
 
-/** `extract.rows > 0`. */
+/** A comparison of a step's result with a literal, such as `extract.rows > 0`. */
 export interface Condition extends ResultPath {
   readonly sign: string;
   readonly literal: string;
@@ -16,13 +16,13 @@ export interface Condition extends ResultPath {
 const CONDITION = new RegExp(`^([\\w.-]+) *(${COMPARISON_SIGNS})(.+)$`);
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/i;
 
-/** Undefined when the text is none. */
+/** Parses a result path. Returns undefined if the text is invalid. */
 export function parseResultPath(text: string): ResultPath | undefined {
   const [step = '', ...path] = text.split('.');
   return /^[\w-]+(?:\.[\w-]+){0,16}$/.test(text) ? { step, path } : undefined;
 }
 
-/** Undefined when the text is none. */
+/** Parses a `when` condition. Returns undefined if the text is invalid. */
 export function parseCondition(text: string): Condition | undefined {
   const [, left = '', sign = '', right = ''] = CONDITION.exec(text.trim()) ?? [];
   const path = parseResultPath(left);
@@ -31,7 +31,10 @@ export function parseCondition(text: string): Condition | undefined {
   return isOrdering(sign) && !NUMBER.test(literal) ? undefined : { ...path, sign, literal };
 }
 
-/** Two numbers are compared as such, all else as text. Undefined: it asks for the order of what is no number. */
+/**
+ * Evaluates a condition. Two numbers are compared numerically, anything else as text. Returns undefined if `<` or `>`
+ * is applied to a value that is not a number.
+ */
 export function conditionHolds({ sign, literal }: Condition, json: string): boolean | undefined {
   const value = plainText(json);
   if (value === literal) return signHolds(sign, 0);

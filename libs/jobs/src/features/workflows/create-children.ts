@@ -13,23 +13,29 @@ import type { ChildStates } from './child-states.js';
 import type { ChildPlace } from './records.js';
 import { MAX_ITEMS } from './records.js';
 
-// These numbers decide what commands do: a change needs a feature level.
+// These constants affect what commands do, so changing one needs a new feature level.
 
-/** Indexes that wait for a worker: as many as run, within these bounds. */
+/** An array keeps as many tasks ready as it has running, within these bounds. */
 const MIN_READY_TASKS = 256;
 const MAX_READY_TASKS = 2_048;
-/** Until one has begun: few keep a submission quick, and an array that has to wait small. */
+/**
+ * The number of tasks created until the first one is assigned. A low number keeps submissions fast and waiting arrays
+ * small.
+ */
 const INITIAL_TASKS = 32;
-/** A log entry that has made this many jobs makes no more parts, so that an apply stays short. */
+/** Once a log entry has created this many jobs, further children are deferred, which keeps each apply short. */
 const MAX_JOBS_BEFORE_DEFERRING = 10_000;
-/** Nor does one that has read this many characters of results. */
+/** Once a log entry has read this many characters of step results, further children are deferred. */
 const MAX_READ_UNITS = 2 ** 19;
-/** Each loop has its own copy of its items. When those of a workflow have read this much, the next waits for one to end. */
+/**
+ * Each `forEach` step copies its items. Once a workflow's active loops have read this many characters, the next loop
+ * waits for one to finish.
+ */
 const MAX_LOOP_UNITS = 2 ** 22;
-/** Until a parent looks again for room in the cluster, or a broadcast for workers. */
+/** How long a parent waits before it checks again for room in the cluster or, for a broadcast, for matching workers. */
 const RETRY_INTERVAL_MS = 1_000;
 
-/** Makes a job of each step whose turn has come, or ends it without one. */
+/** Creates a job for each step whose dependencies have finished, or skips, cancels or fails the step without a job. */
 export function createSteps(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, jobId } = parent;
   let loopUnits: number | undefined;
@@ -59,14 +65,17 @@ function unitsOfLoops({ parts }: ParentEntry): number {
   return loops.reduce((sum, index) => sum + readUnitsOf(parts, index), 0);
 }
 
-/** As with any job, a time of expiry doesn't hold once somebody has retried it. */
+/**
+ * Removes `expiresAtMs` from a child's spec if the parent was retried manually. As for any job, a retry lifts the
+ * deadline.
+ */
 function forThisRun({ retriedAtMs }: ParentEntry, spec: JobSpec): JobSpec {
   if (!retriedAtMs) return spec;
   const { expiresAtMs: _, ...lasting } = spec;
   return lasting;
 }
 
-/** Makes jobs of the next indexes of an array or a broadcast. */
+/** Creates the next tasks of an array or a broadcast. */
 export function createArrayTasks(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, spec, jobId } = parent;
   if (spec.broadcast && parts.items.length === 0) findWorkers(state, entry, parent);
@@ -93,7 +102,10 @@ function wantedReady({ size, counts: { waiting, ready, running } }: ChildStates)
   return Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
 }
 
-/** No other worker can run what broadcasts had for this one. Its attempts have ended. */
+/**
+ * Fails the broadcast tasks pinned to an offline worker, since no other worker can run them. The worker must have no
+ * active attempts.
+ */
 export function failBroadcastsTo(state: JobsState, entry: EntryContext, workerId: string): void {
   const pinned = [...state.parents.running.values()].flatMap(({ spec, parts }) =>
     spec.broadcast ? (parts.live.get(parts.items.indexOf(workerId)) ?? []) : [],
@@ -116,7 +128,9 @@ function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: Par
   else parts.failure = 'no worker that takes work matches it';
 }
 
-/** Whether a part is waiting and there is room for it. Without room the parent gets a timer. */
+/**
+ * Whether a child is waiting and may be created now. If a limit prevents that, sets the parent's timer to try again.
+ */
 function canCreateChildOrDefer(
   { unfinishedCount, options }: JobsState,
   entry: EntryContext,

@@ -13,13 +13,13 @@ interface NotRun {
 
 type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
 
-/** What becomes of a step whose needs have all ended. */
+/** Decides whether a step whose dependencies have all finished runs, or is skipped, cancelled or failed. */
 export function decideStep(parts: ChildrenEntry, index: number): StepDecision {
   const step = parts.steps[index] as Step;
   return byNeeds(parts, step, index) ?? byCondition(parts, step) ?? byItems(parts, step);
 }
 
-/** The length of the results that its condition and its loop read. */
+/** Returns the total length of the results that the step's `when` and `forEach` read. */
 export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   const { when, forEach } = parts.steps[index] as Step;
   const lengthOf = (path: ResultPath | undefined): number =>
@@ -27,7 +27,7 @@ export function readUnitsOf(parts: ChildrenEntry, index: number): number {
   return (when ? lengthOf(parseCondition(when)) : 0) + (forEach ? lengthOf(parseResultPath(forEach)) : 0);
 }
 
-/** A failure that it didn't ask for weighs more than one that it asked for in vain. */
+/** Checks the outcomes of the step's dependencies. Cancelling the step takes precedence over skipping it. */
 function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
   let skipped: NotRun | undefined;
   for (const needed of graphOf(steps).before[index] ?? []) {
@@ -66,7 +66,10 @@ function byItems(parts: ChildrenEntry, { forEach = '', items: listed }: Step): S
   return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
 }
 
-/** A field that a result lacks fails the step: a misspelt name must not pass for a condition that is false. */
+/**
+ * Reads a value from an earlier step's result. A missing field fails the step, so that a typo is not mistaken for a
+ * false condition.
+ */
 function read(parts: ChildrenEntry, { step, path }: ResultPath): string | NotRun {
   const index = graphOf(parts.steps).indexOf.get(step) as number;
   if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };

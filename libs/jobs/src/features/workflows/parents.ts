@@ -16,20 +16,22 @@ export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
 }
 
-/** The parents that run, and what their parts tell them. It follows from the jobs and is no part of the state of its own. */
+/** Tracks running parents and passes their children's state changes to them. Derived from the jobs, and not stored. */
 export class Parents {
   readonly running = new Map<JobId, ParentEntry>();
-  /** Those that the command at hand has changed; `advanceParents` empties it. */
+  /** The parents that the current command has changed. `advanceParents` empties the set. */
   readonly changed = new Set<ParentEntry>();
 
-  /** Of a part that has not ended. */
+  /** Returns the parent of a child job that has not finished. */
   of({ parent }: ChildPlace): ParentEntry {
     const found = this.running.get(parent);
     assert(found !== undefined, 'W1 a parent outlives its child jobs', () => parent);
     return found;
   }
 
-  /** A worker has the job now, or no longer. Nothing happens unless it is a part. */
+  /**
+   * Updates the parent when a child job is assigned or becomes ready again. Does nothing for a job without a parent.
+   */
   childMoved({ part }: JobEntry, state: PartState): void {
     if (part === undefined) return;
     const parent = this.of(part);
@@ -37,7 +39,10 @@ export class Parents {
     this.changed.add(parent);
   }
 
-  /** A part is about to end. Gives the state in which it does: it fails when later steps can't be given its result. */
+  /**
+   * Updates the parent when a child job is about to finish. Returns the child's final state, which is `failed` if its
+   * result can't be stored for later steps.
+   */
   childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
     const problem =
@@ -56,7 +61,7 @@ export class Parents {
   }
 }
 
-/** Gives what is wrong; empty when it is kept. */
+/** Stores a child's result for later steps. Returns an error message, or an empty string on success. */
 function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
   const result = job.parts === undefined ? resultText(job.attempts.at(-1)?.end?.result ?? '') : joined(job.parts);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';

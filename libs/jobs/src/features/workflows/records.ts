@@ -2,79 +2,92 @@ import { count, only, optional, text, texts } from '../../record-declarations/ce
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-// A workflow, an array and a broadcast are parents: jobs that no worker runs. Their parts are ordinary jobs, made when their turn comes.
+// Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
+// ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
 
-/** A worker label that parts need. No user can give it: a worker has it when its Hello says that it runs parts. */
+/**
+ * The worker label that child jobs require. Users can't set it: a worker gets it when its Hello declares support for
+ * child jobs.
+ */
 export const PARTS_LABEL = '!parts';
 
-/** Items of a `forEach`. Of an array up to this size every index leaves a record, and its results are joined. */
+/**
+ * The most items of a `forEach`. In an array up to this size, every task leaves a record and the results are joined
+ * into a list.
+ */
 export const MAX_ITEMS = 10_000;
 
-/** What one parent keeps of results for later steps, in UTF-16 units. All of it fits one assignment. */
+/**
+ * The total size of the results that one parent keeps for later steps, in UTF-16 units. All of them fit into one
+ * assignment.
+ */
 export const MAX_RESULT_UNITS = 2 * 2 ** 20;
 
 export const arraySpec = record({
-  /** 0 with `forEach` or `broadcast`, which find it out. */
+  /** The number of tasks. 0 with `forEach` or `broadcast`, which determine the size at run time. */
   size: count,
-  /** Indexes that are under way at once; 0: no limit. */
+  /** The most tasks that are ready or running at once. 0 means no limit. */
   maxRunning: count,
-  /** When this many have failed, the rest is cancelled; 0: never. */
+  /** When this many tasks have failed, the remaining tasks are cancelled. 0 means no limit. */
   maxFailed: count,
 });
 export type ArraySpec = ValueOf<typeof arraySpec>;
 
 export const childPlace = record({
   parent: text,
-  /** In the array, or among the steps. */
+  /** The child's index in the array, or among the workflow's steps. */
   index: count,
-  /** Its name, if it is a step. */
+  /** The step's name, if the child is a step. */
   step: optional(text),
   /**
-   * Of an array beyond {@link MAX_ITEMS}. Watchers and lists are spared its ordinary course: a million would push all else out of the events
-   * that are kept, and out of history.
+   * Set for the tasks of an array larger than {@link MAX_ITEMS}. Their routine progress is left out of events and
+   * listings, because a million tasks would push everything else out of the kept events and out of history.
    */
   quiet: optional(only(true)),
 });
-/** Which part of which parent a job is. */
+/** Identifies a child job's parent and its position in that parent. */
 export type ChildPlace = ValueOf<typeof childPlace>;
 
 const childNote = record({
   index: count,
-  /** Of a step that was made. */
+  /** The id of the step's job, once the job has been created. */
   jobId: text,
   /** Why a step didn't succeed. */
   reason: text,
-  /** Kept only where a later step may read it. */
+  /** The child's result. Stored only if a later step may read it. */
   result: text,
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
 export const childrenRecord = record({
   size: count,
-  /** As `ChildStates` writes them. */
+  /** The children's states, as encoded by `ChildStates`. */
   states: texts,
-  /** By rising index. */
+  /** Job ids, reasons and results of the children that have any, sorted by index. */
   notes: list(childNote),
   /** By index: the items of a `forEach`, or the workers of a broadcast. */
   items: texts,
-  /** Why the parent fails. Once it is set, what is left is cancelled. */
+  /** Why the parent fails. Once this is set, the remaining children are cancelled. */
   failure: text,
-  /** When parts are made that had to be put off; 0: none were. */
+  /** When to resume creating children that were deferred. 0 if none were. */
   resumeAtMs: count,
-  /** When a workflow runs out of time; 0: never. */
+  /** When the workflow times out. 0 means never. */
   deadlineMs: count,
-  /** Indexes that stayed failed when another was retried: they don't count towards `maxFailed`. */
+  /** The number of tasks that stayed failed when another task was retried. They don't count towards `maxFailed`. */
   failedBefore: count,
 });
-/** How far the parts of a parent are. */
+/** The progress of a parent's children. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;
 
-/** Indexes are looked for in groups, so that a block of history has few terms. */
+/**
+ * Returns the search group of a child index. History indexes children in groups of 64, so that a block has few search
+ * terms.
+ */
 export function childGroupOf(index: number): number {
   return index >> 6;
 }
 
-/** What follows the dot in `ID.load` and `ID.17`. */
+/** Returns a child's step name or index, which follows the dot in `ID.load` and `ID.17`. */
 export function partName({ step, index }: ChildPlace): string {
   return step ?? String(index);
 }

@@ -1,11 +1,12 @@
 import type { Base64 } from '../jobs/job.js';
 
-// Values of results stay JSON text. Parsed and written again, long numbers would lose digits, and deep nesting would overflow the stack.
+// Result values are kept as JSON text. Parsing and serializing them again would lose digits of long numbers, and deep
+// nesting would overflow the stack.
 
 const BASE64_DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const ESCAPED_BYTES = Array.from({ length: 256 }, (_, byte) => `%${byte.toString(16).padStart(2, '0')}`);
 
-/** Bytes as UTF-8; undefined when they are no text. */
+/** Decodes a base64 result as UTF-8. Returns undefined if the bytes are not valid UTF-8. */
 export function resultText(result: Base64): string | undefined {
   const bytes: string[] = [];
   for (let at = 0, bits = 0, held = 0; at < result.length && result[at] !== '='; at += 1) {
@@ -20,7 +21,10 @@ export function resultText(result: Base64): string | undefined {
   }
 }
 
-/** JSON as it is, other text as a string without the blanks around it, and nothing as null. */
+/**
+ * Converts a result to JSON text. Valid JSON is kept, other text becomes a trimmed string, and an empty result becomes
+ * `null`.
+ */
 export function asJson(result: string): string {
   const text = result.trim();
   try {
@@ -31,12 +35,15 @@ export function asJson(result: string): string {
   }
 }
 
-/** A string without its quotes; other JSON as it is. */
+/** Returns the value of a JSON string, and any other JSON text unchanged. */
 export function plainText(json: string): string {
   return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
 
-/** Undefined when it isn't there. A string that holds JSON, as the body of an answer does, is looked into. */
+/**
+ * Returns the JSON text at `path`, or undefined if it is missing. Also descends into strings that contain JSON, such as
+ * an HTTP response body.
+ */
 export function valueAt(json: string, path: readonly string[]): string | undefined {
   let value: string | undefined = json;
   for (const key of path) {
@@ -49,7 +56,7 @@ export function valueAt(json: string, path: readonly string[]): string | undefin
   return value;
 }
 
-/** Those of a list, or the lines of a text; undefined for an object. */
+/** Returns the elements of a JSON array, or the non-empty lines of a string. Returns undefined for an object. */
 export function itemsOf(json: string): readonly string[] | undefined {
   const value = opened(json);
   if (value.startsWith('[')) return membersOf(value).map(plainText);
@@ -65,7 +72,7 @@ function opened(json: string): string {
   return json.startsWith('"') ? asJson(plainText(json)) : json;
 }
 
-/** The items of a list, or keys and values of an object in turn. */
+/** Splits JSON text into the elements of an array, or into the alternating keys and values of an object. */
 function membersOf(json: string): readonly string[] {
   const members: string[] = [];
   let depth = 0;

@@ -1,28 +1,28 @@
 import type { JobSpec, Step } from '../jobs/job.js';
 
-/** Steps by their places in the workflow. */
+/** The dependency graph of a workflow. Steps are identified by their index. */
 export interface StepGraph {
   readonly indexOf: ReadonlyMap<string, number>;
-  /** What each step needs, rising. */
+  /** For each step, the steps that it depends on, in ascending order. */
   readonly before: readonly (readonly number[])[];
-  /** Who needs it, rising. */
+  /** For each step, the steps that depend on it, in ascending order. */
   readonly behind: readonly (readonly number[])[];
 }
 
 const NO_STEPS: readonly Step[] = [];
 const graphs = new WeakMap<readonly Step[], StepGraph>();
 
-/** None unless it is a workflow. */
+/** Returns the steps of a workflow, or an empty list for any other job. */
 export function stepsOf({ task }: Pick<JobSpec, 'task'>): readonly Step[] {
   return task.kind === 'workflow' ? task.steps : NO_STEPS;
 }
 
-/** Its own, and those of its steps: who may see a workflow must have all of them. */
+/** Returns the queues of a job and of its steps. A caller needs access to all of them to see a workflow. */
 export function queuesOfSpec(spec: JobSpec): readonly string[] {
   return [spec.queue, ...stepsOf(spec).map(({ job }) => job.queue)];
 }
 
-/** Computed once for a list of steps. Names that are no steps are left out. */
+/** Builds the dependency graph, cached per list of steps. Dependencies on unknown step names are ignored. */
 export function graphOf(steps: readonly Step[]): StepGraph {
   const known = graphs.get(steps);
   if (known !== undefined) return known;
@@ -39,11 +39,14 @@ export function graphOf(steps: readonly Step[]): StepGraph {
   return graph;
 }
 
-/** By step, the longest chain of needs before it. Steps in or behind a cycle are missing. */
+/**
+ * Maps each step to the length of its longest dependency chain. Steps that are in a cycle or depend on one are left
+ * out.
+ */
 export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, number> {
   const unmet = before.map(({ length }) => length);
   const stages = new Map(unmet.flatMap((count, index): [number, number][] => (count === 0 ? [[index, 0]] : [])));
-  // A map's iterator also visits what is added meanwhile.
+  // A Map's iterator also visits entries that are added during the loop.
   for (const [index, stage] of stages) {
     for (const next of behind[index] ?? []) {
       unmet[next] = (unmet[next] as number) - 1;
@@ -53,7 +56,7 @@ export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, num
   return stages;
 }
 
-/** These steps, then up to `most` others that the edges lead to, nearest first. */
+/** Returns the steps in `from`, followed by up to `most` further steps reachable along `edges`, nearest first. */
 export function reachable(edges: StepGraph['before'], from: readonly number[], most = Infinity): ReadonlySet<number> {
   const found = new Set(from);
   for (const index of found) {

@@ -5,8 +5,11 @@ import { hasChildren } from './parents.js';
 import type { ParentEntry } from './parents.js';
 
 /**
- * W1 a parent outlives its child jobs, and knows each that has not ended · W2 a parent that runs waits for a part or a time · W3 an array keeps
- * to its `maxRunning`.
+ * Checks the invariants of workflows and arrays:
+ *
+ * - W1: A parent outlives its children, and tracks every child that has not finished.
+ * - W2: A running parent is waiting for a child or for a timer.
+ * - W3: An array never exceeds its `maxRunning`.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');

@@ -15,7 +15,10 @@ export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Ste
 export const aWorkflow = (...steps: readonly Step[]): Pick<JobSpec, 'task'> => ({ task: { kind: 'workflow', steps } });
 export const anArray = (size: number, maxRunning = 0, maxFailed = 0) => ({ array: { size, maxRunning, maxFailed } });
 
-/** With the worker w1. Each entry is also applied to a machine restored from the checkpoint before it, which must do the same. */
+/**
+ * A driver with the worker w1. It also applies each entry to a machine restored from the preceding checkpoint, and
+ * expects the same result.
+ */
 export class WorkflowDriver extends Driver {
   constructor(options: Partial<JobsOptions> = {}) {
     super(options);
@@ -49,7 +52,7 @@ export class WorkflowDriver extends Driver {
     this.command({ type: 'advanceTime' });
   }
 
-  /** `running: succeeded ready waiting`. */
+  /** Formats the states of a parent and its children, such as `running: succeeded ready waiting`. */
   states(parent: JobId): string {
     const { state, parts } = this.job(parent);
     const states = new ChildStates(parts?.size ?? 0, parts?.states);

@@ -1,7 +1,7 @@
 import type { AttemptRef } from '../../../state-machine/commands.js';
 import type { AttemptEntry } from '../state/attempt-entry.js';
 
-/** Whether this attempt of the job that `ref` names is the one meant. The token alone decides; a wrong number is a wrong ref. */
+/** Whether `ref` refers to this attempt of its job. Both the fencing token and the attempt number must match. */
 export function refersTo(ref: AttemptRef, attempt: AttemptEntry): boolean {
   const { generation, counter } = attempt.fencingToken;
   return (

@@ -8,7 +8,10 @@ import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
 import { cancelUnfinished, finishJob, requestCancel } from '../transitions.js';
 
-/** A job that waits is cancelled at once; one under way is asked to end, and its attempt's end decides. */
+/**
+ * Cancels a waiting or ready job immediately. An active attempt is asked to stop, and its outcome decides the job's
+ * state.
+ */
 export function cancelJob(state: JobsState, entry: EntryContext, command: CancelJob): StoredReply {
   const { jobId } = command;
   const job = state.jobs.find(jobId);

@@ -8,7 +8,7 @@ import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
 import { endWait, reopenJob } from '../transitions.js';
 
-/** A job that has ended runs again; one that waits waits no longer. Any other has nothing to be retried. */
+/** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(state: JobsState, entry: EntryContext, command: RetryJob): StoredReply {
   const { ended } = command;
   if (ended !== undefined && state.jobs.find(command.jobId) === undefined)
@@ -27,7 +27,10 @@ export function retryJob(state: JobsState, entry: EntryContext, command: RetryJo
   return changed(job);
 }
 
-/** A job that has left the state comes back as history has it. Had it come back since, it would have stayed: see `isSettled`. */
+/**
+ * Brings a job back from its history record. The record can't be stale, since a retried job stays in the state (see
+ * `isSettled`).
+ */
 function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ended: JobRecord): StoredReply {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
@@ -40,7 +43,10 @@ function runAgain(state: JobsState, entry: EntryContext, command: RetryJob, ende
   return changed(job);
 }
 
-/** Another priority or queue: for a job of which no attempt is under way, as that holds the limits of the queue it began in. */
+/**
+ * Changes a job's priority or queue. Refused while an attempt is active, since the attempt counts against the old
+ * queue's limits.
+ */
 export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
   const job = findJob(state, command);
   if ('type' in job) return job;
@@ -48,7 +54,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const { spec } = job;
   const next = changedSpec(spec, command);
   if (next === spec) return changed(job);
-  // Its steps would stay where they are.
+  // A workflow can't change queues, because its steps would stay in their own queues.
   if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
   state.jobs.respecify(job, state.specs.share(next));
   const { jobId, priority } = job;
@@ -56,7 +62,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   return changed(job);
 }
 
-/** Priority 0 is told by its absence, as in a submission. */
+/** Returns the spec with the new priority and queue. Priority 0 is stored as an absent field, as in a submission. */
 function changedSpec(spec: JobSpec, { priority = spec.priority ?? 0, queue = spec.queue }: ChangeJob): JobSpec {
   if (priority === (spec.priority ?? 0) && queue === spec.queue) return spec;
   const { priority: _, ...rest } = spec;
@@ -85,7 +91,7 @@ function revisionMismatch(revision: number): StoredReply {
   return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
 }
 
-/** A part that has ended runs again through its parent alone, when that has ended too. */
+/** Whether a retry is allowed. A finished child job is retried only through its parent, which must have finished too. */
 function mayRunAgain({ part, parts, state }: JobRecord, command: RetryJob): boolean {
   if (!FINAL_JOB_STATES.has(state)) return command.part === undefined;
   return part === undefined && (command.part === undefined || command.part < (parts?.size ?? 0));

@@ -6,7 +6,10 @@ import { loseAttempt, lostEnd } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
 import { recordLoss } from '../../workers/record-loss.js';
 
-/** Attempts whose worker was unheard for too long. Those that ended meanwhile are left as they are. */
+/**
+ * Marks attempts as lost after their worker was unreachable for too long. Attempts that have since finished are
+ * skipped.
+ */
 export function loseAttempts(state: JobsState, entry: EntryContext, command: LoseAttempts): StoredReply {
   let lost = 0;
   for (const ref of command.attempts) {

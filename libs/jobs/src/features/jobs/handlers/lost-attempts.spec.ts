@@ -114,7 +114,7 @@ describe('a job that loses one attempt after the other', () => {
     return driver;
   };
 
-  /** Loses attempts until the job is finished; how long it waited after each. */
+  /** Loses attempts until the job finishes. Returns how long the job waited after each loss. */
   function waits(driver: Driver, jobId: string, loseOne: () => void): number[] {
     const found: number[] = [];
     for (;;) {
@@ -243,7 +243,7 @@ describe('closeWorker', () => {
   });
 
   describe('when the worker was lost, and how many jobs moved', () => {
-    /** Three jobs on w1, of which one may run at most once; the first is lost before its worker. */
+    /** Runs three jobs on w1, one of them `atMostOnce`. The first job's attempt is lost before the worker is closed. */
     function lost(driver: Driver, cause: CloseWorker['cause']) {
       const modes = ['oneLiveHolder', 'oneLiveHolder', 'atMostOnce'] as const;
       const jobIds = modes.map((mode) => driver.submitOne({ mode }));

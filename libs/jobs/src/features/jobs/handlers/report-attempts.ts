@@ -11,8 +11,8 @@ import { finishAttempt, loseAttempt, startAttempt } from '../transitions.js';
 import { refersTo } from './attempt-ref.js';
 
 /**
- * What a worker says of its attempts, one by one. The fencing token decides, not the worker's incarnation: a report that an
- * older incarnation sent is true as long as its attempt was not lost.
+ * Applies a worker's reports one by one. The fencing token decides whether a report counts, not the worker's
+ * incarnation: a report from an older incarnation is valid as long as its attempt was not lost.
  */
 export function reportAttempts(state: JobsState, entry: EntryContext, command: ReportAttempts): StoredReply {
   const { workerId } = command;
@@ -35,7 +35,10 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
   return applyToActive(state, entry, job, attempt, report);
 }
 
-/** The job has ended and left; it would still be here if any attempt of it had been lost: so this one's end is known. */
+/**
+ * Whether the report is for a finished job that has left the state. A job with a lost attempt would have stayed, so the
+ * report is a duplicate.
+ */
 function hasLeft({ featureLevel, options, appliedSlot, lastTokenCounter }: JobsState, report: AttemptReport): boolean {
   const id = parseJobId(report.jobId);
   const { generation, counter } = report.fencingToken;
@@ -56,12 +59,12 @@ function applyToActive(
   report: AttemptReport,
 ): ReportOutcome {
   const { startedAtMs, finishedAtMs, end } = report;
-  // Without an end the report says that the attempt started, with or without the time.
+  // A report without an end means that the attempt started, even if it carries no start time.
   const starts = job.state === 'assigned' && (end === undefined || startedAtMs !== undefined);
   if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
   if (end === undefined) return starts ? 'applied' : 'duplicate';
   if (end.outcome === 'lost') {
-    // A worker that drains ends what it can't wait for.
+    // A draining worker stops attempts that it can't wait for, and reports them as lost.
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     loseAttempt(state, entry, job, end, finishedAtMs, drained);
   } else {
@@ -70,7 +73,7 @@ function applyToActive(
   return 'applied';
 }
 
-/** Whether an ended attempt's report says nothing new: its start, or the very end that was reported before. */
+/** Whether a report on a finished attempt is a duplicate: it repeats the start, or exactly the end already recorded. */
 function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
@@ -78,7 +81,7 @@ function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&
     end.signal === known.signal &&
-    // The state machine adds to the message of a lost attempt what follows from the loss.
+    // The state machine appends the consequence of a loss to the message, so compare only the prefix.
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
     end.stdoutTail === known.stdoutTail &&

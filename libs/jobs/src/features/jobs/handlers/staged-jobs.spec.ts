@@ -16,7 +16,7 @@ function aDriver(options: Partial<JobsOptions> = {}): Driver {
   return driver;
 }
 
-/** Stages all slices but the first, and gives the command that submits them. */
+/** Stages all slices but the first, and returns the command that submits them. */
 function stage(driver: Driver, specs: readonly JobSpec[], stagingId = 's', idempotencyKey = ''): SubmitJobs {
   for (let from = SLICE_JOBS; from < specs.length; from += SLICE_JOBS)
     driver.command({ type: 'stageJobs', stagingId, specs: specs.slice(from, from + SLICE_JOBS) });
@@ -35,7 +35,7 @@ function idsOf(reply: CommandReply): readonly JobId[] {
   return reply.jobIds;
 }
 
-/** As the leader does; gives the number of entries that it took. */
+/** Applies `advanceTime` while anything is due, as the leader does. Returns the number of entries that this took. */
 function passTime(driver: Driver): number {
   let entries = 0;
   for (; (driver.machine.nextDueMs ?? Infinity) <= driver.nowMs; entries += 1) driver.command({ type: 'advanceTime' });

@@ -6,9 +6,10 @@ import type { JobsState } from '../../../state-machine/jobs-state.js';
 import type { StagedSlice } from '../state/staged-jobs.js';
 import { beginJob } from '../transitions.js';
 
-// Ten thousand jobs in one entry would keep all others waiting while they are decoded and made. So a large submission takes three steps:
-// `stageJobs` brings its slices, one `submitJobs` accepts all of them or none and gives them their ids, and each `advanceTime` makes the jobs
-// of one slice. The last step needs nothing of the coordinator that was asked: any leader finishes it.
+// Decoding and creating ten thousand jobs in one entry would block all other commands, so a large submission takes
+// three steps. First, `stageJobs` commands upload it in slices. Then one `submitJobs` accepts all slices or none and
+// reserves the job ids. Finally, each `advanceTime` creates the jobs of one slice. Any leader can finish the last step
+// without the coordinator that received the request.
 
 export function stageJobs(state: JobsState, entry: EntryContext, { stagingId, specs }: StageJobs): StoredReply {
   const { maxStagedJobs: limit } = state.options;
@@ -17,7 +18,7 @@ export function stageJobs(state: JobsState, entry: EntryContext, { stagingId, sp
   return { type: 'jobsStaged' };
 }
 
-/** The slice is there no more: it has become jobs if it was accepted. */
+/** Removes a staged slice, and creates its jobs if the slice was accepted. */
 export function endSlice(state: JobsState, entry: EntryContext, slice: StagedSlice): void {
   state.staged.delete(slice);
   if (slice.accepted === undefined) return;

@@ -45,13 +45,13 @@ interface KnownKey {
   readonly untilMs: number;
 }
 
-/** The state machine, and what must be so after each step. */
+/** Runs steps on the state machine and checks the expected rules after each step. */
 class Comparison {
   readonly driver = new Driver({ idempotencyKeyLifetimeMs: DEFAULT_LIFETIME_MS });
   readonly seen = new Set<string>();
   private readonly keys = new Map<string, KnownKey>();
   private readonly jobIds: string[] = [];
-  /** How often each job has failed for good, of those that are followed. */
+  /** For each job with an `onFailure`, how many times the job has finally failed. */
   private readonly failures = new Map<string, number>();
 
   constructor(private readonly level: number) {
@@ -86,7 +86,7 @@ class Comparison {
     }
   }
 
-  /** Each job that failed for good is followed once for each time, and no other is. */
+  /** Checks that each final failure submitted exactly one `onFailure` job, and that no other job submitted one. */
   checkFollowers(): void {
     const followers = new Map<string, number>();
     for (const { spec } of this.driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000)) {
@@ -107,7 +107,7 @@ class Comparison {
     const before = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length;
     const reply = driver.command({ type: 'submitJobs', specs, idempotencyKey: key, ...lifetime });
     const made = driver.machine.listJobs({ states: [], queue: '' }, undefined, 10_000).length - before;
-    // Before level 4 a key fits whatever is as many jobs.
+    // Below feature level 4, a key matches any submission with the same number of jobs.
     const asked = this.level < 4 ? `${jobs.length}` : JSON.stringify([jobs, followed]);
     const known = this.keys.get(key);
     if (known !== undefined && driver.nowMs < known.untilMs) {
@@ -120,7 +120,7 @@ class Comparison {
       return expect(reply).toEqual({ type: 'jobsSubmitted', jobIds: known.jobIds, replayed: true });
     }
     if (known !== undefined) this.seen.add('forgotten');
-    // All of them, and at once.
+    // All jobs are created, by this one command.
     expect([made, reply]).toMatchObject([jobs.length, { type: 'jobsSubmitted', replayed: false }]);
     if (reply.type !== 'jobsSubmitted') return;
     this.jobIds.push(...reply.jobIds);
@@ -128,7 +128,7 @@ class Comparison {
     if (key !== '') this.keys.set(key, { jobIds: reply.jobIds, asked, untilMs });
   }
 
-  /** By revision: with the present one it is as if without, with an older one nothing changes. */
+  /** Changes a job with `ifRevision`. The current revision acts like no condition, and an older one changes nothing. */
   private change({ pick, behind, verb }: Extract<Step, { kind: 'change' }>): void {
     const jobId = this.pick(pick);
     if (jobId === undefined) return;

@@ -11,7 +11,9 @@ import { beginJob } from '../transitions.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
-/** All jobs of the command and of its staged slices, or none; a known idempotency key gives the jobs that were made under it. */
+/**
+ * Accepts all jobs of the command and its staged slices, or none. A known idempotency key returns the original jobs.
+ */
 export function submitJobs(
   state: JobsState,
   entry: EntryContext,
@@ -49,7 +51,10 @@ export function submitJobs(
   return { type: 'submittedRange', ...range, replayed: false };
 }
 
-/** What was answered under this key before, or the refusal of other jobs under it; undefined for a new key. Limits don't change it. */
+/**
+ * Returns the original reply for a known key, a refusal if the key was used for other jobs, or undefined for a new key.
+ * Limits are not checked.
+ */
 function answerOfKey(
   state: JobsState,
   entry: EntryContext,

@@ -3,13 +3,13 @@ import type { WorkerChoice } from '../../placement/placement.js';
 import type { ActiveAttempt } from '../../../state-machine/state-machine-port.js';
 import type { JobEntry } from './job-entry.js';
 
-/** An attempt as the state machine changes it; readers get an {@link AttemptRecord}. */
+/** The mutable form of an attempt, used inside the state machine. Readers get an {@link AttemptRecord}. */
 export class AttemptEntry {
   state: AttemptState = 'assigned';
   startedAtMs: number | undefined = undefined;
   finishedAtMs: number | undefined = undefined;
   end: AttemptEnd | undefined = undefined;
-  /** Its worker was drained and is to end it. */
+  /** True once the attempt's draining worker has been asked to stop it. */
   evicting = false;
   gpus: readonly number[] | undefined = undefined;
   choice: WorkerChoice | undefined = undefined;
@@ -63,7 +63,7 @@ export class AttemptEntry {
     return record;
   }
 
-  /** With what its worker has to know of its job. */
+  /** Returns the attempt together with the job fields that its worker needs. */
   toActive(job: JobEntry): ActiveAttempt {
     const active: Writable<ActiveAttempt> = {
       jobId: job.jobId,

@@ -6,7 +6,9 @@ interface FinishOrder {
   readonly finishedOrder: number;
 }
 
-/** Finished jobs in order of finishing, with the text that they hold: the oldest retire first. */
+/**
+ * Finished jobs in the order in which they finished, with the total size of their text. The oldest are retired first.
+ */
 export class FinishedJobs {
   private readonly jobs = new OrderedSequence<JobEntry, FinishOrder>(
     (left, right) => left.finishedOrder < right.finishedOrder,
@@ -31,7 +33,7 @@ export class FinishedJobs {
     this.units -= job.textUnits;
   }
 
-  /** The oldest, while there are more than the bounds allow. */
+  /** Returns the oldest job if either limit is exceeded, and undefined otherwise. */
   oldestAbove(maxJobs: number, maxTextUnits: number): JobEntry | undefined {
     return this.jobs.size > maxJobs || this.units > maxTextUnits ? this.jobs.first() : undefined;
   }

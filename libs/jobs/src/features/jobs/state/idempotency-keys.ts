@@ -8,19 +8,22 @@ import type { Timed } from '../../../collections/timer-index.js';
 
 const keyRow = record({
   key: text,
-  /** Hash of what was submitted; 0 and 0 of keys from before feature level 4, which fit any submission of as many jobs. */
+  /**
+   * The hash of the submitted specs. Both halves are 0 for keys from before feature level 4, which match any submission
+   * with the same job count.
+   */
   specsHashA: integer,
   specsHashB: integer,
   slot: count,
   firstIndex: count,
   count,
   atMs: count,
-  /** Place in the order of the keys. Slot and first index don't give it: a submission without jobs takes no index. */
+  /** Orders the keys. `slot` and `firstIndex` are not enough, because a submission without jobs uses no index. */
   order: count,
-  /** For how long it is remembered; absent: as long as the state machine's options say. */
+  /** How long the key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   lifetimeMs: optional(count),
 });
-/** What a submission under a key was: the hash of its specs, and the jobs it made. */
+/** The submission that used an idempotency key: the hash of its specs and the range of jobs that it created. */
 export type KeyedSubmission = ValueOf<typeof keyRow>;
 
 export class KeyEntry extends Row implements Timed {
@@ -47,14 +50,16 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
   rowsPerPage: 256,
 };
 
-/** Keys that are to be remembered for no longer than this are bounded by themselves. */
+/** Keys with a lifetime up to this are counted against a separate limit. */
 export const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
 /**
- * Idempotency keys of submissions, forgotten by applied time, and above their number: those that would be forgotten first anyway go.
+ * The idempotency keys of submissions. Keys expire by applied time. When there are too many, the keys closest to expiry
+ * are dropped.
  *
- * Client libraries make a key for each submission, to repeat it when its answer is lost, and ask for a short life. Those are counted
- * apart, or thousands a second would push out what people gave a key that is to live for a day.
+ * Client libraries generate a short-lived key for each submission, so that they can retry when a response is lost.
+ * Short-lived keys have a separate limit. Otherwise thousands per second would push out the keys that users chose to
+ * last a day.
  */
 export class IdempotencyKeys {
   private readonly byKey = new Map<string, KeyEntry>();
@@ -76,12 +81,12 @@ export class IdempotencyKeys {
     return this.byKey.get(key)?.submission;
   }
 
-  /** For readers: unlike `find`, it forgets nothing. */
+  /** Whether the key is known. Unlike `find`, this method removes no expired keys, so readers can call it. */
   has(key: string, nowMs: number): boolean {
     return (this.byKey.get(key)?.dueMs ?? 0) > nowMs;
   }
 
-  /** The key must not be known; orders rise. */
+  /** Adds a key. The key must be new, and its `order` must be above all earlier ones. */
   add(submission: KeyedSubmission): void {
     const entry = new KeyEntry(submission);
     this.keep(entry);
@@ -90,7 +95,7 @@ export class IdempotencyKeys {
     while (expiry.size > this.maxKeys) this.forget(expiry.firstDue(Infinity) as KeyEntry);
   }
 
-  /** Keys of either life, for checks. */
+  /** The numbers of long-lived and short-lived keys, for invariant checks. */
   get sizes(): readonly number[] {
     return [this.expiry.size, this.shortExpiry.size];
   }
@@ -99,7 +104,7 @@ export class IdempotencyKeys {
     return lifetimeMs !== undefined && lifetimeMs <= SHORT_KEY_LIFETIME_MS ? this.shortExpiry : this.expiry;
   }
 
-  /** A row of a checkpoint; undefined when the key is there already. */
+  /** Restores a key from a checkpoint. Returns undefined if the key already exists. */
   restore(submission: KeyedSubmission): KeyEntry | undefined {
     if (this.byKey.has(submission.key)) return undefined;
     const entry = new KeyEntry(submission);

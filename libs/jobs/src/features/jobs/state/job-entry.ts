@@ -17,14 +17,17 @@ import type { JobTerms, SpecPack } from './spec-packer.js';
 import type { Timed } from '../../../collections/timer-index.js';
 
 const { source, part, parts, ...releasedFields } = jobRecord.fields;
-// The order of fields is that on the disk.
+// The order of these fields is the order on disk.
 const jobRow = record({ ...releasedFields, finishedOrder: optional(count), source, part, parts });
-/** What of a job is replicated: its record, and its place in the order of finishing, if it has one. */
+/** The replicated data of a job: its record and, once it has finished, its position in the finishing order. */
 export type JobRow = ValueOf<typeof jobRow>;
 
 const NO_ATTEMPTS: readonly AttemptEntry[] = Object.freeze([]);
 
-/** What a job has behind it. Most of those that wait have nothing, and a million of them are what memory is made for. */
+/**
+ * Fields that most waiting jobs leave at their defaults. They are kept in a separate object to save memory with a
+ * million waiting jobs.
+ */
 interface JobPast {
   finishedAtMs: number | undefined;
   finishedOrder: number;
@@ -52,26 +55,26 @@ const TERMINATED = 2 * FIRST_FREE_FLAG;
 const PARKED = 4 * FIRST_FREE_FLAG;
 const PACKABLE = 8 * FIRST_FREE_FLAG;
 
-/** A job as the state machine changes it; readers get a {@link JobRecord}, which never changes after. */
+/** The mutable form of a job, used inside the state machine. Readers get an immutable {@link JobRecord}. */
 export class JobEntry extends Row implements Timed {
   state: JobState = 'waiting';
   revision = 0;
-  /** Set while the job waits, with the time until when. */
+  /** Set while the job waits. `waitsUntilMs` is the end of the wait. */
   waitReason: WaitReason | undefined = undefined;
   waitsUntilMs = 0;
   dueMs = 0;
   timerPlace = -1;
-  /** Shared by all jobs that have no past. */
+  /** Points to the shared `NO_PAST` until one of its fields is set. */
   private past: JobPast = NO_PAST;
-  /** Oldest first; shared while empty. */
+  /** The kept attempts, oldest first. Jobs without attempts share one empty array. */
   attempts: readonly AttemptEntry[] = NO_ATTEMPTS;
 
-  /** Its spec without task and labels: cheap to read, even while those are packed. */
+  /** The spec's fields other than task and labels. They are cheap to read even while task and labels are packed. */
   terms: JobTerms;
-  /** Undefined: `terms` is the whole spec. */
+  /** The pack that holds the task and labels. If undefined, `terms` is the whole spec. */
   private packed: SpecPack | undefined = undefined;
   private placeInPack = 0;
-  /** Jobs with equal keys need the same of a worker. */
+  /** Jobs with the same class key have the same requirements for a worker. */
   classKey: string;
 
   constructor(
@@ -88,7 +91,7 @@ export class JobEntry extends Row implements Timed {
     this.setFlag(PACKABLE, isPackable);
   }
 
-  /** As `toRow` had it. That what it says goes together is for the caller to see. */
+  /** The inverse of `toRow`. The caller must check that the row is consistent. */
   static of(
     row: JobRow,
     groupId: number,
@@ -123,13 +126,13 @@ export class JobEntry extends Row implements Timed {
     return job;
   }
 
-  /** While it is packed, each reading makes it anew. */
+  /** The full spec. While the job is packed, each read builds a new object. */
   get spec(): JobSpec {
     const { terms, packed } = this;
     return packed === undefined ? (terms as JobSpec) : { ...terms, ...packed.at(this.placeInPack) };
   }
 
-  /** As it is given: it won't be packed. */
+  /** Replaces the spec. The job is never packed afterwards. */
   set spec(spec: JobSpec) {
     this.terms = spec;
     this.packed = undefined;
@@ -140,36 +143,36 @@ export class JobEntry extends Row implements Timed {
     return this.packed !== undefined;
   }
 
-  /** Parents and their parts are read all the time, and so are jobs that have begun. */
+  /** Whether the spec may be packed. Parents, child jobs and started jobs are read too often to be worth packing. */
   get isPackable(): boolean {
     const waits = this.state === 'waiting' || this.state === 'ready';
     return this.hasFlag(PACKABLE) && waits && this.parts === undefined && this.part === undefined;
   }
 
-  /** The same spec, in less room. */
+  /** Switches the spec to its packed form, which takes less memory. */
   pack(terms: JobTerms, pack: SpecPack, place: number): void {
     this.terms = terms;
     this.packed = pack;
     this.placeInPack = place;
   }
 
-  /** For good. */
+  /** Unpacks the spec permanently. */
   unpack(): void {
     const { spec } = this;
     this.spec = spec;
   }
 
-  /** Made when it is asked for: of a million jobs that wait, their ids would take 40 MB. */
+  /** The id is computed on each read, because storing the ids of a million waiting jobs would take 40 MB. */
   get jobId(): JobId {
     return mintJobId(this.groupId, this.slot, this.index);
   }
 
-  /** Of the schedule that submitted it. */
+  /** The schedule firing that submitted the job, if any. */
   get firing(): Firing | undefined {
     return this.origin.firing;
   }
 
-  /** Of a job that this one submits. */
+  /** The principal and source that jobs created by this job inherit. */
   get submittedBy(): Pick<JobOrigin, 'principal' | 'source'> {
     return this.origin;
   }
@@ -178,7 +181,7 @@ export class JobEntry extends Row implements Timed {
     return this.origin.part;
   }
 
-  /** There for a workflow, an array or a broadcast. */
+  /** The state of the child jobs. Set for a workflow, an array or a broadcast. */
   get parts(): ChildrenEntry | undefined {
     return this.past.parts;
   }
@@ -187,7 +190,10 @@ export class JobEntry extends Row implements Timed {
     this.setPast('parts', value);
   }
 
-  /** A quiet part whose first attempt succeeded without output or result: its parent says all that there is to say. */
+  /**
+   * True for a quiet array task whose first attempt succeeded without output or result. The parent's record says all
+   * there is to know.
+   */
   get leavesNoRecord(): boolean {
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
@@ -201,7 +207,7 @@ export class JobEntry extends Row implements Timed {
     this.setFlag(CANCEL_REQUESTED, value);
   }
 
-  /** It was told to end without grace. */
+  /** True if the job was asked to stop without a grace period. */
   get terminated(): boolean {
     return this.hasFlag(TERMINATED);
   }
@@ -210,7 +216,9 @@ export class JobEntry extends Row implements Timed {
     this.setFlag(TERMINATED, value);
   }
 
-  /** Ready, but not to be assigned while others of its key are; follows from those. */
+  /**
+   * True if the job is ready but held back by its queue's per-key limit. Derived from the other jobs with the same key.
+   */
   get parked(): boolean {
     return this.hasFlag(PARKED);
   }
@@ -227,7 +235,7 @@ export class JobEntry extends Row implements Timed {
     this.setPast('finishedAtMs', value);
   }
 
-  /** Place in the order of finishing, which decides who retires first; 0 before. */
+  /** The job's position in the finishing order, which decides which job is retired first. 0 while unfinished. */
   get finishedOrder(): number {
     return this.past.finishedOrder;
   }
@@ -268,7 +276,7 @@ export class JobEntry extends Row implements Timed {
     this.setPast('failedAttempts', value);
   }
 
-  /** When it was last retried by hand; 0: never. */
+  /** When the job was last retried manually, or 0 if never. */
   get retriedAtMs(): number {
     return this.past.retriedAtMs;
   }
@@ -283,7 +291,7 @@ export class JobEntry extends Row implements Timed {
     this.past[field] = value;
   }
 
-  /** UTF-16 units of all texts in its record. Reads all of them. */
+  /** The total length of all strings in the job's record, in UTF-16 units. Computing it reads every string. */
   get textUnits(): number {
     const lanes = new HashLanes().begin(0);
     jobRecord.mix(lanes, this.toRecord());
@@ -312,7 +320,10 @@ export class JobEntry extends Row implements Timed {
     return this.terms.priority ?? 0;
   }
 
-  /** When it expires unless a worker has started it; undefined: never, or no more. */
+  /**
+   * When the job expires unless a worker starts it. Undefined if it has no deadline, has started or was retried
+   * manually.
+   */
   get expiryMs(): number | undefined {
     const { terms } = this;
     if (terms.expiresAtMs === undefined && terms.scheduleToStartTimeoutMs === undefined) return undefined;
@@ -321,7 +332,7 @@ export class JobEntry extends Row implements Timed {
     return expiryMs(terms, this.submittedAtMs);
   }
 
-  /** When something happens to it unless something else does before; undefined: it waits for no time. */
+  /** When the job's timer is due (end of a wait, expiry or a parent's timer), or undefined if it needs no timer. */
   get nextDueMs(): number | undefined {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const expiry = this.expiryMs;
@@ -329,7 +340,7 @@ export class JobEntry extends Row implements Timed {
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
   }
 
-  /** Gives the attempt that is no longer kept, if there is one. */
+  /** Appends an attempt. Returns the oldest attempt if that had to be dropped to stay within `maxKept`. */
   addAttempt(attempt: AttemptEntry, maxKept: number): AttemptEntry | undefined {
     const forgotten = this.attempts.length < maxKept ? undefined : this.attempts[0];
     this.attempts = [...this.attempts.slice(-(maxKept - 1)), attempt];
@@ -374,6 +385,6 @@ export const JOB_ROWS: RowKind<JobEntry, JobRow> = {
   letter: 'j',
   shape: jobRow,
   valueOf: (job) => job.toRow(),
-  // Jobs that wait for long change in any order: each such change writes its page anew.
+  // Pages are small because long-waiting jobs change in any order, and each change rewrites the whole page.
   rowsPerPage: 32,
 };

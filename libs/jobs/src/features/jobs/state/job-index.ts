@@ -6,7 +6,7 @@ import type { JobEntry } from './job-entry.js';
 import { isOlder, OrderedJobs } from './ordered-jobs.js';
 import type { JobOrder } from './ordered-jobs.js';
 
-/** Jobs by a word that is true of them. */
+/** Lists of jobs, indexed by a string such as a queue name, schedule id or worker id. */
 class JobsByWord {
   private readonly lists = new Map<string, OrderedJobs<JobEntry>>();
 
@@ -14,7 +14,7 @@ class JobsByWord {
     return this.lists.get(word) ?? NO_JOBS;
   }
 
-  /** Once or more often. */
+  /** Adds the job to the list for `word`. Adding a job twice has no effect. */
   add(word: string, job: JobEntry): void {
     let list = this.lists.get(word);
     if (list === undefined) this.lists.set(word, (list = new OrderedJobs()));
@@ -26,7 +26,7 @@ class JobsByWord {
     if (list?.remove(job) === true && list.size === 0) this.lists.delete(word);
   }
 
-  /** For invariants. */
+  /** The total number of entries in all lists, for invariant checks. */
   get count(): number {
     let count = 0;
     for (const { size } of this.lists.values()) count += size;
@@ -35,20 +35,20 @@ class JobsByWord {
 }
 
 const MAX_SCANNED_FOR_READY = 2_000;
-/** Opening the pack of a page takes as long as a look at this many jobs. */
+/** Unpacking the specs of one page takes as long as scanning this many jobs. */
 const UNPACK_SCAN_COST = 100;
 const NO_JOBS = new OrderedJobs<JobEntry>();
 
 /**
- * Finds jobs for people who ask, without a look at all of them. It follows from the jobs, and decides nothing. Most jobs of a large backlog are in
- * one list, that of their queue: a pointer each.
+ * Secondary indexes that answer job listings without a full scan. They are derived from the jobs and never affect what
+ * a command does. Most jobs of a large backlog are only in their queue's list, at one pointer each.
  */
 export class JobIndex {
   readonly queues = new JobsByWord();
   readonly schedules = new JobsByWord();
-  /** By each worker that had one of the attempts that are kept. */
+  /** Indexes each job under the workers of its kept attempts. */
   readonly workers = new JobsByWord();
-  /** Those that are neither waiting nor ready. */
+  /** The jobs that are neither waiting nor ready. */
   readonly begun = new OrderedJobs<JobEntry>();
 
   constructor(private readonly all: OrderedJobs<JobEntry>) {}
@@ -69,7 +69,7 @@ export class JobIndex {
     if (hasBegun(job.state)) this.begun.remove(job);
   }
 
-  /** Its state was another. */
+  /** Updates the indexes after the job's state changed. `from` is the previous state. */
   moved(job: JobEntry, from: JobState): void {
     if (job.part?.quiet) return this.add(job);
     if (hasBegun(from) === hasBegun(job.state)) return;
@@ -77,7 +77,7 @@ export class JobIndex {
     else this.begun.remove(job);
   }
 
-  /** Newest first, from below `beforeJobId`; at most `maxScanned` jobs are scanned at. */
+  /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
   find(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
     const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
     const found: JobRecord[] = [];
@@ -103,7 +103,7 @@ export class JobIndex {
     return undefined;
   }
 
-  /** The shortest list that has all jobs of the filter. */
+  /** Returns the shortest list that contains every job that can match the filter. */
   private shortest({ states, queue, schedule = '', worker = '' }: JobFilter): OrderedJobs<JobEntry> {
     const lists = [this.all];
     if (queue !== '') lists.push(this.queues.of(queue));
@@ -113,14 +113,19 @@ export class JobIndex {
     return lists.reduce((shortest, list) => (list.size < shortest.size ? list : shortest));
   }
 
-  /** The place below which the jobs of a filter lie: later ones have higher ids. */
+  /**
+   * Returns the exclusive upper bound of the scan. `untilMs` can serve as a bound because later jobs have higher ids.
+   */
   private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
     const end = untilMs === undefined ? undefined : this.all.firstThat((job) => job.submittedAtMs >= untilMs);
     return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
   }
 }
 
-/** A quiet part is, once it has ended with a record. Until then it is found through its parent. */
+/**
+ * Whether the job is in the indexes. A quiet array task is indexed only once it has finished with a record; until then
+ * it is found through its parent.
+ */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
 }

@@ -1,15 +1,15 @@
 import type { Firing, JobSource } from '../job.js';
 import type { ChildPlace } from '../../workflows/records.js';
 
-/** Where a job comes from. Jobs of which the same is true share it. */
+/** Where a job comes from. Jobs with the same origin share one object. */
 export interface JobOrigin {
-  /** Who submitted it, as the cluster knows them; empty without authentication. */
+  /** The authenticated submitter. Empty without authentication. */
   readonly principal: string;
-  /** What they said themselves; undefined: nothing. */
+  /** The origin that the submitter reported, if any. */
   readonly source: JobSource | undefined;
-  /** Of the schedule that submitted it. */
+  /** The schedule firing that submitted the job, if any. */
   readonly firing: Firing | undefined;
-  /** Of the workflow or array that made it. */
+  /** For a child job: its place in the workflow or array that created it. */
   readonly part?: ChildPlace;
 }
 
@@ -17,8 +17,8 @@ const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, fir
 const MAX_KNOWN = 4_096;
 
 /**
- * Finds what was said of a job before, so that a million jobs submitted one by one share it. It is a cache and no part of the state: what is in it
- * changes memory, never a result.
+ * Interns job origins, so that a million jobs submitted one by one share one object. This is only a cache: its contents
+ * affect memory use, never a result.
  */
 export class JobOrigins {
   private readonly known = new Map<string, JobOrigin>();

@@ -24,18 +24,18 @@ export interface FinishedBounds {
   readonly maxDeadLetterTextUnits: number;
 }
 
-/** All jobs of the active state: in order of creation, by state, and those that are ready or finished. */
+/** All jobs of the active state in order of creation, with counts by state and lists of the ready and finished jobs. */
 export class JobTable {
   private readonly jobs = new OrderedJobs<JobEntry>();
-  /** Those that failed or expired, which people come back for. */
+  /** Failed and expired jobs, which users may want to inspect or retry. */
   private readonly deadLetters = new FinishedJobs();
-  /** Others of which something may still be said. */
+  /** Other finished jobs that are kept, for example because a lost attempt may still report. */
   private readonly finished = new FinishedJobs();
-  /** From feature level 4 on: a job of which nothing more is to come leaves with the entry in which it ended. */
+  /** True from feature level 4: a settled job (see `isSettled`) leaves the state with the entry that finished it. */
   private settledLeave = false;
-  /** Those that leave with the entry at hand. */
+  /** The jobs that leave the state at the end of the current entry. */
   private readonly leaving: JobEntry[] = [];
-  /** Succeeded and cancelled jobs that have left. */
+  /** Counts the succeeded and cancelled jobs that have left the state. */
   left = { succeeded: 0, cancelled: 0 };
   readonly origins = new JobOrigins();
   readonly index = new JobIndex(this.jobs);
@@ -67,7 +67,7 @@ export class JobTable {
     return this.jobs.size - this.finished.size - this.deadLetters.size - this.leaving.length;
   }
 
-  /** Finished jobs by the bounds that they are under. */
+  /** The two lists of finished jobs. Each has its own limits. */
   get finishedJobs(): { readonly finished: FinishedJobs; readonly deadLetters: FinishedJobs } {
     const { finished, deadLetters } = this;
     return { finished, deadLetters };
@@ -87,7 +87,7 @@ export class JobTable {
     else this.rows.addAlone(job);
   }
 
-  /** A worker has the job. Its state changes with the next `move`. */
+  /** Adds a new attempt to the job. The caller then changes the job's state with `move`. */
   give(job: JobEntry, attempt: AttemptEntry): void {
     const forgotten = job.addAttempt(attempt, MAX_KEPT_ATTEMPTS)?.workerId;
     if (!isIndexed(job)) return;
@@ -96,7 +96,7 @@ export class JobTable {
       this.index.workers.remove(forgotten, job);
   }
 
-  /** The one place where a job's state changes. */
+  /** Changes the state of an unfinished job, and updates the counts and indexes. */
   move(job: JobEntry, state: JobState): void {
     assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => `${job.jobId} to ${state}`);
     this.shift(job, state);
@@ -117,13 +117,16 @@ export class JobTable {
     this.touch(job);
   }
 
-  /** A finished job is ready again, in its old place. */
+  /**
+   * Makes a finished job ready again (or running, for a parent). The job keeps its id and so its place in the order.
+   */
   reopen(job: JobEntry, timeMs: number): void {
     assert(FINAL_JOB_STATES.has(job.state), 'a job is reopened after it has ended', () => job.jobId);
     const leaves = this.leaving.indexOf(job);
     if (leaves >= 0) this.leaving.splice(leaves, 1);
     else this.finishedOf(job).remove(job);
-    // Only now: its text was counted as it ended.
+    // Reset the fields only after the removal, which must subtract the same text size that was added when the job
+    // finished.
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
     job.failedAttempts = 0;
@@ -135,7 +138,9 @@ export class JobTable {
     this.shift(job, job.parts === undefined ? 'ready' : 'running');
   }
 
-  /** The job has another spec, which may put it in another queue, class and place; not while an attempt is under way. */
+  /**
+   * Replaces the job's spec, which may change its queue, class and position. Not allowed while an attempt is active.
+   */
   respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
     assert(job.state === 'waiting' || job.state === 'ready', 'limits held by an attempt stay', () => job.jobId);
     const before = this.queues.of(job);
@@ -149,7 +154,7 @@ export class JobTable {
     this.touch(job);
   }
 
-  /** The job changed, in its state or otherwise: an assignment planned before is refused. */
+  /** Records any change to the job. The revision increases, so assignments that were planned earlier are refused. */
   touch(job: JobEntry): void {
     job.revision += 1;
     this.timers.set(job, job.nextDueMs);
@@ -157,7 +162,7 @@ export class JobTable {
     this.rows.change(job);
   }
 
-  /** The job waits from here on. */
+  /** Makes the job wait until `untilMs`. */
   wait(job: JobEntry, reason: WaitReason, untilMs: number): void {
     assert(untilMs > 0, 'a wait has an end', () => job.jobId);
     job.waitReason = reason;
@@ -165,7 +170,7 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
-  /** The job waits until the other active ones of its schedule have finished. */
+  /** Makes the job wait until the other active jobs of its schedule have finished. */
   waitForOthers(job: JobEntry): void {
     assert(job.firing !== undefined, 'only a schedule has others', () => job.jobId);
     job.waitReason = 'overlap';
@@ -181,7 +186,9 @@ export class JobTable {
     else this.finishedOf(job).add(job);
   }
 
-  /** Finished jobs of which nothing more is to come leave, from here on. */
+  /**
+   * Enables the behaviour of feature level 4: settled jobs leave the state, including those that have already finished.
+   */
   letSettledLeave(): void {
     if (this.settledLeave) return;
     this.settledLeave = true;
@@ -192,13 +199,13 @@ export class JobTable {
     }
   }
 
-  /** A job that had left is there again, finished, as history has it; undefined when its id is of another group. */
+  /** Adds a finished job back from its history record. Returns undefined if the id belongs to another group. */
   bringBack(record: JobRecord, shared: SharedSpec, order: number): JobEntry | undefined {
     const job = this.entryOf({ ...record, finishedOrder: order }, shared);
     if (job === undefined) return undefined;
     this.add(job);
     this.finishedOf(job).add(job);
-    // One that left below that level was not counted.
+    // Clamp at 0, because a job that left before feature level 4 was never counted.
     if (job.state === 'succeeded' || job.state === 'cancelled')
       this.left[job.state] = Math.max(0, this.left[job.state] - 1);
     return job;
@@ -221,7 +228,10 @@ export class JobTable {
     return state === 'failed' || state === 'expired' ? this.deadLetters : this.finished;
   }
 
-  /** A row of a checkpoint, but for its place among the finished jobs; undefined when a job of that id is there already. */
+  /**
+   * Restores a job from a checkpoint; `restoreFinished` orders finished jobs later. Returns undefined for a duplicate
+   * or invalid id.
+   */
   restore(row: JobRow, shared: SharedSpec): JobEntry | undefined {
     const job = this.entryOf(row, shared);
     if (job === undefined || !this.jobs.insert(job)) return undefined;
@@ -233,13 +243,16 @@ export class JobTable {
     return job;
   }
 
-  /** The finished jobs of a checkpoint, in order of finishing. */
+  /** Restores the lists of finished jobs. `jobs` must be in finishing order. */
   restoreFinished(jobs: readonly JobEntry[]): void {
     assert(this.finished.size + this.deadLetters.size === 0, 'finished jobs are restored once');
     for (const job of jobs) this.finishedOf(job).add(job);
   }
 
-  /** Takes out the jobs that leave with this entry, and the oldest-finished above the bounds; in order of finishing. */
+  /**
+   * Removes the jobs that leave with this entry, and the oldest finished jobs beyond the limits. Returns their records
+   * in finishing order.
+   */
   retire(bounds: FinishedBounds): JobRecord[] {
     const { finished, deadLetters } = this;
     const retired = this.leaving.splice(0);
@@ -271,7 +284,7 @@ export class JobTable {
     this.rows.remove(job);
   }
 
-  /** Jobs that are here. */
+  /** Counts the jobs in the active state, by job state. */
   counts(): Readonly<Record<JobState, number>> {
     return { ...this.byState };
   }
@@ -283,11 +296,11 @@ export class JobTable {
 }
 
 /**
- * Whether all has been said of a finished job: it ended well or was cancelled, no lost attempt of it may still be reported, and nobody
- * ran it again by hand, who might do so twice.
+ * Whether a finished job can leave the state. It can if it succeeded or was cancelled, has no lost attempt that may
+ * still report, and was never retried manually (the same retry might arrive twice).
  */
 function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
-  // A part is no dead letter: its parent is.
+  // A failed child job is not kept as a dead letter; its parent is.
   if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
   return attempts.every(({ end }) => end?.outcome !== 'lost');
 }

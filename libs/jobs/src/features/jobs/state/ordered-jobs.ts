@@ -6,7 +6,7 @@ export interface JobOrder {
   readonly index: number;
 }
 
-/** Place of a ready job: higher priorities first, then older jobs. */
+/** The sort key of a ready job: higher priorities first, then older jobs. */
 export interface ReadyOrder extends JobOrder {
   readonly priority: number;
 }
@@ -21,7 +21,7 @@ export function isAssignedFirst(left: ReadyOrder, right: ReadyOrder): boolean {
 
 /** Jobs in order of creation. */
 export class OrderedJobs<Job extends JobOrder> extends OrderedSequence<Job, JobOrder> {
-  /** Used again for each search: jobs are looked up several times in each one's life. */
+  /** A reused search key. It avoids an allocation per lookup, and each job is looked up several times. */
   private readonly probe = { slot: 0, index: 0 };
 
   constructor() {

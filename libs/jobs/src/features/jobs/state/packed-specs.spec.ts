@@ -5,7 +5,7 @@ import type { JobFilter } from '../../../state-machine/state-machine-port.js';
 import { restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../../state-machine/state-machine.js';
 
-/** Two pages and a part of a third. */
+/** Enough jobs for two full pages and part of a third. */
 const JOBS = 70;
 
 function orderSpec(at: number, changes: Partial<JobSpec> = {}): JobSpec {
@@ -14,7 +14,7 @@ function orderSpec(at: number, changes: Partial<JobSpec> = {}): JobSpec {
   return aSpec({ task, labels: { order: `order-${at}` }, ...changes });
 }
 
-/** Neighbours differ in all that they can. */
+/** Returns specs in which consecutive jobs differ in as many fields as possible. */
 function mixedSpec(at: number): JobSpec {
   const tasks = [
     orderSpec(at).task,
@@ -52,7 +52,7 @@ function restored(machine: CheckedJobsStateMachine): CheckedJobsStateMachine {
   );
 }
 
-/** A packed spec is made anew for each reader. */
+/** Counts the packed jobs. A packed spec can be recognized because each read returns a new object. */
 function packedCount(machine: CheckedJobsStateMachine, ids: readonly JobId[]): number {
   return ids.filter((id) => machine.job(id)?.spec !== machine.job(id)?.spec).length;
 }
@@ -118,7 +118,7 @@ describe('the specs of jobs that wait', () => {
     expect(driver.job(changed).spec).toStrictEqual({ ...specs[0], priority: 7, queue: 'urgent' });
     expect(ids.slice(1).map((id) => driver.job(id).spec)).toStrictEqual(specs.slice(1));
     expect(viewOf(driver.machine)).toBe(viewOf(driver.replayed()));
-    // The few that are left of the first page keep no pack of 32 alive.
+    // The few jobs left on the first page are unpacked, so they don't keep a pack of 32 alive.
     expect(packedCount(driver.machine, ids)).toBe(JOBS - 32);
   });
 });

@@ -4,27 +4,27 @@ import { amountsText } from '../../../record-declarations/cells.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { hashSpec } from '../specs-hash.js';
 
-/** A spec with what follows from it, shared by jobs with equal specs where that is cheap to see. */
+/** A job spec with values derived from it. Jobs with equal specs share one object when the cache finds the match. */
 export interface SharedSpec {
   readonly spec: JobSpec;
-  /** What decides which workers can run a job, and its queue. */
+  /** Encodes the job's queue and everything that decides which workers can run the job. */
   readonly classKey: string;
   /** Hash of the whole spec. */
   readonly hashA: number;
   readonly hashB: number;
-  /** It is short, and was seen only once: a copy of it in a pack takes less room than it does. */
+  /** True if the spec is short and was seen only once, so that packing it saves memory. */
   isPackable: boolean;
 }
 
 const CACHE_SIZE = 4_096;
-/** Longer specs are not kept in the cache, which so holds 16 Mi units at most. */
+/** Longer specs are not cached, which limits the cache to 16 Mi UTF-16 units. */
 const MAX_CACHED_TEXT_UNITS = 4_096;
-/** A longer one takes hardly less room in a pack, and is slow to unpack. */
+/** Longer specs are not packed: they would save little memory and be slow to unpack. */
 const MAX_PACKED_TEXT_UNITS = 512;
 
 /**
- * Finds specs that are equal to one seen lately, so that a million jobs submitted one by one share them. Those of one command are shared as they are
- * read. It is a cache and no part of the state: what is in it changes memory, never a result.
+ * Interns recently seen specs, so that a million equal jobs submitted one by one share one spec. Equal specs within one
+ * command are already shared by the decoder. This is only a cache: its contents affect memory use, never a result.
  */
 export class SharedSpecs {
   private readonly specs: (SharedSpec | undefined)[] = new Array<undefined>(CACHE_SIZE).fill(undefined);
@@ -50,7 +50,10 @@ export class SharedSpecs {
     return shared;
   }
 
-  /** Each part with its length, so that no two are confused. Jobs have few different ones, and share them. */
+  /**
+   * Builds the class key. Strings are prefixed with their length to keep keys unambiguous. There are few distinct keys,
+   * so they are interned.
+   */
   private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
     key += ` ${queue.length}:${queue}`;

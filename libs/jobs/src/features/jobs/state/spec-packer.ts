@@ -8,29 +8,32 @@ const { task, labels, ...termFields } = jobSpec.fields;
 const jobDetails = record({ task, labels });
 const jobTerms = record(termFields);
 
-/** The part of a spec in which jobs mostly differ. */
+/** The fields of a spec that usually differ between jobs. */
 type JobDetails = ValueOf<typeof jobDetails>;
-/** All the rest: where, when and how often a job runs. */
+/** The fields of a spec other than task and labels: where, when and how often a job runs. */
 export type JobTerms = ValueOf<typeof jobTerms>;
 
-/** The details of some jobs, as one text. */
+/** The tasks and labels of several jobs, stored as one string. */
 export interface SpecPack {
   at(place: number): JobDetails;
 }
 
-/** Fewer would save nothing. */
+/** Packing fewer jobs than this would save no memory. */
 const MIN_JOBS = 4;
 
 /**
- * Packs the specs of jobs that wait. As objects, those of a million different jobs take 400 MB, and V8 looks at each of them in every full
- * collection of garbage. It changes memory, never a result.
+ * Packs the specs of waiting jobs into strings. As objects, a million different specs take 400 MB, and V8 visits each
+ * of them in every full garbage collection. Packing affects memory use, never a result.
  */
 export class SpecPacker {
   private lastTerms: JobTerms | undefined = undefined;
-  /** Jobs are mostly read in order, so one pack stays open. */
+  /** The most recently decoded pack. Jobs are mostly read in order, so caching one pack is enough. */
   private readonly open: OpenPack = { pack: undefined, details: [] };
 
-  /** The jobs of one page. Packs are made anew, so that none keeps the details of jobs that have gone. */
+  /**
+   * Packs the jobs of one page. The pack is rebuilt each time, so that it does not keep the details of removed jobs
+   * alive.
+   */
   pack(page: readonly JobEntry[]): void {
     const jobs = page.filter((job) => job.isPackable);
     if (jobs.length < MIN_JOBS) {
@@ -42,7 +45,7 @@ export class SpecPacker {
     jobs.forEach((job, place) => job.pack(this.termsOf(job.terms), pack, place));
   }
 
-  /** Those of the job before, if they are equal. */
+  /** Returns the terms without task and labels, reusing the previous job's object if the two are equal. */
   private termsOf(given: JobTerms & Partial<JobDetails>): JobTerms {
     if (this.lastTerms === undefined || !jobTerms.equal(this.lastTerms, given)) {
       const { task: _task, labels: _labels, ...terms } = given;

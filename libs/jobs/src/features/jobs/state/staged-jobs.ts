@@ -7,7 +7,7 @@ import type { KeyedRow } from '../../../checkpoints/keyed-rows.js';
 import type { RowKind, RowTable } from '../../../checkpoints/rows.js';
 
 const acceptance = record({
-  /** The id of the slice's first job. */
+  /** `slot` and `firstIndex` form the id of the slice's first job. */
   slot: count,
   firstIndex: count,
   principal: text,
@@ -18,11 +18,11 @@ const stagedSlice = record({
   order: count,
   stagingId: text,
   specs: hashedOnce(list(jobSpec)),
-  /** When it was staged; once it is accepted, when that was. */
+  /** When the slice was staged or, once it is accepted, when it was accepted. */
   atMs: count,
   accepted: optional(acceptance),
 });
-/** Some of the jobs of a large submission, before they are made. */
+/** A slice of a large submission: specs whose jobs have not been created yet. */
 export type StagedSlice = ValueOf<typeof stagedSlice>;
 
 export const STAGED_ROWS: RowKind<KeyedRow<StagedSlice>, StagedSlice> = {
@@ -30,16 +30,22 @@ export const STAGED_ROWS: RowKind<KeyedRow<StagedSlice>, StagedSlice> = {
   rowsPerPage: 1,
 };
 
-/** A slice that no submission has claimed by then is dropped. A coordinator gives up much earlier. A change needs a feature level. */
+/**
+ * A slice that no `submitJobs` claims within this time is dropped. Coordinators give up much earlier. Changing it needs
+ * a new feature level.
+ */
 export const UNCLAIMED_SLICE_LIFETIME_MS = 60_000;
 
-/** The slices of large submissions: those that wait for their `submitJobs`, and those that it accepted and that are no jobs yet. */
+/**
+ * The slices of large submissions that are waiting for their `submitJobs`, or are accepted but not yet turned into
+ * jobs.
+ */
 export class StagedJobs {
-  /** Jobs in all slices. */
+  /** The number of jobs in all slices. */
   jobCount = 0;
-  /** Of those, the accepted ones. */
+  /** The number of jobs in accepted slices. */
   acceptedJobCount = 0;
-  /** The slice that is to be made or dropped next. */
+  /** The slice that is due first, to be turned into jobs or dropped. */
   private first: StagedSlice | undefined = undefined;
   private readonly slices: KeyedRows<number, StagedSlice>;
 
@@ -51,12 +57,12 @@ export class StagedJobs {
     return this.first && dueMs(this.first);
   }
 
-  /** The slice whose time has come: to be made if it is accepted, else to be dropped. */
+  /** Returns the first due slice. The caller creates its jobs if it was accepted, and drops it otherwise. */
   firstDue(timeMs: number): StagedSlice | undefined {
     return this.first !== undefined && dueMs(this.first) <= timeMs ? this.first : undefined;
   }
 
-  /** In the order in which they were staged. */
+  /** Returns all slices in the order in which they were staged. */
   all(): readonly StagedSlice[] {
     return this.slices.all();
   }
@@ -65,7 +71,7 @@ export class StagedJobs {
     return this.all().filter((slice) => slice.stagingId === stagingId && slice.accepted === undefined);
   }
 
-  /** Whether the job with this id is accepted and not yet made. */
+  /** Whether the job with this slot and index is accepted but not yet created. */
   awaits(slot: number, index: number): boolean {
     return this.all().some(
       ({ accepted, specs }) =>
@@ -73,7 +79,9 @@ export class StagedJobs {
     );
   }
 
-  /** A new slice, or one that is accepted now. Its specs are hashed here, so that no later entry has to do it for all slices at once. */
+  /**
+   * Stores a new or newly accepted slice. Hashes it right away, so that no later entry has to hash all slices at once.
+   */
   set(slice: StagedSlice): void {
     this.slices.set(slice);
     this.rows.settle();
@@ -85,7 +93,7 @@ export class StagedJobs {
     this.recount();
   }
 
-  /** A row of a checkpoint; undefined when it is there already. */
+  /** Restores a slice from a checkpoint. Returns undefined if the slice already exists. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
     return this.slices.restore(slice);
   }
