@@ -134,8 +134,8 @@ it('a retry keeps what succeeded, with its result; --from runs a step again afte
 
 it.each([
   ['head -c 65537 /dev/zero > $SYNOD_RESULT', 'more than 65536'],
-  ['echo 1 > mine; ln -s $PWD/mine $SYNOD_RESULT', 'no plain file'],
-  ['mkfifo $SYNOD_RESULT', 'no plain file'],
+  ['echo 1 > mine; ln -s $PWD/mine $SYNOD_RESULT', 'not a regular file'],
+  ['mkfifo $SYNOD_RESULT', 'not a regular file'],
 ])('a command fails by its result: %s', async (line, why) => {
   const { state, attempts } = await client.wait((await client.submit(sh(line))).jobId);
   expect([state, attempts[0]?.message]).toEqual(['failed', expect.stringContaining(why)]);

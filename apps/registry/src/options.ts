@@ -24,14 +24,17 @@ const DEFAULT_ZOOKEEPER = '127.0.0.1:2181';
 export const REGISTRY_OPTIONS = defineOptions({
   name: 'registry',
   summary:
-    'Streams who is there (coordinators, registries, workers) to all who ask, and registers hosts without Consul.',
+    'Streams the list of coordinators, registries and workers to its clients, and registers hosts without Consul.',
   options: {
-    id: option.string({ summary: 'Its name, unique in the cluster; made of the address if not set', group: 'General' }),
-    listen: option.address({ summary: 'Where it serves', default: '127.0.0.1:7400', group: 'General' }),
-    advertise: option.address({ summary: 'Where others reach it; --listen if not set', group: 'General' }),
+    id: option.string({
+      summary: 'Name of this registry, unique in the cluster; derived from the address if not set',
+      group: 'General',
+    }),
+    listen: option.address({ summary: 'Address to listen on', default: '127.0.0.1:7400', group: 'General' }),
+    advertise: option.address({ summary: 'Address that others connect to; --listen if not set', group: 'General' }),
     nodeStore: option.choice({
       summary:
-        'Who knows the nodes: the coordinators (and with --consul or --zookeeper these too), or without them Consul or ZooKeeper',
+        'Where nodes are registered: "embedded" uses the coordinators, plus --consul or --zookeeper if given; "consul" and "zookeeper" use no coordinators',
       choices: ['embedded', 'consul', 'zookeeper'],
       default: 'embedded',
       group: 'Node store',
@@ -42,7 +45,7 @@ export const REGISTRY_OPTIONS = defineOptions({
       group: 'Node store',
     }),
     ttlMs: option.durationMs({
-      summary: 'Life of its own registration when it is not renewed',
+      summary: 'How long the registration of this registry lasts unless it is renewed',
       minMs: MIN_TTL_MS,
       maxMs: MAX_TTL_MS,
       default: DEFAULT_TTL_MS,
@@ -79,7 +82,7 @@ export function parseOptions(argv: readonly string[], env: Environment): Registr
   const given = REGISTRY_OPTIONS.parse(argv, env);
   const { listen, advertise, nodeStore } = given;
   if (advertise === undefined && isAnyAddress(listen)) {
-    const text = `--listen ${listen} is no address that others can call: say with --advertise host:port where they reach it`;
+    const text = `--listen ${listen} is not an address that others can connect to: give one with --advertise host:port`;
     throw new UsageError({ code: 'invalidCombination', option: '--advertise' }, text);
   }
   const url = given.consul ?? (nodeStore === 'consul' ? DEFAULT_CONSUL_URL : undefined);

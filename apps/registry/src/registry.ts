@@ -34,7 +34,7 @@ export class Registry {
       (error: unknown) => {
         if (this.stopping !== undefined) return;
         if (error instanceof DiscoveryError && error.code === 'incarnationOutdated') onOutdated(error);
-        else logger.warn({ reason: reasonOf(error) }, 'not registered yet: serving without, and trying again');
+        else logger.warn({ reason: reasonOf(error) }, 'not registered yet: serving anyway, and retrying');
       },
     );
   }
@@ -48,17 +48,17 @@ export class Registry {
   private async shutDown(): Promise<void> {
     const { store, server, closing } = this.modules;
     closing.abort();
-    if (store.health().healthy) await this.sayGoodbye();
+    if (store.health().healthy) await this.deregister();
     await server.stop(STOP_GRACE_MS);
     await store.close();
   }
 
-  private async sayGoodbye(): Promise<void> {
+  private async deregister(): Promise<void> {
     const { store, logger } = this.modules;
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<void>((resolve) => (timer = setTimeout(resolve, STOP_GRACE_MS)));
     const done = store.deregister(this.self.nodeId, this.self.incarnation).catch((error: unknown) => {
-      logger.warn({ reason: reasonOf(error) }, 'not deregistered: the registration ends by its ttl');
+      logger.warn({ reason: reasonOf(error) }, 'not deregistered: the registration will expire');
     });
     await Promise.race([done, late]);
     clearTimeout(timer);

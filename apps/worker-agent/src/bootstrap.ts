@@ -34,7 +34,7 @@ import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
-import { dataDirectory, makeDataDirectory, type DataDirectory } from './storage/data-directory.js';
+import { dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
 import type { ReportTarget } from './guard/guard-protocol.js';
 import { hostClock, messageOf } from './platform/platform.js';
 
@@ -61,7 +61,7 @@ export async function bootstrap(
   const rules = await workerRules(options, security, log);
   const problem = closeDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
-  makeDataDirectory(directory);
+  createDataDirectory(directory);
   const lock = lockDirectory(directory.root);
   try {
     const incarnation = nextIncarnation(directory, options.id, systemClock.wallMs());
@@ -92,7 +92,7 @@ export async function bootstrap(
   }
 }
 
-interface Given {
+interface AgentInputs {
   readonly options: AgentOptions;
   readonly security: ReturnType<typeof rpcSecurity>;
   readonly log: Logger;
@@ -109,8 +109,8 @@ const clock = hostClock;
 const timers = systemTimers;
 
 /** Creates the components and connects them, without starting any. */
-function assemble(given: Given): AgentProcess {
-  const { options, security, log, directory, incarnation, guardEntry, spool, close } = given;
+function assemble(inputs: AgentInputs): AgentProcess {
+  const { options, security, log, directory, incarnation, guardEntry, spool, close } = inputs;
   const worker = { workerId: options.id, incarnation };
   const { labels, capacity } = offerOf(options);
   const facts = { labels, capacity, version: VERSION, host: hostname() };
@@ -127,7 +127,7 @@ function assemble(given: Given): AgentProcess {
     onChange: (problem) => agent.hostChanged(problem),
   });
   const agent: WorkerAgent = new WorkerAgent(
-    { workerId: options.id, capacity: options.capacity, rules: given.rules },
+    { workerId: options.id, capacity: options.capacity, rules: inputs.rules },
     {
       clock,
       log,
@@ -166,7 +166,7 @@ function assemble(given: Given): AgentProcess {
       log,
       logs,
       runsHttp: () => guard.supports('http'),
-      host: given.host,
+      host: inputs.host,
       runsParts: () => guard.supports('results'),
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
@@ -251,10 +251,10 @@ function offerOf({ labels, secrets, capacity }: AgentOptions) {
 }
 
 function knownCoordinators(options: AgentOptions, security: RpcSecurity): CoordinatorAddresses {
-  const given = givenCoordinators(options);
+  const inputs = givenCoordinators(options);
   // Fail at startup on an invalid or forbidden address, instead of on every connection attempt.
-  for (const address of given) connect(services.AgentService, address, security).close();
+  for (const address of inputs) connect(services.AgentService, address, security).close();
   const coordinators = new CoordinatorAddresses();
-  coordinators.set('options', given);
+  coordinators.set('options', inputs);
   return coordinators;
 }

@@ -26,7 +26,7 @@ const DEFINITIONS = {
     patternText: '1 to 128 of letters, digits, dots, dashes and underscores, first a letter or digit',
   }),
   data: option.string({
-    summary: 'Directory of its own: what runs, results, output',
+    summary: 'Data directory of this agent, for running attempts, results and output',
     default: './.synod-agent',
     valueName: 'dir',
   }),
@@ -35,11 +35,11 @@ const DEFINITIONS = {
     group: 'Cluster',
   }),
   registry: option.addresses({
-    summary: 'Registries (or coordinators) to find coordinators through and to register at',
+    summary: 'Registries (or coordinators) used to find coordinators and to register this worker',
     group: 'Cluster',
   }),
   capacity: option.integer({
-    summary: 'Attempts at the same time',
+    summary: 'How many attempts may run at once',
     min: 1,
     max: CAPACITY_MAX,
     unit: 'attempts',
@@ -50,19 +50,19 @@ const DEFINITIONS = {
   labels: option.keyValues({ summary: 'Labels that jobs can ask for', group: 'Work' }),
   resources: option.keyValues({
     summary:
-      'What jobs can reserve, such as cpu=6,memory=24Gi,gpu=2,matlab=3; cpu, memory and NVIDIA GPUs are found out unless given',
+      'What jobs can reserve, such as cpu=6,memory=24Gi,gpu=2,matlab=3; cpu, memory and NVIDIA GPUs are detected unless given',
     group: 'Work',
   }),
   onStop: option.choice({
     summary:
-      'At SIGTERM: "drain" lets what runs end for --stop-timeout, and what may run at most once for up to a day; "end" ends it, so that it runs elsewhere; "keep" leaves it to an agent started in its place',
+      'What SIGTERM does to running attempts: "drain" lets them finish for --stop-timeout (at-most-once attempts for up to a day); "end" stops them, so that they run elsewhere; "keep" leaves them to the next agent',
     choices: ['drain', 'end', 'keep'],
     default: 'end',
     group: 'Work',
   }),
   stopTimeout: option.durationMs({
     summary:
-      'How long attempts have in all: with --on-stop end before they are killed, with drain before they are told to end',
+      'How long shutdown waits for attempts: with --on-stop end before killing them, with drain before stopping them',
     minMs: 0,
     maxMs: 3_600_000,
     default: 30_000,
@@ -70,7 +70,7 @@ const DEFINITIONS = {
   }),
   restartGrace: option.durationMs({
     summary:
-      'How long the guard waits for a restarted agent before it ends what runs; longer delays the jobs of a dead one',
+      'How long the guard waits for a restarted agent before it kills the attempts; a longer wait delays the jobs of a dead agent',
     minMs: 500,
     maxMs: 60_000,
     default: DEFAULT_ORPHAN_GRACE_MS,
@@ -82,17 +82,17 @@ const DEFINITIONS = {
   }),
   cgroup: option.string({
     summary:
-      'Control group (v2) that is delegated to the agent, or "auto" for its own: for limits of jobs, and to end all that they started',
+      'Control group (v2) that is delegated to the agent, or "auto" for its own; used to limit jobs and to kill every process they started',
     valueName: 'dir',
     group: 'Work',
   }),
   httpPrivateRedirects: option.boolean({
-    summary: 'Requests of http jobs follow redirects into private networks, such as this host and its cloud metadata',
+    summary: 'Let http jobs follow redirects into private networks, such as this host and its cloud metadata service',
     default: false,
     group: 'Work',
   }),
   httpForbidPrivate: option.boolean({
-    summary: 'Requests of http jobs never go into private networks, not even where the job says so',
+    summary: 'Refuse all requests of http jobs to private networks, even to the job’s own URL',
     default: false,
     group: 'Work',
   }),
@@ -103,12 +103,12 @@ const DEFINITIONS = {
   }),
   jobUser: option.string({
     summary:
-      'User of jobs that name none. By default the agent’s own; nobody where it is root and has a TLS key, a cluster key, --secrets or --allow-users',
+      'User for jobs that name no user. By default the agent’s own, or nobody if the agent is root and has a TLS key, a cluster key, --secrets or --allow-users',
     valueName: 'name',
     group: 'Secrets and users',
   }),
   allowUsers: option.list({
-    summary: 'Jobs may name only these users, and the one of --job-user; others fail. By default any, root too',
+    summary: 'Users that jobs may name, besides --job-user; other jobs fail. By default any user, including root',
     group: 'Secrets and users',
   }),
   workDir: option.string({
@@ -118,14 +118,14 @@ const DEFINITIONS = {
   }),
   outputBytes: option.size({
     summary:
-      'Output kept of each stream of an attempt; the oldest part of a longer one is dropped. Times of its parts take an eighth more',
+      'Output kept per stream of an attempt; beyond it the oldest output is dropped. Timestamps take up to an eighth more',
     minBytes: 64 * 1024,
     maxBytes: 2 ** 40,
     default: 64 * 1024 * 1024,
     group: 'Output',
   }),
   keepAttempts: option.integer({
-    summary: 'Ended attempts whose output stays on this host',
+    summary: 'How many finished attempts keep their output on this host',
     min: 0,
     max: 1_000_000,
     unit: 'attempts',
@@ -133,7 +133,7 @@ const DEFINITIONS = {
     group: 'Output',
   }),
   keepBytes: option.size({
-    summary: 'What the output and directories of ended attempts may take together',
+    summary: 'Total disk space for the output and directories of finished attempts',
     minBytes: 0,
     maxBytes: 2 ** 50,
     default: 2 ** 30,

@@ -49,8 +49,8 @@ export function formatJoinToken({ role, uses, address, fingerprint, secret, invi
 
 /** Parses a join token. Returns undefined for any other text, including a plain invitation without a certificate. */
 export function parseJoinToken(text: string): JoinToken | undefined {
-  const [, said, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];
-  const role = PROCESS_ROLES.find((it) => it === said);
+  const [, roleText, uses, address = '', fingerprint = '', secret = '', invitation = ''] = FORM.exec(text.trim()) ?? [];
+  const role = PROCESS_ROLES.find((it) => it === roleText);
   if (role === undefined || (role === 'coordinator') !== (invitation !== '')) return undefined;
   return { role, uses: Number(uses), address, fingerprint, secret, invitation };
 }

@@ -108,12 +108,12 @@ describe('an app as a process', () => {
     const child = spawn(process.execPath, [program, 'serve'], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     children.add(child);
     const ended = once(child, 'exit');
-    const said = text(child.stderr as Readable);
+    const logged = text(child.stderr as Readable);
     await once(child.stdout as Readable, 'data');
     child.disconnect();
     expect(await ended).toEqual([null, 'SIGKILL']);
-    expect(await said).toContain('abandoned');
-    expect(await said).not.toContain('graceful');
+    expect(await logged).toContain('abandoned');
+    expect(await logged).not.toContain('graceful');
   });
 
   it('ends at once at a second signal, whatever the first one waits for', async () => {

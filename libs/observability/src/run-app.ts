@@ -66,7 +66,7 @@ export async function runApp(settings: AppSettings): Promise<void> {
     },
   });
   process.once('disconnect', () => {
-    logger.warn({}, 'the process that started this one has ended: so does this one');
+    logger.warn({}, 'the parent process has exited: exiting too');
     starting.abort();
     setTimeout(killItself, ABANDON_DEADLINE_MS);
     void app.then((running) => running.abandon?.()).then(killItself, killItself);

@@ -39,7 +39,7 @@ describe('a method for coordinators', () => {
   let authority: TestAuthority;
   let [c1, w1]: MutualTls[] = [];
   beforeAll(async () => {
-    authority = await TestAuthority.make();
+    authority = await TestAuthority.create();
     [c1, w1] = await Promise.all([authority.issue('coordinator', 'c1'), authority.issue('agent', 'w1')]);
   });
   afterAll(() => authority.remove());

@@ -1,7 +1,7 @@
 import type { Timers } from '@synod/base';
 
 /** Limits how long a caller waits for a permit. */
-export interface Patience {
+export interface WaitLimit {
   readonly timers: Timers;
   readonly atMostMs: number;
   readonly signal: AbortSignal | undefined;
@@ -17,13 +17,13 @@ export class ConcurrencyLimiter {
 
   /** Resolves with a function that releases the permit, or with undefined on a timeout or if `signal` aborts. */
   enter(): Promise<Leave>;
-  enter(patience: Patience): Promise<Leave | undefined>;
-  enter(patience?: Patience): Promise<Leave | undefined> {
+  enter(limit: WaitLimit): Promise<Leave | undefined>;
+  enter(limit?: WaitLimit): Promise<Leave | undefined> {
     if (this.free > 0) {
       this.free -= 1;
       return Promise.resolve(this.leave);
     }
-    const { timers, atMostMs = 0, signal } = patience ?? {};
+    const { timers, atMostMs = 0, signal } = limit ?? {};
     return new Promise((resolve) => {
       const end = (place: Leave | undefined): void => {
         cancelTimeout?.();

@@ -26,7 +26,7 @@ let authority: TestAuthority;
 let mutualTls: RpcSecurity;
 
 beforeAll(async () => {
-  authority = await TestAuthority.make();
+  authority = await TestAuthority.create();
   mutualTls = await authority.issue('coordinator', 'c1');
 });
 

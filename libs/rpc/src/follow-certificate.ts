@@ -22,7 +22,7 @@ export function followCertificate(security: RpcSecurity, logger: Logger): void {
     const { own } = files.material;
     if (own === undefined || own.renewFromMs > Date.now()) return;
     const facts = { file: own.file, expiresAt: new Date(own.expiresAtMs).toISOString() };
-    if (own.expiresAtMs > Date.now()) logger.warn(facts, 'the certificate ends soon: put a new one in its place');
+    if (own.expiresAtMs > Date.now()) logger.warn(facts, 'the certificate expires soon: put a new one in its place');
     else
       logger.error(facts, 'the certificate has expired: others refuse new connections until a new one is in its place');
   };

@@ -8,17 +8,17 @@ import { Bench, PLAIN } from './rpc.spec-support.js';
 jest.useFakeTimers(STEPPED_TIME);
 
 const bench = new Bench();
-let door: Door | undefined;
+let proxy: PausedProxy | undefined;
 afterEach(async () => {
-  door?.close();
+  proxy?.close();
   await bench.close();
 });
 
 /** A proxy in front of a server. It accepts connections at once, but forwards data only after `open`. */
-class Door {
+class PausedProxy {
   address = '';
   /** The open connections. */
-  readonly inside = new Set<Socket>();
+  readonly connections = new Set<Socket>();
   private readonly waiting: (() => void)[] = [];
   private opened = false;
   private readonly watchers: (() => void)[] = [];
@@ -27,10 +27,10 @@ class Door {
   constructor(behind: string) {
     const port = Number(behind.split(':')[1]);
     this.server = createServer((front) => {
-      this.inside.add(front);
+      this.connections.add(front);
       front.on('error', () => undefined);
       front.on('close', () => {
-        this.inside.delete(front);
+        this.connections.delete(front);
         this.changed();
       });
       const pass = () => {
@@ -57,13 +57,13 @@ class Door {
   }
 
   /** Resolves when exactly `count` connections are open. */
-  async stands(count: number): Promise<void> {
-    while (this.inside.size !== count) await new Promise<void>((resolve) => this.watchers.push(resolve));
+  async untilConnections(count: number): Promise<void> {
+    while (this.connections.size !== count) await new Promise<void>((resolve) => this.watchers.push(resolve));
   }
 
   close(): void {
     this.server.close();
-    for (const socket of this.inside) socket.destroy();
+    for (const socket of this.connections) socket.destroy();
   }
 
   private changed(): void {
@@ -79,8 +79,8 @@ describe('callOnOwnConnection', () => {
         for await (const { submissions } of messagesOf(stream)) keys.push(submissions[0]?.idempotencyKey ?? '');
       }),
     });
-    door = await new Door(address).listen();
-    const call = callOnOwnConnection(services.JobService, door.address, PLAIN, (client) => client.submitStream());
+    proxy = await new PausedProxy(address).listen();
+    const call = callOnOwnConnection(services.JobService, proxy.address, PLAIN, (client) => client.submitStream());
     const written = ['1', '2', '3'].map(
       (idempotencyKey) =>
         new Promise((resolve) => call.write({ submissions: [{ idempotencyKey }] }, () => resolve(undefined))),
@@ -88,12 +88,12 @@ describe('callOnOwnConnection', () => {
     call.end();
     call.resume();
     const ended = new Promise<{ code: number }>((resolve) => call.once('status', resolve));
-    await Promise.all([...written, door.stands(1)]);
+    await Promise.all([...written, proxy.untilConnections(1)]);
     expect(keys).toEqual([]);
-    door.open();
+    proxy.open();
     expect((await ended).code).toBe(0);
     expect(keys).toEqual(['1', '2', '3']);
-    await door.stands(0);
+    await proxy.untilConnections(0);
   });
 
   it('leaves no connection behind of calls that were cancelled, that failed, or that their server ended', async () => {
@@ -104,22 +104,22 @@ describe('callOnOwnConnection', () => {
         else stream.write({});
       }),
     });
-    door = await new Door(address).listen();
-    door.open();
+    proxy = await new PausedProxy(address).listen();
+    proxy.open();
     const read = (jobId: string) => {
-      const call = callOnOwnConnection(services.JobService, door?.address ?? '', PLAIN, (client) =>
+      const call = callOnOwnConnection(services.JobService, proxy?.address ?? '', PLAIN, (client) =>
         client.getJobLogs({ jobId }),
       );
       return { call, messages: messagesOf(call) };
     };
     await expect(read('fails').messages.next()).rejects.toMatchObject({ code: 'INTERNAL' });
     await expect(read('ends').messages.next()).resolves.toMatchObject({ done: true });
-    await door.stands(0);
+    await proxy.untilConnections(0);
     const reading = [read('goes on'), read('goes on')];
     for (const { messages } of reading) await messages.next();
-    expect(door.inside.size).toBe(2);
+    expect(proxy.connections.size).toBe(2);
     reading[0]?.call.cancel();
     await reading[1]?.messages.return();
-    await door.stands(0);
+    await proxy.untilConnections(0);
   });
 });

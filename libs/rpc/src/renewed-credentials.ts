@@ -10,7 +10,7 @@ type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector'
  */
 export class RenewedChannelCredentials extends ChannelCredentials {
   readonly #files: TlsFiles;
-  #made: { readonly of: TlsMaterial; readonly credentials: ChannelCredentials } | undefined;
+  #cached: { readonly of: TlsMaterial; readonly credentials: ChannelCredentials } | undefined;
   readonly #verify: NonNullable<Parameters<typeof ChannelCredentials.createSsl>[3]>;
 
   constructor(files: TlsFiles, verify: NonNullable<Parameters<typeof ChannelCredentials.createSsl>[3]>) {
@@ -42,25 +42,25 @@ export class RenewedChannelCredentials extends ChannelCredentials {
 
   #latest(): ChannelCredentials {
     const { material } = this.#files;
-    if (this.#made?.of !== material) {
+    if (this.#cached?.of !== material) {
       const { ca = null, key = null, cert = null } = material;
-      this.#made = { of: material, credentials: ChannelCredentials.createSsl(ca, key, cert, this.#verify) };
+      this.#cached = { of: material, credentials: ChannelCredentials.createSsl(ca, key, cert, this.#verify) };
     }
-    return this.#made.credentials;
+    return this.#cached.credentials;
   }
 }
 
 /** Server credentials that apply renewed TLS files to new connections. `create` builds credentials from the files. */
 export class RenewedServerCredentials extends ServerCredentials {
   readonly #files: TlsFiles;
-  readonly #make: (material: TlsMaterial) => ServerCredentials;
+  readonly #create: (material: TlsMaterial) => ServerCredentials;
   #stopFollowing = (): void => undefined;
 
-  constructor(files: TlsFiles, make: (material: TlsMaterial) => ServerCredentials) {
-    const first = make(files.material);
+  constructor(files: TlsFiles, create: (material: TlsMaterial) => ServerCredentials) {
+    const first = create(files.material);
     super(first._getConstructorOptions(), first._getSecureContextOptions() ?? {});
     this.#files = files;
-    this.#make = make;
+    this.#create = create;
   }
 
   _equals(other: ServerCredentials): boolean {
@@ -73,7 +73,7 @@ export class RenewedServerCredentials extends ServerCredentials {
     this.#stopFollowing = this.#files.onChange((problem) => {
       if (problem !== undefined) return;
       const { ciphers } = this._getConstructorOptions() ?? {};
-      const options = this.#make(this.#files.material)._getSecureContextOptions();
+      const options = this.#create(this.#files.material)._getSecureContextOptions();
       this.updateSecureContextOptions({ ...options, ...(ciphers === undefined ? {} : { ciphers }) });
     });
   }

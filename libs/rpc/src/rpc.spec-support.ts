@@ -117,7 +117,7 @@ export class TestAuthority {
     writeFileSync(this.caFile, authority.cert);
   }
 
-  static async make(): Promise<TestAuthority> {
+  static async create(): Promise<TestAuthority> {
     return new TestAuthority(mkdtempSync(join(tmpdir(), 'rpc-tls-')), await createAuthority(DAY_MS));
   }
 

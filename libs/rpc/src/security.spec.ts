@@ -59,7 +59,7 @@ describe('TLS', () => {
   let stranger: TestAuthority;
   let mutual: MutualTls;
   beforeAll(async () => {
-    [authority, stranger] = await Promise.all([TestAuthority.make(), TestAuthority.make()]);
+    [authority, stranger] = await Promise.all([TestAuthority.create(), TestAuthority.create()]);
     mutual = await authority.issue('coordinator', 'c1');
   });
   afterAll(() => {
@@ -119,13 +119,13 @@ describe('TLS', () => {
   });
 
   it('certificates and the authority are replaced while server and clients run', async () => {
-    const replaced = await TestAuthority.make();
+    const replaced = await TestAuthority.create();
     const server = await replaced.issue('coordinator', 'c1');
     const client = await replaced.issue('client', 'ann');
     const address = await bench.serve(handlers, { security: server });
     const running = bench.client(address, client);
     await callUnary(running, 'getJob', {});
-    const successor = await TestAuthority.make();
+    const successor = await TestAuthority.create();
     for (const [role, files] of [
       ['coordinator', server],
       ['client', client],

@@ -98,16 +98,16 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
     return ChannelCredentials.createInsecure();
   }
   const files = tlsFilesOf(security);
-  let made = channels.get(files);
-  if (made === undefined) {
+  let cached = channels.get(files);
+  if (cached === undefined) {
     const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
     // Clients are lenient, because they may get certificates with a role before the servers do.
     const strict = credentials(own !== undefined && own.role !== 'client');
-    channels.set(files, (made = { strict, lenient: credentials(false) }));
+    channels.set(files, (cached = { strict, lenient: credentials(false) }));
   }
-  return security.allowUnidentified === true ? made.lenient : made.strict;
+  return security.allowUnidentified === true ? cached.lenient : cached.strict;
 }
 
 /**
@@ -120,7 +120,7 @@ function checkServer(host: string, cert: PeerCertificate, strict: boolean): Erro
   const server = identityIn(cert.subjectaltname);
   if (server?.role === 'coordinator' || server?.role === 'registry') return undefined;
   if (server !== undefined)
-    return new Error(`${host} has the certificate of the ${server.role} ${server.name}, which is no server`);
+    return new Error(`${host} has the certificate of the ${server.role} ${server.name}, which is not a server`);
   if (!strict) return undefined;
   return new Error(`the certificate of ${host} doesn't say that it is a coordinator or registry`);
 }

@@ -106,7 +106,7 @@ class GrpcServer implements RpcServer {
 
   async listen(address: string): Promise<string> {
     if (this.#stopping !== undefined) {
-      throw new RpcSetupError({ code: 'serverStopped' }, 'The server was stopped: make another one.');
+      throw new RpcSetupError({ code: 'serverStopped' }, 'The server was stopped: create a new one.');
     }
     const { host, port } = parseAddress(address);
     const credentials = serverCredentials(address, this.#options.security);

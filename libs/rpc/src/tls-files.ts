@@ -90,9 +90,9 @@ const known = new Map<string, TlsFiles>();
 /** Returns the shared {@link TlsFiles} for these settings. The first call throws if the files are unusable. */
 export function tlsFilesOf(security: RpcSecurity): TlsFiles {
   const name = JSON.stringify(OPTIONS.map((option) => security[option]));
-  const there = known.get(name);
-  there?.refreshIfOld();
-  if (there !== undefined) return there;
+  const cached = known.get(name);
+  cached?.refreshIfOld();
+  if (cached !== undefined) return cached;
   const files = new TlsFiles(security);
   if (known.size === 0) setInterval(refreshTlsFiles, REFRESH_INTERVAL_MS).unref();
   known.set(name, files);
@@ -149,7 +149,7 @@ function expired({ file, expiresAtMs }: OwnCertificate): RpcSetupError {
   const date = new Date(expiresAtMs).toISOString().slice(0, 16).replace('T', ' ');
   return new RpcSetupError(
     { code: 'tlsExpired', path: file },
-    `The certificate "${file}" of --tls-cert, or its authority, expired at ${date} UTC: put a new one in its place, say with synod tls issue.`,
+    `The certificate "${file}" of --tls-cert, or its authority, expired at ${date} UTC: put a new one in its place, for example with synod tls issue.`,
   );
 }
 
@@ -167,9 +167,9 @@ export function certificatesIn(pem: Buffer | undefined): X509Certificate[] {
   return blocks.map((block) => new X509Certificate(block));
 }
 
-function usable<T>(make: () => T): T {
+function usable<T>(create: () => T): T {
   try {
-    return make();
+    return create();
   } catch (cause) {
     throw new RpcSetupError(
       { code: 'tlsInvalid' },

@@ -75,10 +75,10 @@ function requestOf(task: HttpTask, part: WirePartInput): HttpTask {
     .map(([name, text]) => `"${name}":${asJson(text)}`)
     .join()}}`;
   const facts = { ...variablesOf(part), ...(results === '{}' ? {} : { SYNOD_RESULTS: results }) };
-  const told = Object.entries(facts)
+  const inputHeaders = Object.entries(facts)
     .map(([name, value]) => [name.toLowerCase().replaceAll('_', '-'), headerText(value)] as const)
     .filter(([, value]) => value.length <= MAX_HEADER_CHARACTERS);
-  const headers = { ...task.headers, ...Object.fromEntries(told) };
+  const headers = { ...task.headers, ...Object.fromEntries(inputHeaders) };
   if (part.step === '' || task.body !== '' || !['POST', 'PUT', 'PATCH'].includes(task.method))
     return { ...task, headers };
   const body = `{"results":${results}${part.item === undefined ? '' : `,"item":${JSON.stringify(part.item)}`}}`;

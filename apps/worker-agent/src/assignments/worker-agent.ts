@@ -147,7 +147,7 @@ export class WorkerAgent {
   welcomed(clusterId: string, outdated: readonly AttemptRef[]): void {
     if (this.#clusterId !== '' && clusterId !== this.#clusterId) {
       // The cluster was restored from a backup. Tokens restart, and the old cluster's attempts are in `outdated`.
-      this.modules.log.warn({ clusterId, previous: this.#clusterId }, 'the cluster is another one');
+      this.modules.log.warn({ clusterId, previous: this.#clusterId }, 'the cluster id has changed');
       this.#highestToken = { generation: 0, counter: 0 };
     }
     this.#clusterId = clusterId;
@@ -238,9 +238,9 @@ export class WorkerAgent {
   async guardWelcomed(snapshots: readonly AttemptSnapshot[]): Promise<void> {
     const known = new Set(snapshots.map((it) => it.key));
     // Attempts assigned while no guard was connected may need features that this guard lacks.
-    const beyond = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
-    for (const held of beyond) this.#waiting.delete(held);
-    for (const held of beyond) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
+    const unsupported = [...this.#waiting].filter(({ spec }) => spec !== undefined && this.#lacks(spec));
+    for (const held of unsupported) this.#waiting.delete(held);
+    for (const held of unsupported) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
     for (const snapshot of snapshots) this.#reconcile(snapshot);
     const orphans = this.#held.withGuard().filter((it) => !known.has(it.key));
     this.modules.guard.send({ type: 'heard', heardAtMs: this.#lease.heardAtMs });
@@ -285,7 +285,7 @@ export class WorkerAgent {
   }
 
   /** Resolves when every assigned attempt has been sent to the guard. */
-  untilAllBegun(): Promise<void> {
+  untilAllOrdered(): Promise<void> {
     return this.#held.until(() => this.#waiting.size === 0);
   }
 
@@ -379,7 +379,7 @@ export class WorkerAgent {
   }
 
   async #endOrphans(orphans: readonly HeldAttempt[]): Promise<void> {
-    this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'their guard died: ending what it left');
+    this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'the guard died: killing its attempts');
     await this.modules.endOrphans(orphans.map(({ key }) => ({ key, process: this.modules.files.process(key) })));
     for (const held of orphans) {
       const written = this.modules.files.ending(held.key);

@@ -21,12 +21,12 @@ export async function workerRules(
   const secrets = directoryOf('--secrets', options.secrets);
   const keys = [tlsKeyFile, clusterKeyFile].filter((file) => file !== undefined);
   const protects = keys.length > 0 || secrets !== undefined;
-  const isCareful = process.getuid?.() === 0 && (protects || allowUsers !== undefined);
-  const jobUser = await otherUser(options.jobUser ?? (isCareful ? UNPRIVILEGED_USER : undefined));
-  if (jobUser !== undefined) log.info({ jobUser }, 'jobs that name no user run as this one: see --job-user');
+  const dropsRoot = process.getuid?.() === 0 && (protects || allowUsers !== undefined);
+  const jobUser = await otherUser(options.jobUser ?? (dropsRoot ? UNPRIVILEGED_USER : undefined));
+  if (jobUser !== undefined) log.info({ jobUser }, 'jobs that name no user run as this user: see --job-user');
   else if (protects) log.info({}, 'jobs run as the agent’s own user, and can read its keys and secrets');
-  const ofSecrets = secrets === undefined ? [] : readdirSync(secrets).map((name) => join(secrets, name));
-  const files = [...keys, ...ofSecrets].filter(isPublic);
+  const secretFiles = secrets === undefined ? [] : readdirSync(secrets).map((name) => join(secrets, name));
+  const files = [...keys, ...secretFiles].filter(isPublic);
   if (files.length > 0) log.warn({ files }, 'every user of this host can read these, jobs too: chmod o-r them');
   return {
     http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate },
@@ -57,7 +57,7 @@ function directoryOf(option: string, path: string | undefined): string | undefin
   } catch (error) {
     throw new UsageError(
       { code: 'invalidValue', option },
-      `${option}: ${path} is no directory that this agent can read (${errnoOf(error)})`,
+      `${option}: ${path} is not a directory that this agent can read (${errnoOf(error)})`,
     );
   }
 }

@@ -88,13 +88,13 @@ function hostSignals(): ProcessSignals {
   };
   return {
     signal: signalGroup,
-    familyOf: (family) => look(family.leader, () => snapshot().familyOf(family)),
-    sessionOf: (leader, isYoung) => look(leader, () => sessionOf(leader, isYoung)),
+    familyOf: (family) => findOrFallBack(family.leader, () => snapshot().familyOf(family)),
+    sessionOf: (leader, isYoung) => findOrFallBack(leader, () => sessionOf(leader, isYoung)),
   };
 }
 
 /** Runs `find`, or falls back to the command's own process group if /proc is missing or can't be read. */
-function look(leader: number, find: () => readonly FamilyMember[]): readonly FamilyMember[] {
+function findOrFallBack(leader: number, find: () => readonly FamilyMember[]): readonly FamilyMember[] {
   try {
     if (existsSync('/proc/loadavg')) return find();
   } catch {

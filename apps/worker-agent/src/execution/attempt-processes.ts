@@ -5,7 +5,7 @@ import type { ProcessSignals } from './attempt-host.js';
 const POLL_MS = 20;
 
 /** A scan of all processes takes milliseconds, so only every fifth poll scans while a known group is still alive. */
-const THOROUGH_EACH = 5;
+const POLLS_PER_SCAN = 5;
 
 /** Time for leftover processes to exit by themselves after the command, such as the reader of a pipe it wrote to. */
 const WIND_DOWN_MS = 100;
@@ -23,7 +23,7 @@ const YOUNG_MS = 10_000;
 export class AttemptProcesses {
   /** The processes found by the latest scan. */
   #members: readonly FamilyMember[] = [];
-  #everybody = false;
+  #includesDaemons = false;
   #gone = false;
   #commandEnded = false;
   #resolveGone: () => void = () => undefined;
@@ -46,14 +46,14 @@ export class AttemptProcesses {
   }
 
   /** Whether the attempt was ordered to stop while it still had processes. In that case daemons are stopped too. */
-  get everybody(): boolean {
-    return this.#everybody;
+  get includesDaemons(): boolean {
+    return this.#includesDaemons;
   }
 
   /** Sends SIGTERM to all of the attempt's processes now, and SIGKILL after the grace period. */
   terminate(): void {
-    if (this.#gone || this.#everybody) return;
-    this.#everybody = true;
+    if (this.#gone || this.#includesDaemons) return;
+    this.#includesDaemons = true;
     // Signal again: leftovers in the command's session may have had a SIGTERM already, but daemons have not.
     this.#terminated = false;
     this.#terminate();
@@ -62,7 +62,7 @@ export class AttemptProcesses {
   /** Sends SIGKILL to all of the attempt's processes. */
   kill(): void {
     if (this.#gone) return;
-    this.#everybody = true;
+    this.#includesDaemons = true;
     this.#kill();
   }
 
@@ -93,7 +93,7 @@ export class AttemptProcesses {
 
   /** Scans before signalling, because some processes can't be identified once their parent has died. */
   #signal(...signals: readonly NodeJS.Signals[]): void {
-    this.#members = this.#look();
+    this.#members = this.#scan();
     this.#send(this.#groups(), signals);
   }
 
@@ -105,16 +105,16 @@ export class AttemptProcesses {
     return [...new Set(this.#members.map((it) => it.group))];
   }
 
-  #look(): readonly FamilyMember[] {
+  #scan(): readonly FamilyMember[] {
     const { signals, clock } = this.modules;
-    if (this.#everybody) return signals.familyOf({ ...this.family, seen: this.#members });
+    if (this.#includesDaemons) return signals.familyOf({ ...this.family, seen: this.#members });
     return signals.sessionOf(this.family.leader, clock.monotonicMs() - this.#startedMs < YOUNG_MS);
   }
 
   #poll(): void {
     this.#polls += 1;
-    const isThorough = this.#polls % THOROUGH_EACH === 0;
-    if (isThorough || !this.#groups().some((it) => this.modules.signals.signal(it, 0))) this.#members = this.#look();
+    const isThorough = this.#polls % POLLS_PER_SCAN === 0;
+    if (isThorough || !this.#groups().some((it) => this.modules.signals.signal(it, 0))) this.#members = this.#scan();
     if (this.#members.length === 0) {
       this.#gone = true;
       this.#killTimer?.();

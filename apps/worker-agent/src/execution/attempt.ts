@@ -52,10 +52,10 @@ function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
 /** Notes lost output in the ending. The outcome stays the same: lost output is no reason to run a command again. */
 function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[]): AttemptEnding {
   if (losses.length === 0) return ending;
-  const told = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
+  const notes = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
   return {
     ...ending,
-    message: [ending.message, ...told].filter((part) => part !== '').join('; '),
+    message: [ending.message, ...notes].filter((part) => part !== '').join('; '),
     tails: Object.fromEntries(losses.map(({ stream, tail }) => [stream, tail.toString('base64')])),
   };
 }
@@ -75,7 +75,7 @@ export class GuardedAttempt implements GuardedWork {
   #unitStops = false;
   #hungUpUntilMs = -Infinity;
   /** Set while an ending waits for {@link stop} or {@link unitStops}. */
-  #explained: (() => void) | undefined;
+  #onStopSignal: (() => void) | undefined;
   #timeout: CancelTimer | undefined;
   #resolveEnded: () => void = () => undefined;
 
@@ -103,8 +103,8 @@ export class GuardedAttempt implements GuardedWork {
     let ending: AttemptEnding;
     try {
       const launched = this.#stop === undefined ? await this.#launch() : undefined;
-      if (launched === undefined) ending = this.#never({ outcome: 'lost', exitCode: null, message: '' });
-      else if (launched.kind === 'refused') ending = this.#never(launched);
+      if (launched === undefined) ending = this.#endingWithoutExit({ outcome: 'lost', exitCode: null, message: '' });
+      else if (launched.kind === 'refused') ending = this.#endingWithoutExit(launched);
       else ending = await this.#watch(launched);
     } catch (error) {
       // For example, the disk was full when `started.json` was written. Kill the processes before reporting.
@@ -112,10 +112,10 @@ export class GuardedAttempt implements GuardedWork {
       await this.#processes?.gone;
       await this.#contained?.end();
       const message = `the guard failed: ${messageOf(error)}`;
-      ending = this.#never({ outcome: 'lost', exitCode: null, message, errorType: 'hostFailed' });
+      ending = this.#endingWithoutExit({ outcome: 'lost', exitCode: null, message, errorType: 'hostFailed' });
     }
     this.#ending = ending;
-    this.#keep(ending);
+    this.#saveEnding(ending);
     this.listener.ended(this.order.key, ending);
     this.#resolveEnded();
   }
@@ -128,7 +128,7 @@ export class GuardedAttempt implements GuardedWork {
   stop(order: StopOrder): void {
     if (this.ended) return;
     if (this.#exit === undefined || isInDoubt(this.#exit, this.#unitStops)) this.#stop ??= order;
-    this.#explained?.();
+    this.#onStopSignal?.();
     if (order.immediate) {
       this.#processes?.kill();
       this.#contained?.kill();
@@ -147,7 +147,7 @@ export class GuardedAttempt implements GuardedWork {
       return;
     }
     this.#unitStops = true;
-    this.#explained?.();
+    this.#onStopSignal?.();
   }
 
   #launch(): Promise<StartedProcess | LaunchRefused> {
@@ -174,14 +174,14 @@ export class GuardedAttempt implements GuardedWork {
     this.#announce(launched.pid);
     const how = await exit;
     await processes.gone;
-    if (processes.everybody) await launched.contained?.end();
+    if (processes.includesDaemons) await launched.contained?.end();
     else launched.contained?.release();
     const left = launched.takeResult?.() ?? { result: '' };
     launched.tidy?.();
     for (const output of outputs) output.finish();
     await Promise.all(outputs.map((output) => output.closed));
     const finishedAtMs = this.modules.clock.wallMs();
-    await this.#explanation(how);
+    await this.#awaitStopSignal(how);
     const losses = outputs.flatMap(({ loss }) => loss ?? []);
     return withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
   }
@@ -191,16 +191,16 @@ export class GuardedAttempt implements GuardedWork {
    * and commands one by one, and the command may be first. The guard's own signal or a stop order then follows, and
    * shows that the command didn't fail.
    */
-  async #explanation(exit: Exit): Promise<void> {
+  async #awaitStopSignal(exit: Exit): Promise<void> {
     if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;
     await new Promise<void>((resolve) => {
       const cancel = this.modules.timers.after(UNIT_STOP_MS, resolve);
-      this.#explained = () => {
+      this.#onStopSignal = () => {
         cancel();
         resolve();
       };
     });
-    this.#explained = undefined;
+    this.#onStopSignal = undefined;
   }
 
   #announce(pid: number): void {
@@ -236,7 +236,7 @@ export class GuardedAttempt implements GuardedWork {
     return { outcome: 'succeeded', message: '', ...facts };
   }
 
-  #never(why: Pick<AttemptEnding, 'outcome' | 'exitCode' | 'message' | 'errorType'>): AttemptEnding {
+  #endingWithoutExit(why: Pick<AttemptEnding, 'outcome' | 'exitCode' | 'message' | 'errorType'>): AttemptEnding {
     const { outcome, message } = this.#stop ?? why;
     const finishedAtMs = this.modules.clock.wallMs();
     const startedAtMs = this.#process?.startedAtMs ?? null;
@@ -251,7 +251,7 @@ export class GuardedAttempt implements GuardedWork {
     };
   }
 
-  #keep(ending: AttemptEnding): void {
+  #saveEnding(ending: AttemptEnding): void {
     try {
       this.modules.host.writeFile(this.files.endedFile, ending);
     } catch (error) {

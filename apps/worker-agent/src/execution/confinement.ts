@@ -20,10 +20,10 @@ export function confined({ command, args, env, cwd }: Invocation, names: readonl
   const carried = names.map((name, at) => ({ name, carrier: `SYNOD_ENV_${at}` }));
   // Names that a shell can't export are set through `env`. Its arguments show in the process list, which is why secrets
   // can't have such names.
-  const odd = names.find((name) => !SHELL_NAME.test(name));
-  if (odd !== undefined && command.includes('=')) {
-    const message = `a command with "=" in its path can't be given the variable ${odd} on this host: rename one of them`;
-    throw new GuardError({ code: 'variableUnusable', variable: odd }, message);
+  const nonShellName = names.find((name) => !SHELL_NAME.test(name));
+  if (nonShellName !== undefined && command.includes('=')) {
+    const message = `a command with "=" in its path can't be given the variable ${nonShellName} on this host: rename one of them`;
+    throw new GuardError({ code: 'variableUnusable', variable: nonShellName }, message);
   }
   const script = [
     'cd -P "$1" || exit 126; shift',
@@ -31,14 +31,14 @@ export function confined({ command, args, env, cwd }: Invocation, names: readonl
       const set = SHELL_NAME.test(name) ? `command export "$${carrier}"` : `set -- "$${carrier}" "$@"`;
       return `${set}; unset ${carrier}`;
     }),
-    odd === undefined ? 'exec "$@"' : 'exec /usr/bin/env -- "$@"',
+    nonShellName === undefined ? 'exec "$@"' : 'exec /usr/bin/env -- "$@"',
   ];
-  const ofJob = new Set(names);
+  const jobVariables = new Set(names);
   return {
     command: '/bin/sh',
     args: ['-c', script.join('\n'), 'synod', cwd, command, ...args],
     env: {
-      ...Object.fromEntries(Object.entries(env).filter(([name]) => !ofJob.has(name))),
+      ...Object.fromEntries(Object.entries(env).filter(([name]) => !jobVariables.has(name))),
       ...Object.fromEntries(carried.map(({ name, carrier }) => [carrier, `${name}=${env[name]}`])),
     },
     cwd: '/',

@@ -8,7 +8,7 @@ import type { AttemptDirectory } from '../storage/data-directory.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { errnoOf, messageOf } from '../platform/platform.js';
 import { familyVariable } from './process-family.js';
-import { HANDED_DIRECTORY, lendWorkDirectory, takeBackWorkDirectory } from './work-directory.js';
+import { HANDED_DIRECTORY, createUserWorkDirectory, reclaimWorkDirectory } from './work-directory.js';
 import type { FifoPool, PipeEnds } from '../output/fifo-pool.js';
 import type { Cgroups, Containment } from '../resources/cgroups.js';
 import { cgroupLimits } from '../resources/cgroups.js';
@@ -73,9 +73,9 @@ export async function launch(
     const order = { ...given, env: { ...given.env, ...values } };
     const user = order.user === '' ? undefined : await findUser(order.user);
     // Only root can switch users. For any other agent, `findUser` accepts only the agent's own user.
-    const becomes = process.getuid?.() === 0 ? user : undefined;
-    const work = makeDirectories(order, files, becomes);
-    const results = await resultFiles(order, work, files, becomes);
+    const switchUser = process.getuid?.() === 0 ? user : undefined;
+    const work = createDirectories(order, files, switchUser);
+    const results = await resultFiles(order, work, files, switchUser);
     const cwd = order.cwd || work;
     const badCwd = refuseCwd(cwd);
     if (badCwd !== undefined) return badCwd;
@@ -87,16 +87,16 @@ export async function launch(
     const missing = group?.missing ?? cgroupLimits(order.limits).map(({ name }) => name);
     const unlimited = refuseMissing(order, missing, log);
     if (unlimited !== undefined) return unlimited;
-    const line = lineOf(order, env, cwd, { user: becomes, cgroup: contained?.path, openFiles: await openFiles });
+    const line = lineOf(order, env, cwd, { user: switchUser, cgroup: contained?.path, openFiles: await openFiles });
     if ('kind' in line) return line;
     for (let stream = 0; stream < 2; stream++) outputs.push(openOutput(await fifos.take(), handedOver));
-    if (becomes !== undefined) for (const fd of handedOver) fchownSync(fd, becomes.uid, becomes.gid);
+    if (switchUser !== undefined) for (const fd of handedOver) fchownSync(fd, switchUser.uid, switchUser.gid);
     const child = spawn(line.command, line.args, {
       cwd: line.cwd,
       env: line.env,
-      stdio: [openStdin(order, files, handedOver, becomes), ...outputs.map((it) => it.stdio)],
+      stdio: [openStdin(order, files, handedOver, switchUser), ...outputs.map((it) => it.stdio)],
       detached: true,
-      ...(becomes === undefined || line.becomesUser ? {} : { uid: becomes.uid, gid: becomes.gid }),
+      ...(switchUser === undefined || line.becomesUser ? {} : { uid: switchUser.uid, gid: switchUser.gid }),
     });
     if (child.pid === undefined) {
       return refusedBy(await new Promise<Error>((resolve) => child.once('error', resolve)), order.command);
@@ -105,7 +105,7 @@ export async function launch(
     child.on('error', () => undefined);
     const stdout = outputs[0]?.reader ?? (child.stdout as Readable);
     const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
-    const tidy = becomes && (() => takeBackWorkDirectory(files));
+    const tidy = switchUser && (() => reclaimWorkDirectory(files));
     const takeResult = () => results.take(hidden);
     launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy, takeResult };
     return launched;
@@ -116,7 +116,7 @@ export async function launch(
     if (launched === undefined) {
       for (const output of outputs) output.reader?.destroy();
       void contained?.end();
-      takeBackWorkDirectory(files);
+      reclaimWorkDirectory(files);
     }
   }
 }
@@ -147,7 +147,7 @@ function refuseMissing(
       `this host can't limit ${missing.join(' and ')}: its agent has no control group that can (--cgroup)`,
     );
   }
-  log.warn({ key, missing }, 'an attempt runs without limits that it would rather have');
+  log.warn({ key, missing }, 'an attempt runs without its preferred limits');
   return undefined;
 }
 
@@ -168,7 +168,7 @@ function lineOf(
   const interpreter = missingInterpreter(found);
   if (interpreter === undefined) return { ...inner, ...line };
   const message = `cannot execute ${command}: its first line asks for ${JSON.stringify(interpreter)}, which is not there`;
-  const why = interpreter.endsWith('\r') ? '; the file has the line ends of Windows' : '';
+  const why = interpreter.endsWith('\r') ? '; the file has Windows line endings' : '';
   return { kind: 'refused', outcome: 'failed', exitCode: NOT_FOUND, message: `${message}${why}` };
 }
 
@@ -224,23 +224,25 @@ async function resultFiles(
   const owner = work === files.work ? undefined : user;
   const directory = owner === undefined ? files.root : join(dirname(work), HANDED_DIRECTORY);
   if (owner !== undefined) mkdirSync(directory, { mode: 0o700 });
-  const made = new ResultFiles(directory, owner);
-  if (results !== undefined) await made.provide(results);
+  const prepared = new ResultFiles(directory, owner);
+  if (results !== undefined) await prepared.provide(results);
   if (owner !== undefined) chownSync(directory, owner.uid, owner.gid);
-  return made;
+  return prepared;
 }
 
 /** Creates the attempt's directories and returns the path of its default working directory. */
-function makeDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
+function createDirectories(order: StartOrder, files: AttemptDirectory, user: HostUser | undefined): string {
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
-    return lendWorkDirectory(files, user, order.workDirectory);
+    return createUserWorkDirectory(files, user, order.workDirectory);
   } catch (cause) {
     // A job that sets its own `cwd` and isn't a step can still run. It just can't leave a result.
     if (order.cwd !== '' && order.results === undefined) return files.work;
     // Wrap the error, or an ENOENT would be reported as "command not found".
-    throw isShortage(cause) ? cause : new Error(`no working directory could be made: ${messageOf(cause)}`, { cause });
+    throw isShortage(cause)
+      ? cause
+      : new Error(`no working directory could be created: ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -251,7 +253,7 @@ function refuseCwd(cwd: string): LaunchRefused | undefined {
   return { kind: 'refused', outcome: 'failed', exitCode: NOT_EXECUTABLE, message: `working directory ${cwd} ${what}` };
 }
 
-/** A file rather than a pipe: it needs nobody to feed it, and `/dev/stdin` can be opened. */
+/** Provides stdin as a file rather than a pipe: no process has to feed it, and `/dev/stdin` can be opened. */
 function openStdin(
   order: StartOrder,
   files: AttemptDirectory,

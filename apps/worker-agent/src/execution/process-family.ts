@@ -40,7 +40,7 @@ export class ProcessSnapshot {
     const sessions = new Set(leader === 0 ? [] : [leader]);
     const parents = new Set<number>();
     const known = new Set(seen.map(identityOf));
-    const isOfIt = (it: ProcessFacts): boolean =>
+    const isMember = (it: ProcessFacts): boolean =>
       sessions.has(it.session) ||
       parents.has(it.parent) ||
       known.has(identityOf(it)) ||
@@ -50,7 +50,7 @@ export class ProcessSnapshot {
     for (let size = -1; size !== family.length;) {
       size = family.length;
       for (const it of others) {
-        if (!isOfIt(it)) continue;
+        if (!isMember(it)) continue;
         others.delete(it);
         family.push(it);
         parents.add(it.pid);

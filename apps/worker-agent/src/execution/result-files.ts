@@ -67,7 +67,7 @@ export class ResultFiles {
       if (hidden.length > 0) rmSync(this.own);
       if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
       return {
-        problem: `its result has ${size} bytes, more than ${RESULT_MAX_BYTES}: store it, and write where to $SYNOD_RESULT`,
+        problem: `its result has ${size} bytes, more than ${RESULT_MAX_BYTES}: store it elsewhere, and write its location to $SYNOD_RESULT`,
       };
     } catch (error) {
       if (isShortage(error)) return { problem: `the host could not read its result (${errnoOf(error)})`, byHost: true };
@@ -82,4 +82,4 @@ export class ResultFiles {
   }
 }
 
-const NO_FILE = '$SYNOD_RESULT is no plain file of the command: write the result into it';
+const NO_FILE = '$SYNOD_RESULT is not a regular file owned by the command: write the result into it';

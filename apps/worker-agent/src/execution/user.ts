@@ -11,18 +11,18 @@ export interface HostUser {
 }
 
 /** Runs a program and returns its stdout. Throws if the program fails. */
-type Ask = (tool: string, args: readonly string[]) => Promise<string>;
+type RunTool = (tool: string, args: readonly string[]) => Promise<string>;
 
 const run = promisify(execFile);
-const askHost: Ask = async (tool, args) => (await run(tool, args)).stdout;
+const runOnHost: RunTool = async (tool, args) => (await run(tool, args)).stdout;
 
 /**
  * Looks up a user by name or uid: first in /etc/passwd, then in the host's directory service (LDAP, sssd) through
  * `getent`, then through `id`, which doesn't know the home directory. An agent that isn't root accepts only its own
  * user.
  */
-export async function findUser(user: string, ownUid = process.getuid?.(), ask = askHost): Promise<HostUser> {
-  const found = inPasswd(user) ?? (await byGetent(user, ask)) ?? (await byId(user, ask));
+export async function findUser(user: string, ownUid = process.getuid?.(), runTool = runOnHost): Promise<HostUser> {
+  const found = inPasswd(user) ?? (await byGetent(user, runTool)) ?? (await byId(user, runTool));
   if (ownUid !== 0 && (found === undefined || found.uid !== ownUid)) {
     throw new GuardError(
       { code: 'userForbidden', user },
@@ -44,18 +44,18 @@ function fromPasswd(line: string): HostUser {
   return { name, uid: Number(uid), gid: Number(gid), home };
 }
 
-async function byGetent(user: string, ask: Ask): Promise<HostUser | undefined> {
+async function byGetent(user: string, runTool: RunTool): Promise<HostUser | undefined> {
   try {
     // The directory service may return a longer name, for example with a domain.
-    return fromPasswd(await ask('getent', ['--', 'passwd', user]));
+    return fromPasswd(await runTool('getent', ['--', 'passwd', user]));
   } catch (error) {
     return unknown(error);
   }
 }
 
-async function byId(user: string, ask: Ask): Promise<HostUser | undefined> {
+async function byId(user: string, runTool: RunTool): Promise<HostUser | undefined> {
   try {
-    const [uid, gid] = await Promise.all(['-u', '-g'].map((flag) => ask('id', [flag, '--', user])));
+    const [uid, gid] = await Promise.all(['-u', '-g'].map((flag) => runTool('id', [flag, '--', user])));
     return { name: user, uid: Number(uid), gid: Number(gid), home: '/' };
   } catch (error) {
     return unknown(error);

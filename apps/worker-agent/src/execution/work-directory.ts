@@ -27,7 +27,7 @@ export const HANDED_DIRECTORY = 'handed';
 const USUAL_PARENT = '/var/tmp';
 
 /** Creates a working directory that the user can reach, and returns its path. */
-export function lendWorkDirectory(
+export function createUserWorkDirectory(
   files: AttemptDirectory,
   user: { readonly uid: number; readonly gid: number },
   parent = usualParent(),
@@ -42,7 +42,7 @@ export function lendWorkDirectory(
 }
 
 /** Moves a finished attempt's files into its directory, out of reach of that user's later jobs. Never throws. */
-export function takeBackWorkDirectory(files: AttemptDirectory): void {
+export function reclaimWorkDirectory(files: AttemptDirectory): void {
   const outside = outsideDirectory(files);
   if (outside === undefined) return;
   try {

@@ -124,8 +124,10 @@ export class GuardLink {
 
   async #connect(): Promise<void> {
     const socket = await new Promise<Socket>((resolve, reject) => {
-      const made = connect(guardSocketPath(this.options.directory), () => resolve(made.off('error', reject)));
-      made.once('error', reject);
+      const connection = connect(guardSocketPath(this.options.directory), () =>
+        resolve(connection.off('error', reject)),
+      );
+      connection.once('error', reject);
     });
     const lines = new LineReader();
     const { workerId, incarnation } = this.options;
@@ -184,10 +186,7 @@ export class GuardLink {
     const holder = readJsonFile(join(this.options.directory.guard, 'guard.lock')) as
       | { readonly pid: number; readonly identity: string }
       | undefined;
-    this.modules.log.error(
-      { error: messageOf(error), guardPid: holder?.pid },
-      'the guard is of no use and is replaced',
-    );
+    this.modules.log.error({ error: messageOf(error), guardPid: holder?.pid }, 'the guard is unusable: replacing it');
     if (holder !== undefined && isSameProcess(holder.pid, holder.identity)) process.kill(holder.pid, 'SIGKILL');
   }
 

@@ -6,7 +6,7 @@ import {
   attemptKey,
   dataDirectory,
   guardSocketPath,
-  makeDataDirectory,
+  createDataDirectory,
 } from '../storage/data-directory.js';
 import type { AgentMessage, AttemptEnding, AttemptProcess, GuardMessage, StartOrder } from './guard-protocol.js';
 import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from './guard-protocol.js';
@@ -39,7 +39,7 @@ export class TestAgent {
   static async connect(data: string, incarnation = 1): Promise<TestAgent> {
     const path = guardSocketPath(dataDirectory(data));
     const socket = await new Promise<Socket>((resolve, reject) => {
-      const made = connect(path, () => resolve(made)).once('error', reject);
+      const connection = connect(path, () => resolve(connection)).once('error', reject);
     });
     const agent = new TestAgent(socket);
     agent.send({
@@ -96,7 +96,7 @@ export async function startGuard(
   data: string,
   given: Partial<GuardArguments> = {},
 ): Promise<RunningGuard> {
-  makeDataDirectory(dataDirectory(data));
+  createDataDirectory(dataDirectory(data));
   const args = guardArguments({ data, streamBytes: 64 * 1024 * 1024, orphanGraceMs: HANG_LIMIT_MS, ...given });
   const child = startEntry(file, args, { detached: true });
   let out = '';

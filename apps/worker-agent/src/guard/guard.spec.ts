@@ -143,7 +143,7 @@ describe('an exec attempt under the guard', () => {
 
   test.each([
     [
-      'with the line ends of Windows',
+      'with the Windows line endings',
       '#!/bin/sh\r\necho hello\r\n',
       String.raw`"/bin/sh\r", which is not there; the file has`,
     ],

@@ -31,7 +31,7 @@ export async function endOrphans(orphans: readonly Orphan[], modules: OrphanModu
     try {
       if (!killOnce(orphans, modules.directory)) return;
     } catch (error) {
-      modules.log.warn({ error: messageOf(error) }, 'the processes of this host could not be looked at');
+      modules.log.warn({ error: messageOf(error) }, 'the processes of this host could not be listed');
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }

@@ -28,7 +28,7 @@ export interface LeaseWatch {
 }
 
 /** The watchdog acts this much later than the guard, because only the guard also reports the attempt's end. */
-const LATER_MS = 100;
+const WATCHDOG_DELAY_MS = 100;
 
 /**
  * The watchdog's shell script. Every second, and whenever a lease lapses, it sends SIGKILL for each lapsed attempt: to
@@ -88,13 +88,13 @@ export class Watchdog implements LeaseWatch {
 
   add(lease: WatchedLease): void {
     this.#leases = [...this.#leases, lease];
-    if (existsSync('/proc/uptime')) this.#tell(() => appendFileSync(this.#table, lineOf(lease), { mode: 0o600 }));
+    if (existsSync('/proc/uptime')) this.#update(() => appendFileSync(this.#table, lineOf(lease), { mode: 0o600 }));
   }
 
   watch(leases: readonly WatchedLease[]): void {
-    const isNews = leases.length > 0 || this.#leases.length > 0;
+    const needsWrite = leases.length > 0 || this.#leases.length > 0;
     this.#leases = leases;
-    if (!isNews || this.#isWriting || !existsSync('/proc/uptime')) return;
+    if (!needsWrite || this.#isWriting || !existsSync('/proc/uptime')) return;
     this.#isWriting = true;
     // Batch all changes of this event loop turn into one write.
     setImmediate(() => this.#write());
@@ -110,13 +110,13 @@ export class Watchdog implements LeaseWatch {
 
   #write(): void {
     this.#isWriting = false;
-    this.#tell(() => {
+    this.#update(() => {
       writeFileSync(`${this.#table}.new`, this.#leases.map(lineOf).join(''), { mode: 0o600 });
       renameSync(`${this.#table}.new`, this.#table);
     });
   }
 
-  #tell(write: () => void): void {
+  #update(write: () => void): void {
     try {
       write();
       this.#shell ??= this.#start();
@@ -146,5 +146,5 @@ export class Watchdog implements LeaseWatch {
 function lineOf({ untilMs, process, root }: WatchedLease): string {
   const { pid = 0, identity = '-', cgroup = '-' } = process ?? {};
   const start = identity.split('/').at(-1) ?? '';
-  return `${Math.ceil((untilMs + LATER_MS) / 10)} ${pid} ${start} ${cgroup} ${familyMark(root)}\n`;
+  return `${Math.ceil((untilMs + WATCHDOG_DELAY_MS) / 10)} ${pid} ${start} ${cgroup} ${familyMark(root)}\n`;
 }

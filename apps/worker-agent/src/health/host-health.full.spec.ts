@@ -13,8 +13,8 @@ function limitFiles(pid: number, most: number): void {
   execFileSync('prlimit', ['--pid', String(pid), `--nofile=${most}:`]);
 }
 
-const said = (session: FakeSession, what: RegExp): Promise<string> =>
-  eventually(`the agent says ${String(what)}`, () => session.story.find((it) => what.test(it)));
+const reported = (session: FakeSession, what: RegExp): Promise<string> =>
+  eventually(`the agent says ${String(what)}`, () => session.events.find((it) => what.test(it)));
 
 describe('an agent whose host can’t run jobs', () => {
   test.each(['guard', 'agent'] as const)(
@@ -29,11 +29,11 @@ describe('an agent whose host can’t run jobs', () => {
       // The agent reuses its last disk check for 50 ms. Waiting longer than that does no harm.
       await delay(100);
       session.assign('second', 2, 'exit 4');
-      await said(session, /^second is lost/);
-      expect(session.story[0]).toMatch(/^can't run jobs: .*EMFILE/);
-      expect(session.story.at(-1)).toBe('second is lost: notStarted');
+      await reported(session, /^second is lost/);
+      expect(session.events[0]).toMatch(/^can't run jobs: .*EMFILE/);
+      expect(session.events.at(-1)).toBe('second is lost: notStarted');
       limitFiles(pid, 1_000);
-      await said(session, /^ready$/);
+      await reported(session, /^ready$/);
       session.assign('third', 3, 'exit 5');
       expect((await only.ended('third')).end?.exitCode).toBe(5);
       await stop(agent);
@@ -46,11 +46,11 @@ describe('an agent whose host can’t run jobs', () => {
     const guard = join(dirname(agentFile()), 'guard.cjs');
     renameSync(guard, `${guard}.away`);
     process.kill(guardPid(data), 'SIGKILL');
-    await said(session, /^can't run jobs: its guard died/);
+    await reported(session, /^can't run jobs: its guard died/);
     session.assign('job', 1, 'exit 3');
-    await said(session, /^job is lost: notStarted/);
+    await reported(session, /^job is lost: notStarted/);
     renameSync(`${guard}.away`, guard);
-    await said(session, /^ready$/);
+    await reported(session, /^ready$/);
     endLater(guardPid(data));
     session.assign('next', 2, 'exit 4');
     expect((await only.ended('next')).end?.exitCode).toBe(4);

@@ -16,7 +16,7 @@ export interface HostHealthModules {
   readonly onChange: (problem: string | undefined) => void;
 }
 
-const LOOK_INTERVAL_MS = 500;
+const CHECK_INTERVAL_MS = 500;
 
 /** How long the result of a disk check is reused, so that many short jobs don't each check the disk. */
 const FRESH_MS = 50;
@@ -28,27 +28,27 @@ const FRESH_MS = 50;
  */
 export class HostHealth {
   #problem: string | undefined;
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the previous check found a guard. One miss is tolerated, since a dead guard is replaced that fast. */
   #hadGuard = true;
-  #looks: CancelTimer | undefined;
+  #cancelChecks: CancelTimer | undefined;
 
   constructor(readonly modules: HostHealthModules) {}
 
   start(): void {
-    this.#looks ??= this.modules.timers.every(LOOK_INTERVAL_MS, () => this.#look());
+    this.#cancelChecks ??= this.modules.timers.every(CHECK_INTERVAL_MS, () => this.#check());
   }
 
   stop(): void {
-    this.#looks?.();
-    this.#looks = undefined;
+    this.#cancelChecks?.();
+    this.#cancelChecks = undefined;
   }
 
   /** Why the host can't run jobs right now, or undefined if it can. */
   get problem(): string | undefined {
     const nowMs = this.modules.clock.monotonicMs();
-    if (this.#problem === undefined && nowMs - this.#lookedAtMs >= FRESH_MS) {
-      this.#lookedAtMs = nowMs;
+    if (this.#problem === undefined && nowMs - this.#checkedAtMs >= FRESH_MS) {
+      this.#checkedAtMs = nowMs;
       const shortage = this.modules.shortage();
       if (shortage !== undefined) this.failed(shortage);
     }
@@ -75,7 +75,7 @@ export class HostHealth {
     this.modules.onChange(undefined);
   }
 
-  #look(): void {
+  #check(): void {
     const hasGuard = this.modules.hasGuard();
     if (!hasGuard && !this.#hadGuard) this.failed('its guard died, and no other could be started yet');
     this.#hadGuard = hasGuard;

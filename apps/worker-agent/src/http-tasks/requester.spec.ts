@@ -201,7 +201,7 @@ describe('a redirect', () => {
       service.answers.set('/to', redirect(302, location));
       return (await send(`${service.origin}/to`)).message;
     };
-    expect(await says('http://')).toBe('it was redirected to "http://", which is no URL');
+    expect(await says('http://')).toBe('it was redirected to "http://", which is not a URL');
     expect(await says('ftp://files.example/a')).toBe('it was redirected to ftp://, where no request can go');
     expect(await says(`${other.origin}/b`)).toContain(`redirected to ${other.origin}/b: `);
   });

@@ -12,9 +12,9 @@ import { encodeResult } from './result.js';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Headers that are dropped on a redirect to another origin: the host name, credentials and job data. */
-const OF_ORIGIN = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
+const ORIGIN_HEADERS = /^(host|authorization|cookie|synod-results|synod-item)$|api-?key|token|secret|password/;
 /** Headers that describe the body, and are dropped along with it. */
-const OF_BODY = /^content-/;
+const BODY_HEADERS = /^content-/;
 
 /** Sends the requests of `http` attempts from within the guard's process. */
 export function httpRequester(modules: { readonly timers: Timers; readonly directory: DataDirectory }): Requester {
@@ -71,13 +71,13 @@ async function follow(
     // A service may redirect to itself. Compare the address too, since its name may resolve differently next time.
     mayReachPrivate = (address) =>
       !rules.forbidPrivate && (rules.privateRedirects || (isOwn && address === answer.from));
-    if (!isOwn) headers = withoutValues(without(headers, OF_ORIGIN), hidden);
+    if (!isOwn) headers = withoutValues(without(headers, ORIGIN_HEADERS), hidden);
     // As in browsers, a 303 turns the request into a GET, and so does a 301 or 302 after a POST.
     const becomesGet = answer.status === 303 ? method !== 'HEAD' : answer.status < 303 && method === 'POST';
     if (becomesGet) {
       method = 'GET';
       body = Buffer.alloc(0);
-      headers = without(headers, OF_BODY);
+      headers = without(headers, BODY_HEADERS);
     }
     url = target;
   }
@@ -89,7 +89,7 @@ function targetOf({ status, headers }: Answer, from: URL): URL | undefined {
   // Node decodes headers as Latin-1. Percent-encode the non-ASCII bytes (usually UTF-8), as browsers do.
   const escaped = location.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
   if (!URL.canParse(escaped, from.href))
-    throw new Error(`it was redirected to ${JSON.stringify(location.slice(0, 500))}, which is no URL`);
+    throw new Error(`it was redirected to ${JSON.stringify(location.slice(0, 500))}, which is not a URL`);
   const target = new URL(escaped, from);
   if (target.protocol !== 'http:' && target.protocol !== 'https:') {
     throw new Error(`it was redirected to ${target.protocol}//, where no request can go`);
@@ -141,7 +141,7 @@ function reasonOf(error: unknown): string {
   const { code = '' } = error as NodeJS.ErrnoException;
   const message = messageOf(error);
   if (code === 'ECONNRESET') return 'the connection was closed before the answer was complete';
-  if (/wrong version number/.test(message)) return 'the server speaks no https there';
+  if (/wrong version number/.test(message)) return 'the server does not speak https on this port';
   if (!/SELF_SIGNED|UNABLE_TO/.test(code)) return message;
   return `${message}: if it is to be trusted, start the worker agent with NODE_EXTRA_CA_CERTS=FILE, its authority in PEM`;
 }

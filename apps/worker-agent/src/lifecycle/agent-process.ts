@@ -46,7 +46,7 @@ const ACKNOWLEDGE_TIMEOUT_MS = 5_000;
 const DECIDED_TIMEOUT_MS = 2_000;
 
 /** How long shutdown waits for the last assignments to reach the guard. They may need a heartbeat first. */
-const BEGUN_TIMEOUT_MS = 1_500;
+const ORDERED_TIMEOUT_MS = 1_500;
 
 /** How long shutdown waits for processes to exit after SIGKILL. */
 const KILL_TIMEOUT_MS = 5_000;
@@ -95,7 +95,7 @@ export class AgentProcess {
       { code: 'incarnationOutdated', workerId },
       `another worker with the id '${workerId}' has registered after this one: give each its own --id`,
     );
-    this.modules.log.error({ code: error.code }, 'this worker is outdated: it ends what runs and stops');
+    this.modules.log.error({ code: error.code }, 'this worker is outdated: killing its attempts and stopping');
     this.#stopping = this.#shutDown(() => this.abandon()).finally(() => {
       writeSync(STDERR, `worker-agent: ${error.message}\n`);
       process.exit(1);
@@ -132,7 +132,7 @@ export class AgentProcess {
   async #leave(): Promise<void> {
     const { agent, guard, session } = this.modules;
     await this.#within(DECIDED_TIMEOUT_MS, session.drain('its agent is replaced'));
-    await this.#within(BEGUN_TIMEOUT_MS, agent.untilAllBegun());
+    await this.#within(ORDERED_TIMEOUT_MS, agent.untilAllOrdered());
     session.stop();
     await guard.stop('leave');
   }

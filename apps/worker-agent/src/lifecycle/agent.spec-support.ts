@@ -76,9 +76,9 @@ export async function processOf(data: string, jobId: string): Promise<AttemptPro
 const coordinators: FakeCoordinator[] = [];
 
 export async function startCoordinator(): Promise<FakeCoordinator> {
-  const made = await new FakeCoordinator().start();
-  coordinators.push(made);
-  return made;
+  const coordinator = await new FakeCoordinator().start();
+  coordinators.push(coordinator);
+  return coordinator;
 }
 
 /** Stops everything that the tests of a spec file have started. */

@@ -4,7 +4,7 @@ import { readJsonFile, writeJsonFile, type DataDirectory } from '../storage/data
 import { errnoOf } from '../platform/platform.js';
 import { AgentError } from '../errors.js';
 
-interface Kept {
+interface StoredIdentity {
   readonly workerId: string;
   readonly incarnation: number;
   readonly followed?: Followed;
@@ -16,24 +16,24 @@ interface Kept {
  * hold the directory's lock.
  */
 export function nextIncarnation(directory: DataDirectory, workerId: string, wallMs: number): number {
-  const kept = readJsonFile(directory.incarnationFile) as Kept | undefined;
-  if (kept !== undefined && kept.workerId !== workerId) {
+  const stored = readJsonFile(directory.incarnationFile) as StoredIdentity | undefined;
+  if (stored !== undefined && stored.workerId !== workerId) {
     throw new AgentError(
-      { code: 'workerIdChanged', workerId, previous: kept.workerId },
-      `${directory.root} belongs to worker '${kept.workerId}', not '${workerId}': use another --data directory, or give --id ${kept.workerId}`,
+      { code: 'workerIdChanged', workerId, previous: stored.workerId },
+      `${directory.root} belongs to worker '${stored.workerId}', not '${workerId}': use another --data directory, or give --id ${stored.workerId}`,
     );
   }
-  const incarnation = Math.max(wallMs, (kept?.incarnation ?? 0) + 1);
-  writeJsonFile(directory.incarnationFile, { ...kept, workerId, incarnation } satisfies Kept);
+  const incarnation = Math.max(wallMs, (stored?.incarnation ?? 0) + 1);
+  writeJsonFile(directory.incarnationFile, { ...stored, workerId, incarnation } satisfies StoredIdentity);
   return incarnation;
 }
 
 /** Loads the record of which cluster this worker belongs to. The record is kept across restarts. */
 export function followedCluster(directory: DataDirectory): FollowedCluster {
-  const kept = readJsonFile(directory.incarnationFile) as Kept;
-  return new FollowedCluster(kept.followed, (followed) => {
+  const stored = readJsonFile(directory.incarnationFile) as StoredIdentity;
+  return new FollowedCluster(stored.followed, (followed) => {
     try {
-      writeJsonFile(directory.incarnationFile, { ...kept, followed } satisfies Kept);
+      writeJsonFile(directory.incarnationFile, { ...stored, followed } satisfies StoredIdentity);
     } catch (error) {
       // A full disk must not break the session. The record is written again with a later fencing token.
       if (errnoOf(error) === '') throw error;

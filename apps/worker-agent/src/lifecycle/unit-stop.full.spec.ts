@@ -54,9 +54,9 @@ function signalJobs({ groups }: Unit, signal: NodeJS.Signals): void {
 /** The distinct outcomes of these jobs, as reported by the agent or, after its exit, by the guard. */
 async function outcomes({ only, jobIds }: Unit): Promise<string[]> {
   const outcome = (id: string): string | undefined => {
-    const told = only.reportsOf(id).find((it) => it.end !== null)?.end?.outcome;
+    const reported = only.reportsOf(id).find((it) => it.end !== null)?.end?.outcome;
     const ended = only.guardsEnded.some((report) => report.ended.some(({ jobId }) => jobId === id));
-    return told ?? (ended ? 'ATTEMPT_STATE_LOST' : undefined);
+    return reported ?? (ended ? 'ATTEMPT_STATE_LOST' : undefined);
   };
   await eventually('the cluster knows of every end', () => jobIds.every((id) => outcome(id) !== undefined));
   return [...new Set(jobIds.map((id) => outcome(id) ?? ''))];

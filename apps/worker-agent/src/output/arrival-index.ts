@@ -36,7 +36,7 @@ export class ArrivalIndex {
     const records: Buffer[] = [];
     let partPosition = position;
     for (const { data, atMs, otherPosition } of parts) {
-      if (this.#bytes === 0 || this.#isTold(atMs, otherPosition)) {
+      if (this.#bytes === 0 || this.#needsRecord(atMs, otherPosition)) {
         records.push(encodeTime({ position: partPosition, timeMs: atMs, otherPosition }));
         this.#bytes += TIME_RECORD_BYTES;
         this.#lastTimeMs = atMs;
@@ -51,7 +51,7 @@ export class ArrivalIndex {
     return this.file.close();
   }
 
-  #isTold(atMs: number, otherPosition: number): boolean {
+  #needsRecord(atMs: number, otherPosition: number): boolean {
     const isTurn = otherPosition > this.#lastOtherPosition && this.#bytes < this.maxBytes / 2;
     return isTurn || Math.abs(atMs - this.#lastTimeMs) >= timesGapMs(this.#bytes, this.maxBytes);
   }

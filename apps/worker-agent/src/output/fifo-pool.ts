@@ -20,7 +20,7 @@ const BATCH = 64;
  */
 export class FifoPool {
   #names: string[] = [];
-  #made = 0;
+  #created = 0;
   #refill: Promise<void> | undefined;
   #unavailable = false;
 
@@ -35,7 +35,7 @@ export class FifoPool {
    */
   async take(): Promise<PipeEnds | undefined> {
     while (this.#names.length === 0 && !this.#unavailable) {
-      this.#refill ??= this.#make().finally(() => (this.#refill = undefined));
+      this.#refill ??= this.#createBatch().finally(() => (this.#refill = undefined));
       await this.#refill;
     }
     const name = this.#names.pop();
@@ -57,8 +57,8 @@ export class FifoPool {
     for (const name of this.#names.splice(0)) rmSync(name, { force: true });
   }
 
-  #make(): Promise<void> {
-    const names = Array.from({ length: BATCH }, () => join(this.directory, `fifo.${process.pid}.${this.#made++}`));
+  #createBatch(): Promise<void> {
+    const names = Array.from({ length: BATCH }, () => join(this.directory, `fifo.${process.pid}.${this.#created++}`));
     for (const name of names) rmSync(name, { force: true });
     return new Promise((resolve, reject) => {
       execFile('mkfifo', ['-m', '600', ...names], (error) => {

@@ -13,16 +13,16 @@ import { FileLogReading } from './log-reading.js';
 
 const SECURITY = { insecure: false };
 let coordinator: FakeCoordinator;
-let door: Door;
+let proxy: PausedProxy;
 
 /** A proxy in front of the coordinator. It accepts connections at once, but forwards data only after `open`. */
-class Door {
+class PausedProxy {
   address = '';
-  readonly standing = new Set<Socket>();
+  readonly connections = new Set<Socket>();
   private readonly waiting: (() => void)[] = [];
   private readonly server = createServer((front) => {
-    this.standing.add(front);
-    front.on('error', () => undefined).on('close', () => this.standing.delete(front));
+    this.connections.add(front);
+    front.on('error', () => undefined).on('close', () => this.connections.delete(front));
     this.waiting.push(() => {
       const back = connect(Number(coordinator.address.split(':')[1]), '127.0.0.1');
       back.on('error', () => front.destroy());
@@ -43,78 +43,78 @@ class Door {
 
   close(): void {
     this.server.close();
-    for (const socket of this.standing) socket.destroy();
+    for (const socket of this.connections) socket.destroy();
   }
 }
 
 beforeEach(async () => {
   coordinator = await new FakeCoordinator().start();
-  door = await new Door().listen();
+  proxy = await new PausedProxy().listen();
 });
 
 afterEach(() => {
-  door.close();
+  proxy.close();
   coordinator.kill();
   cleanUp();
 });
 
 /** A log pusher for a finished job that printed `text`. `activeChecks` counts its calls of `isActive`. */
-function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; looks: number } {
+function pusherOf(jobId: string, text: string): { readonly pusher: LogPusher; activeChecks: number } {
   const directory = dataDirectory(temporaryFolder());
   const path = segmentPath(`${attemptDirectory(directory, attemptKey(jobId, 1)).root}/stdout`, 0);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
   const isActive = (): boolean => {
-    made.looks += 1;
+    subject.activeChecks += 1;
     return false;
   };
-  const made = {
-    looks: 0,
+  const subject = {
+    activeChecks: 0,
     pusher: new LogPusher({
       read: (request) => new FileLogReading(request, { timers: systemTimers, directory, isActive }),
       open: (address, over) =>
         callOnOwnConnection(services.AgentService, address, SECURITY, (client) => client.pushLogs(over)),
     }),
   };
-  return made;
+  return subject;
 }
 
 const ALL = { follow: true, stdoutPosition: '0', stderrPosition: '0', attempt: 1, lossless: false, endsOnly: false };
 
 describe('a pushed log', () => {
   test('of a short job arrives whole, though its connection takes longer than the reading of it', async () => {
-    const made = pusherOf('short', 'all of it\n');
-    made.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, door.address);
+    const subject = pusherOf('short', 'all of it\n');
+    subject.pusher.push({ tailId: 't1', jobId: 'short', ...ALL }, proxy.address);
     // Pusher and reader each check once to read the output, and once to find that nothing is left.
-    await eventually('all was read and written', () => made.looks === 4 && door.standing.size === 1);
+    await eventually('all was read and written', () => subject.activeChecks === 4 && proxy.connections.size === 1);
     expect(coordinator.logs).toEqual([]);
-    door.open();
+    proxy.open();
     await eventually('the log arrives and ends', () => coordinator.logsOver === 1);
     expect(coordinator.text('LOG_STREAM_STDOUT')).toBe('all of it\n');
-    await eventually('its connection is closed', () => door.standing.size === 0);
+    await eventually('its connection is closed', () => proxy.connections.size === 0);
   });
 
   test('is cancelled when the session ends before it was read, and leaves no connection', async () => {
     coordinator.readsLogs = false;
-    const made = pusherOf('long', 'x'.repeat(3_000_000));
-    made.pusher.push({ tailId: 't1', jobId: 'long', ...ALL }, door.address);
-    await eventually('it connects', () => door.standing.size === 1);
-    door.open();
+    const subject = pusherOf('long', 'x'.repeat(3_000_000));
+    subject.pusher.push({ tailId: 't1', jobId: 'long', ...ALL }, proxy.address);
+    await eventually('it connects', () => proxy.connections.size === 1);
+    proxy.open();
     await eventually('its beginning arrives', () => coordinator.logs.length > 0);
-    made.pusher.stop();
-    await eventually('its connection is closed', () => door.standing.size === 0);
+    subject.pusher.stop();
+    await eventually('its connection is closed', () => proxy.connections.size === 0);
     expect(coordinator.logsOver).toBe(0);
   });
 
   test('that is not read does not block other logs to the same coordinator', async () => {
     coordinator.readsLogs = false;
-    const made = pusherOf('long', 'x'.repeat(3_000_000));
-    made.pusher.push({ tailId: 'stands', jobId: 'long', ...ALL }, coordinator.address);
+    const subject = pusherOf('long', 'x'.repeat(3_000_000));
+    subject.pusher.push({ tailId: 'stands', jobId: 'long', ...ALL }, coordinator.address);
     await eventually('its beginning arrives', () => coordinator.logs.length > 0);
     coordinator.readsLogs = true;
-    made.pusher.push({ tailId: 'flows', jobId: 'long', ...ALL }, coordinator.address);
+    subject.pusher.push({ tailId: 'flows', jobId: 'long', ...ALL }, coordinator.address);
     await eventually('the other one arrives whole', () => coordinator.logsOver === 1);
     expect(coordinator.logCalls[0]?.isPaused()).toBe(true);
-    made.pusher.stop();
+    subject.pusher.stop();
   });
 });

@@ -64,13 +64,13 @@ export class FileLogReading implements LogReading {
   /** @throws if the attempt's directory was removed after the reader had received some of the output */
   next(maxBytes: number): WireGetJobLogsResponseInput | undefined {
     const isActive = this.isActive();
-    this.#hold?.readsOn({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
+    this.#hold?.advanceTo({ stdout: this.#stdout.reached, stderr: this.#stderr.reached });
     const hasStdout = this.#stdout.fill(!isActive);
     const hasStderr = this.#stderr.fill(!isActive);
     if (!hasStdout && !hasStderr) {
       const hasPart = this.#stdout.reached + this.#stderr.reached > 0;
       if (hasPart && !isActive && !existsSync(this.#root)) throw new Error('the rest of the output is gone');
-      this.#hold?.hasAll();
+      this.#hold?.caughtUp();
       return undefined;
     }
     const isStdout = hasStdout && (!hasStderr || this.#isStdoutFirst());

@@ -31,9 +31,9 @@ export interface OutputLoss {
 }
 
 /** No output is dropped this soon after the attempt's start, which gives a lossless reader time to connect. */
-const READER_COMES_MS = 1_000;
+const READER_GRACE_MS = 1_000;
 /** How often to check whether a lossless reader has advanced. */
-const HOLD_LOOK_MS = 50;
+const HOLD_CHECK_MS = 50;
 
 /** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
 const HIGH_WATER_BYTES = 256 * 1024;
@@ -146,10 +146,10 @@ export class OutputFile {
     const keep = Math.max(1, Math.floor(this.limits.streamBytes / this.limits.segmentBytes));
     const writer = this.#writer;
     while (writer.filledSegments > keep - 1) {
-      if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionBehindOldest)) {
+      if (writer.filledSegments < 2 * keep && this.#isHeld(writer.positionAfterOldest)) {
         // A finishing attempt doesn't wait for readers. The rest of the pipe is kept in excess of the limit.
         if (this.#finishing) return;
-        await new Promise<void>((resolve) => this.modules.timers.after(HOLD_LOOK_MS, resolve));
+        await new Promise<void>((resolve) => this.modules.timers.after(HOLD_CHECK_MS, resolve));
       } else {
         await writer.dropOldest();
       }
@@ -162,7 +162,7 @@ export class OutputFile {
    */
   #isHeld(end: number): boolean {
     const { clock } = this.modules;
-    if (clock.monotonicMs() - this.#openedAtMs < READER_COMES_MS) return true;
+    if (clock.monotonicMs() - this.#openedAtMs < READER_GRACE_MS) return true;
     const reached = heldFrom(this.root, clock.wallMs());
     return reached !== undefined && reached[this.name] < end + this.limits.streamBytes / 2;
   }

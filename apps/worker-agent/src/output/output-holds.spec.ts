@@ -29,21 +29,21 @@ describe('output is held for lossless readers', () => {
 
   test('from the position of the slowest reader', () => {
     expect(heldFrom(root, Date.now())).toBeUndefined();
-    new OutputHold(root, 'c1/1', timers).readsOn({ stdout: 5_000_000, stderr: 0 });
-    new OutputHold(root, 'c2/1', timers).readsOn({ stdout: 4_000_000, stderr: 90 });
+    new OutputHold(root, 'c1/1', timers).advanceTo({ stdout: 5_000_000, stderr: 0 });
+    new OutputHold(root, 'c2/1', timers).advanceTo({ stdout: 4_000_000, stderr: 90 });
     expect(heldFrom(root, Date.now())).toEqual({ stdout: 4_000_000, stderr: 0 });
   });
 
   test('for at most 10 s after a reader has disconnected', () => {
     const beforeMs = Date.now();
-    new OutputHold(root, 'gone', timers).readsOn({ stdout: 0, stderr: 0 });
+    new OutputHold(root, 'gone', timers).advanceTo({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, beforeMs + 9_000)).toEqual({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, Date.now() + 11_000)).toBeUndefined();
   });
 
   test('for at most 10 minutes for a stalled reader, until that reader continues', () => {
     const hold = new OutputHold(root, 'paused', timers);
-    hold.readsOn({ stdout: 0, stderr: 0 });
+    hold.advanceTo({ stdout: 0, stderr: 0 });
     const isRenewed = (): boolean => {
       for (const name of readdirSync(root)) rmSync(join(root, name));
       tick();
@@ -52,13 +52,13 @@ describe('output is held for lossless readers', () => {
     for (let second = 1; second < 600; second += 1) tick();
     expect(isRenewed()).toBe(true);
     expect(isRenewed()).toBe(false);
-    hold.readsOn({ stdout: 10, stderr: 0 });
+    hold.advanceTo({ stdout: 10, stderr: 0 });
     expect(isRenewed()).toBe(true);
   });
 
   test('also when the reader is there before the attempt has its directory', () => {
     rmSync(root, { recursive: true });
-    new OutputHold(root, 'early', timers).readsOn({ stdout: 0, stderr: 0 });
+    new OutputHold(root, 'early', timers).advanceTo({ stdout: 0, stderr: 0 });
     expect(heldFrom(root, Date.now())).toBeUndefined();
     mkdirSync(root);
     tick();

@@ -12,11 +12,11 @@ export interface Reached {
 
 /** Prefix of the hold files in an attempt's directory. Each has a reader's position, and expires unless renewed. */
 const PREFIX = 'reader.';
-const RENEWED_EACH_MS = 1_000;
+const RENEW_INTERVAL_MS = 1_000;
 /** A hold expires this long after its last renewal: enough for a reader to reconnect through another coordinator. */
-const STANDS_FOR_MS = 10_000;
+const HOLD_TTL_MS = 10_000;
 /** How long output is held for a reader that has stopped reading. */
-const PATIENCE_MS = 600_000;
+const MAX_STALL_MS = 600_000;
 /** The hold file is rewritten when the reader has advanced this far, or has caught up. */
 const STEP_BYTES = 1024 * 1024;
 
@@ -32,21 +32,21 @@ export class OutputHold {
   /** `reader` must be unique for each reader of the attempt. */
   constructor(root: string, reader: string, timers: Timers) {
     this.#path = join(root, `${PREFIX}${encodeURIComponent(reader)}`);
-    this.#cancel = timers.every(RENEWED_EACH_MS, () => {
+    this.#cancel = timers.every(RENEW_INTERVAL_MS, () => {
       this.#renewals += 1;
-      if (this.#renewals * RENEWED_EACH_MS <= PATIENCE_MS) this.#write();
+      if (this.#renewals * RENEW_INTERVAL_MS <= MAX_STALL_MS) this.#write();
     });
   }
 
   /** Records that the reader has asked for the output after these positions. */
-  readsOn(reached: Reached): void {
+  advanceTo(reached: Reached): void {
     this.#reached = reached;
     this.#renewals = 0;
     if (this.#unwrittenBytes >= STEP_BYTES) this.#write();
   }
 
   /** Records that the reader has caught up with the output. */
-  hasAll(): void {
+  caughtUp(): void {
     if (this.#unwrittenBytes > 0) this.#write();
   }
 
@@ -74,7 +74,7 @@ export function heldFrom(root: string, nowMs: number): Reached | undefined {
   const readers = readersIn(root).flatMap((name) => {
     const path = join(root, name);
     const writtenAtMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
-    if (Math.abs(nowMs - writtenAtMs) > STANDS_FOR_MS) return [];
+    if (Math.abs(nowMs - writtenAtMs) > HOLD_TTL_MS) return [];
     const reached = readJsonFile(path) as Reached | undefined;
     return reached === undefined ? [] : [reached];
   });

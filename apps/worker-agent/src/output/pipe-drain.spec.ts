@@ -17,8 +17,8 @@ class HeldPipe {
   }
 
   /** Calls `act` and then advances the clock by 200 ms, `checks` times. */
-  async pass(looks: number, act: () => unknown = () => undefined): Promise<void> {
-    for (let look = 0; look < looks; look += 1) {
+  async pass(checks: number, act: () => unknown = () => undefined): Promise<void> {
+    for (let check = 0; check < checks; check += 1) {
       act();
       await turnOfEventLoop();
       this.time.advance(200);

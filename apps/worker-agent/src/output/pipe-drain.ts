@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import type { Timers } from '@synod/base';
 
-const LOOK_EACH_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 /** Output from a daemon that keeps writing is kept for this many checks, which is one second. */
-const MAX_LOOKS = 5;
+const MAX_CHECKS = 5;
 /** The capacity of the largest pipe. */
 const PIPE_BYTES = 1024 * 1024;
 
@@ -16,21 +16,21 @@ const PIPE_BYTES = 1024 * 1024;
  */
 export function drainPipe(source: Readable, timers: Timers): void {
   let bytesLeft = PIPE_BYTES + source.readableLength;
-  let looks = 0;
-  let sinceLastLook = { wasPaused: source.isPaused(), hasCome: false };
-  const look = (): void => {
-    const { wasPaused, hasCome } = sinceLastLook;
-    sinceLastLook = { wasPaused: source.isPaused(), hasCome: false };
+  let checks = 0;
+  let sinceLastCheck = { wasPaused: source.isPaused(), hasData: false };
+  const check = (): void => {
+    const { wasPaused, hasData } = sinceLastCheck;
+    sinceLastCheck = { wasPaused: source.isPaused(), hasData: false };
     if (wasPaused) return;
-    looks += 1;
-    if (!hasCome || looks >= MAX_LOOKS) leaveToCat(source);
+    checks += 1;
+    if (!hasData || checks >= MAX_CHECKS) leaveToCat(source);
   };
   // Node reads pipes after its timers, and before `setImmediate`.
-  const stopLooking = timers.every(LOOK_EACH_MS, () => void setImmediate(look));
-  source.on('close', stopLooking);
-  source.on('pause', () => (sinceLastLook.wasPaused = true));
+  const stopChecking = timers.every(CHECK_INTERVAL_MS, () => void setImmediate(check));
+  source.on('close', stopChecking);
+  source.on('pause', () => (sinceLastCheck.wasPaused = true));
   source.on('data', (chunk: Buffer) => {
-    sinceLastLook.hasCome = true;
+    sinceLastCheck.hasData = true;
     bytesLeft -= chunk.length;
     if (bytesLeft <= 0) leaveToCat(source);
   });

@@ -40,7 +40,7 @@ export class SegmentWriter {
   }
 
   /** Where the stream would begin without its oldest segment. */
-  get positionBehindOldest(): number {
+  get positionAfterOldest(): number {
     return this.#segments[1]?.position ?? this.#position;
   }
 

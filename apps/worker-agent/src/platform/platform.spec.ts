@@ -1,10 +1,10 @@
-import { sleeplessClock } from './platform.js';
+import { suspendAwareClock } from './platform.js';
 
 describe('the clock that leases count by', () => {
   test('keeps counting while the host is suspended, and never goes back', () => {
     let awakeMs = 1_000.4;
     let sleptMs = 0;
-    const clock = sleeplessClock(
+    const clock = suspendAwareClock(
       () => awakeMs,
       () => Math.floor((awakeMs + sleptMs) / 10) * 10,
     );
@@ -21,7 +21,7 @@ describe('the clock that leases count by', () => {
 
   test('does not mistake a pause of the process for a suspend of the host', () => {
     let awakeMs = 1_000;
-    const clock = sleeplessClock(
+    const clock = suspendAwareClock(
       () => awakeMs,
       () => {
         const uptimeMs = awakeMs;
@@ -34,7 +34,7 @@ describe('the clock that leases count by', () => {
 
   test('is the plain clock if the uptime is unavailable', () => {
     expect(
-      sleeplessClock(
+      suspendAwareClock(
         () => 42,
         () => undefined,
       )(),

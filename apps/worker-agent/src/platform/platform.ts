@@ -6,7 +6,7 @@ import type { Clock, LogFields, Logger, Timers } from '@synod/base';
  * a suspend. `uptimeMs` keeps counting but is coarse, and returns undefined if unavailable. It is read first, so that a
  * delay between the two reads isn't mistaken for a suspend.
  */
-export function sleeplessClock(awakeMs: () => number, uptimeMs: () => number | undefined): () => number {
+export function suspendAwareClock(awakeMs: () => number, uptimeMs: () => number | undefined): () => number {
   let sleptMs = 0;
   return () => {
     const coarseMs = uptimeMs() ?? 0;
@@ -35,7 +35,7 @@ function uptimeMs(): number | undefined {
  * `monotonicMs` is the time since boot, so an agent and its guard can compare their readings.
  */
 export const hostClock: Clock = {
-  monotonicMs: sleeplessClock(() => Number(process.hrtime.bigint() / 1_000n) / 1_000, uptimeMs),
+  monotonicMs: suspendAwareClock(() => Number(process.hrtime.bigint() / 1_000n) / 1_000, uptimeMs),
   wallMs: () => Date.now(),
 };
 

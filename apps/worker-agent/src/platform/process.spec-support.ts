@@ -79,10 +79,10 @@ export function isGroupAlive(group: number, thorough: boolean): boolean {
 }
 
 /** Polls until the callback returns a value. `what` describes the awaited condition for the timeout error. */
-export async function eventually<Value>(what: string, look: () => Value | undefined | false): Promise<Value> {
+export async function eventually<Value>(what: string, poll: () => Value | undefined | false): Promise<Value> {
   const giveUpAt = Date.now() + HANG_LIMIT_MS;
   for (;;) {
-    const value = look();
+    const value = poll();
     if (value !== undefined && value !== false) return value;
     if (Date.now() > giveUpAt) throw new Error(`not within ${HANG_LIMIT_MS} ms: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 10));

@@ -40,7 +40,10 @@ export class Cgroups {
   static open(setting: string, data: string, modules: { readonly timers: Timers; readonly log: Logger }): Cgroups {
     const base = setting === 'auto' ? ownCgroup() : setting;
     if (base === undefined || !existsSync(join(base, 'cgroup.procs'))) {
-      throw new GuardError({ code: 'cgroupUnusable', path: base ?? '' }, `${base ?? 'auto'} is no control group (v2)`);
+      throw new GuardError(
+        { code: 'cgroupUnusable', path: base ?? '' },
+        `${base ?? 'auto'} is not a control group (v2)`,
+      );
     }
     const root = join(base, `synod-${createHash('sha1').update(data).digest('hex').slice(0, 12)}`);
     try {
@@ -94,12 +97,12 @@ export class Cgroups {
   /** Retries emptying and removing a group until it is gone, because its processes may keep forking. */
   #remove(path: string, empty: () => void): Promise<void> {
     return new Promise((resolve) => {
-      const look = (): void => {
+      const tryRemove = (): void => {
         empty();
         if (removed(path)) resolve();
-        else this.modules.timers.after(POLL_MS, look);
+        else this.modules.timers.after(POLL_MS, tryRemove);
       };
-      look();
+      tryRemove();
     });
   }
 }
@@ -159,14 +162,14 @@ function removed(path: string): boolean {
 
 /** Enables the available controllers for child groups. A missing controller is reported when a job needs it. */
 function enableControllers(path: string, log: Logger): void {
-  const there = readFileSync(join(path, 'cgroup.controllers'), 'utf8').trim().split(' ');
-  for (const controller of CONTROLLERS.filter((name) => there.includes(name))) {
+  const available = readFileSync(join(path, 'cgroup.controllers'), 'utf8').trim().split(' ');
+  for (const controller of CONTROLLERS.filter((name) => available.includes(name))) {
     try {
       writeFileSync(join(path, 'cgroup.subtree_control'), `+${controller}`);
     } catch (error) {
       log.warn(
         { path, controller, error: messageOf(error) },
-        'a controller is not handed down: its limits are not to be had',
+        'a controller could not be enabled: its limits are unavailable',
       );
     }
   }

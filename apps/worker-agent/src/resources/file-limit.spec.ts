@@ -1,14 +1,14 @@
 import { givenFileLimit, type LimitSources } from './file-limit.js';
 
 /** A fake host with a chain of processes: the soft and hard limit of this process, then of each ancestor. */
-function host(limits: readonly (readonly [number, number])[], ofService = ''): LimitSources {
+function host(limits: readonly (readonly [number, number])[], serviceLimit = ''): LimitSources {
   return {
     limitOf: (pid) => {
       const [soft, hard] = limits[100 - pid] ?? [];
       return soft === undefined ? undefined : { soft: String(soft), hard: String(hard) };
     },
     parentOf: (pid) => (100 - pid < limits.length - 1 ? pid - 1 : 1),
-    ofService: () => Promise.resolve(ofService),
+    serviceLimit: () => Promise.resolve(serviceLimit),
   };
 }
 

@@ -15,7 +15,7 @@ export interface LimitSources {
   limitOf(pid: number): Limit | undefined;
   parentOf(pid: number): number | undefined;
   /** The soft limit that systemd set for this process's service, or an empty string outside a service. */
-  ofService(): Promise<string>;
+  serviceLimit(): Promise<string>;
 }
 
 /**
@@ -36,8 +36,8 @@ export async function givenFileLimit(pid = process.pid, sources: LimitSources = 
     if (limit.soft !== limit.hard) return limit.soft;
     ancestor = sources.parentOf(ancestor);
   }
-  const ofService = await sources.ofService();
-  return /^\d+$/.test(ofService) && ofService !== own?.soft ? ofService : undefined;
+  const serviceLimit = await sources.serviceLimit();
+  return /^\d+$/.test(serviceLimit) && serviceLimit !== own?.soft ? serviceLimit : undefined;
 }
 
 const run = promisify(execFile);
@@ -52,7 +52,7 @@ const host: LimitSources = {
     }
   },
   parentOf,
-  ofService: async () => {
+  serviceLimit: async () => {
     try {
       const group = readFileSync('/proc/self/cgroup', 'utf8');
       const unit = /([^/\n]+\.service)(?:\/[^/\n]*)?$/m.exec(group)?.[1];

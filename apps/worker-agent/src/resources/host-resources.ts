@@ -24,13 +24,13 @@ export function hostResources(
     memory: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     gpu: gpuNames?.length ?? nvidiaDevices(),
   };
-  const said = Object.entries(resources).map(([name, text]) => [name, amountOf(name, text)] as const);
-  if (gpuNames !== undefined && said.some(([name, amount]) => name === 'gpu' && amount > gpuNames.length)) {
+  const configured = Object.entries(resources).map(([name, text]) => [name, amountOf(name, text)] as const);
+  if (gpuNames !== undefined && configured.some(([name, amount]) => name === 'gpu' && amount > gpuNames.length)) {
     const message = `--resources: gpu is more than the ${gpuNames.length} that CUDA_VISIBLE_DEVICES names: correct one of them`;
     throw new UsageError({ code: 'invalidValue', option: '--resources' }, message);
   }
   return {
-    resources: { ...found, ...Object.fromEntries(said) },
+    resources: { ...found, ...Object.fromEntries(configured) },
     gpuNames: gpuNames ?? [],
     canLimit: cgroup !== undefined,
   };

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import type { ExecLimits } from '@synod/jobs';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { dataDirectory, makeDataDirectory } from '../storage/data-directory.js';
+import { dataDirectory, createDataDirectory } from '../storage/data-directory.js';
 import { hostTimers, jsonLogger } from '../platform/platform.js';
 import { isSameProcess, processIdentity } from '../platform/process-table.js';
 import {
@@ -83,7 +83,7 @@ describe('limits of a command', () => {
     expect((await agent.ended(required.key)).message).toContain("can't limit memory and pids");
     expect(await agent.ended(preferred.key)).toMatchObject({ outcome: 'succeeded' });
     // The guard's log arrives on a separate pipe, so it may lag.
-    await eventually('the guard logs it', () => guard.log().includes('without limits that it would rather have'));
+    await eventually('the guard logs it', () => guard.log().includes('without its preferred limits'));
   });
 
   test('what is over the memory limit isn’t swapped out', () => {
@@ -112,7 +112,7 @@ describe('limits of a command', () => {
 
   test('the open file limit is the one that the agent was started with, not the one that Node raised it to', async () => {
     const data = temporaryFolder();
-    makeDataDirectory(dataDirectory(data));
+    createDataDirectory(dataDirectory(data));
     const args = guardArguments({ data, streamBytes: 2 ** 20, orphanGraceMs: HANG_LIMIT_MS });
     // Simulate a shell that runs npx: a second Node process in between has raised its limit as well.
     const npx = 'child_process.spawn(process.execPath, process.argv.slice(1), { stdio: "inherit" })';
@@ -274,12 +274,12 @@ describe('a host that allows some commands only', () => {
     expect(await own.ended(order.key)).toMatchObject({ outcome: 'succeeded' });
     own.send({ type: 'retire' });
     await eventually('the whole log has arrived', () => limited.log().includes('guard stops'));
-    const isMissed = limited.log().includes('without limits');
+    const isMissed = limited.log().includes('without its preferred limits');
     expect(isMissed).toBe(!controllers.split(/\s/).includes('pids'));
     expect(fileText('/proc/self/cgroup')).not.toBe('');
   });
 
   test('a path that is not a control group is refused at startup', async () => {
-    await expect(startGuard(file, temporaryFolder(), { cgroup: '/nowhere' })).rejects.toThrow('is no control group');
+    await expect(startGuard(file, temporaryFolder(), { cgroup: '/nowhere' })).rejects.toThrow('is not a control group');
   });
 });

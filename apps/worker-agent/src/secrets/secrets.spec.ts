@@ -66,9 +66,9 @@ describe('secrets of an attempt', () => {
 
   test.each([
     ['is not on this host', () => join(folder, 'missing')],
-    ['is no file', () => folder],
+    ['is not a file', () => folder],
     ['is empty', () => secret('\n')],
-    ['is no text', () => secret('a\0b')],
+    ['is not text', () => secret('a\0b')],
     ['is larger', () => secret('x'.repeat(70_000))],
   ])('keep it from starting when one %s', async (why, file) => {
     const ended = await run('true', { secretFiles: { PW: file() } });

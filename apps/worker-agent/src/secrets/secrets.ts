@@ -36,10 +36,10 @@ async function readSecret(path: string): Promise<string> {
     );
   };
   const found = await stat(path).catch(failed);
-  if (!found.isFile()) throw unusable('is no file');
+  if (!found.isFile()) throw unusable('is not a file');
   if (found.size > MAX_SECRET_BYTES) throw unusable(`is larger than ${MAX_SECRET_BYTES} bytes`);
   const bytes = await readFile(path).catch(failed);
-  if (bytes.includes(0) || !isUtf8(bytes)) throw unusable('is no text: keep it in base64');
+  if (bytes.includes(0) || !isUtf8(bytes)) throw unusable('is not text: keep it in base64');
   const value = bytes.toString().replace(/\r?\n$/, '');
   if (value === '') throw unusable('is empty');
   return value;

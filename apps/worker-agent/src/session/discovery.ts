@@ -87,7 +87,7 @@ export class Discovery {
     try {
       if (leave) await store.deregister(worker.workerId, worker.incarnation);
     } catch (error) {
-      log.warn({ error: messageOf(error) }, 'this worker could not be taken out of the node store');
+      log.warn({ error: messageOf(error) }, 'this worker could not be deregistered from the node store');
     }
     await store.close();
   }

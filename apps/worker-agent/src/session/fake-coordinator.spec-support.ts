@@ -38,7 +38,7 @@ export class FakeSession {
   /** The reason that the agent gave for draining, or undefined if it isn't draining. */
   draining: string | undefined;
   /** The agent's drain and ready messages and its lost attempts, in order of arrival. */
-  readonly story: string[] = [];
+  readonly events: string[] = [];
   over = false;
 
   constructor(
@@ -77,15 +77,15 @@ export class FakeSession {
     } else if (message.reports) {
       this.reports.push(...message.reports.reports);
       const lost = message.reports.reports.filter(({ end }) => end?.outcome === 'ATTEMPT_STATE_LOST');
-      this.story.push(...lost.map(({ jobId, end }) => `${jobId} is lost: ${end?.errorType}`));
+      this.events.push(...lost.map(({ jobId, end }) => `${jobId} is lost: ${end?.errorType}`));
       this.sequences.push(message.reports.sequence);
       if (this.coordinator.acknowledges) this.send({ reportsAcknowledged: { sequences: [message.reports.sequence] } });
     } else if (message.draining) {
       this.draining = message.draining.reason;
-      this.story.push(this.draining);
+      this.events.push(this.draining);
     } else if (message.ready) {
       this.draining = undefined;
-      this.story.push('ready');
+      this.events.push('ready');
     } else if (message.goodbye) {
       this.goodbye = true;
       this.call.end();

@@ -33,7 +33,7 @@ export function dataDirectory(path: string): DataDirectory {
  * Creates any missing directories, private to the agent. Attempts that run as other users work elsewhere (see
  * `execution/work-directory.ts`).
  */
-export function makeDataDirectory(directory: DataDirectory): void {
+export function createDataDirectory(directory: DataDirectory): void {
   mkdirSync(directory.root, { recursive: true, mode: 0o700 });
   mkdirSync(directory.attempts, { recursive: true, mode: 0o700 });
   mkdirSync(directory.guard, { recursive: true, mode: 0o700 });

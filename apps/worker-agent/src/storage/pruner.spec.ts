@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger, Timers } from '@synod/base';
 import { attemptDirectory, dataDirectory, writeJsonFile } from './data-directory.js';
-import { lendWorkDirectory } from '../execution/work-directory.js';
+import { createUserWorkDirectory } from '../execution/work-directory.js';
 import { AttemptFiles } from './attempt-files.js';
 import { Pruner } from './pruner.js';
 
@@ -51,7 +51,7 @@ describe('pruning attempts', () => {
 
   test('a working directory outside counts, and goes with its attempt', async () => {
     attempt('a.1', 1, 0);
-    const work = lendWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), statSync(root), root);
+    const work = createUserWorkDirectory(attemptDirectory(dataDirectory(root), 'a.1'), statSync(root), root);
     writeFileSync(join(work, 'file'), Buffer.alloc(100_000));
     expect(await left(10, 50_000)).toEqual([]);
     expect(existsSync(work)).toBe(false);

@@ -46,7 +46,7 @@ export class AttemptSpool {
     const records = new Map<string, SpoolRecord>();
     for (const { key, value } of this.spool.entries()) {
       if (!key.startsWith(KEY_PREFIX)) continue;
-      if (value === undefined) this.modules.log.warn({ key }, 'a damaged spool record is passed over');
+      if (value === undefined) this.modules.log.warn({ key }, 'skipping a damaged spool record');
       else records.set(key.slice(KEY_PREFIX.length), JSON.parse(Buffer.from(value).toString()) as SpoolRecord);
     }
     return records;

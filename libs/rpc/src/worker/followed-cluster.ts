@@ -13,25 +13,25 @@ export interface Followed {
 export function clusterOutdated(): Error {
   return unavailable(
     'CLUSTER_OUTDATED',
-    'This coordinator belongs to a cluster that was restored or recovered elsewhere since: stop it. Should this worker serve it all the same, start it as a new one, with an empty data directory.',
+    'This coordinator belongs to a cluster that was restored or recovered elsewhere since: stop it. To have this worker serve it anyway, start the worker with an empty data directory.',
   );
 }
 
 const NONE: Followed = { clusterId: '', base: 0, token: 0 };
 /** The minimum time between two saves of the highest token. */
-const KEEP_INTERVAL_MS = 10_000;
+const SAVE_INTERVAL_MS = 10_000;
 
 /**
  * Remembers which cluster a worker serves and the highest token it has seen. A restored or recovered cluster counts
  * from a higher base than before, so if the old coordinators come back, the worker can recognize and refuse them.
  */
 export class FollowedCluster {
-  private keptMs = -Infinity;
+  private savedAtMs = -Infinity;
 
   /** `save` persists the record for the worker's next start. */
   constructor(
     private latest: Followed = NONE,
-    private readonly keep: (followed: Followed) => void = () => undefined,
+    private readonly save: (followed: Followed) => void = () => undefined,
     private readonly monotonicMs: () => number = () => performance.now(),
   ) {}
 
@@ -49,13 +49,13 @@ export class FollowedCluster {
 
   assigned(token: number): void {
     if (token <= this.latest.token) return;
-    if (this.monotonicMs() - this.keptMs < KEEP_INTERVAL_MS) this.latest = { ...this.latest, token };
+    if (this.monotonicMs() - this.savedAtMs < SAVE_INTERVAL_MS) this.latest = { ...this.latest, token };
     else this.note({ ...this.latest, token });
   }
 
   private note(latest: Followed): void {
     this.latest = latest;
-    this.keptMs = this.monotonicMs();
-    this.keep(latest);
+    this.savedAtMs = this.monotonicMs();
+    this.save(latest);
   }
 }

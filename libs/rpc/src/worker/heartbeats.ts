@@ -51,14 +51,14 @@ const CHECK_INTERVAL_MS = 100;
 const REOPEN_MS = 200;
 
 /** Another coordinator is tried when a heartbeat is unanswered for this many intervals, or sooner for a short lease. */
-const PATIENCE_INTERVALS = 3;
+const TIMEOUT_INTERVALS = 3;
 /**
  * The timeout is at most this fraction of the shortest lease. A heartbeat may be sent a second into the lease, and
  * another coordinator must still have time to answer before the lease ends.
  */
-const PATIENCE_OF_LEASE = 0.25;
+const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The shortest timeout, which leaves time to connect to a coordinator. */
-const MIN_PATIENCE_MS = 500;
+const MIN_TIMEOUT_MS = 500;
 
 /** A lease must span this many heartbeats, so that two can be late or lost without ending any attempt. */
 const HEARTBEATS_PER_LEASE = 3;
@@ -145,7 +145,7 @@ export class Heartbeats {
       return this.#open(this.#home);
     }
     const isGone = this.#stream === undefined && this.#nowMs() - this.#openedAtMs >= REOPEN_MS;
-    if (isGone || this.#unansweredMs() >= this.#patienceMs()) this.#moveOn();
+    if (isGone || this.#unansweredMs() >= this.#timeoutMs()) this.#moveOn();
     else this.#beatIfDue(CHECK_INTERVAL_MS / 2);
   }
 
@@ -171,9 +171,9 @@ export class Heartbeats {
     return heartbeatPaceMs({ intervalMs: this.#intervalMs, wantedMs: this.#wantedMs, shortestLeaseMs });
   }
 
-  #patienceMs(): number {
-    const ofLeaseMs = PATIENCE_OF_LEASE * this.modules.shortestLeaseMs();
-    return Math.max(MIN_PATIENCE_MS, Math.min(PATIENCE_INTERVALS * this.#intervalMs, ofLeaseMs));
+  #timeoutMs(): number {
+    const ofLeaseMs = TIMEOUT_LEASE_FRACTION * this.modules.shortestLeaseMs();
+    return Math.max(MIN_TIMEOUT_MS, Math.min(TIMEOUT_INTERVALS * this.#intervalMs, ofLeaseMs));
   }
 
   #nowMs(): number {

@@ -87,9 +87,9 @@ export class WorkerSession {
   #drainSequence = 0;
   #drained: (() => void)[] = [];
   /** Why the worker temporarily can't take work, or undefined if it can. */
-  #hindrance: string | undefined;
+  #unhealthyReason: string | undefined;
   /** Whether the worker has ever reported itself unable to work, which the cluster may still have on record. */
-  #saidHindered = false;
+  #reportedUnhealthy = false;
   #knowsReady = false;
   #retry: CancelTimer | undefined;
   #silence: CancelTimer | undefined;
@@ -144,7 +144,7 @@ export class WorkerSession {
   drain(reason: string): Promise<void> {
     this.#draining = reason;
     const decided = new Promise<void>((resolve) => this.#drained.push(resolve));
-    if (this.#open) this.#sayDraining(reason);
+    if (this.#open) this.#sendDraining(reason);
     return decided;
   }
 
@@ -154,8 +154,8 @@ export class WorkerSession {
    * Returns false, and sends nothing, if the coordinator is of an early release that can't undo a drain.
    */
   hinder(reason: string | undefined): boolean {
-    this.#hindrance = reason;
-    if (this.#open) this.#sayHindrance();
+    this.#unhealthyReason = reason;
+    if (this.#open) this.#sendHealth();
     return this.#knowsReady;
   }
 
@@ -205,7 +205,7 @@ export class WorkerSession {
     const stream = this.#channel.session();
     this.#stream = stream;
     const cancelTimeout = this.modules.timers.after(WELCOME_TIMEOUT_MS, () =>
-      this.#giveUp(unavailable('NO_WELCOME', 'the coordinator did not take the worker in in time')),
+      this.#giveUp(unavailable('NO_WELCOME', 'the coordinator did not welcome the worker in time')),
     );
     let failure: unknown = unavailable('SESSION_ENDED', 'the coordinator ended the session');
     stream.on('data', (message) => {
@@ -255,8 +255,8 @@ export class WorkerSession {
     this.#open = true;
     this.#failures = 0;
     this.#knowsReady = welcome.knowsReady;
-    if (this.#draining !== undefined) this.#sayDraining(this.#draining);
-    else this.#sayHindrance();
+    if (this.#draining !== undefined) this.#sendDraining(this.#draining);
+    else this.#sendHealth();
     this.owner.welcomed(welcome, address);
     this.flush();
   }
@@ -265,17 +265,17 @@ export class WorkerSession {
    * Announces the drain, followed by a barrier. A coordinator handles messages in order, so when it acknowledges the
    * barrier, it has already sent every assignment that precedes the drain in the log.
    */
-  #sayDraining(reason: string): void {
+  #sendDraining(reason: string): void {
     this.#stream?.write({ draining: { reason } });
     this.#drainSequence = this.modules.outbox.barrier();
     this.#stream?.write({ reports: { sequence: this.#drainSequence, reports: [] } });
   }
 
-  #sayHindrance(): void {
+  #sendHealth(): void {
     if (!this.#knowsReady || this.#draining !== undefined) return;
-    if (this.#hindrance !== undefined) this.#stream?.write({ draining: { reason: this.#hindrance } });
-    else if (this.#saidHindered) this.#stream?.write({ ready: {} });
-    this.#saidHindered ||= this.#hindrance !== undefined;
+    if (this.#unhealthyReason !== undefined) this.#stream?.write({ draining: { reason: this.#unhealthyReason } });
+    else if (this.#reportedUnhealthy) this.#stream?.write({ ready: {} });
+    this.#reportedUnhealthy ||= this.#unhealthyReason !== undefined;
   }
 
   #acknowledged(sequences: readonly string[]): void {
