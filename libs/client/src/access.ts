@@ -25,12 +25,12 @@ import type {
   TokenRequest,
 } from './generated/api-types.js';
 
-/** A try that is given up too soon leaves a token whose secret nobody has. */
+/** A longer timeout per try: abandoning a try too early would leave a token whose secret nobody received. */
 const PATIENT = { enoughMs: 5_000 };
 
-/** Tokens, whether they are needed, and who did what. */
+/** Manages access tokens and the access mode, and reads the audit log. Available as `client.access`. */
 export class AccessClient {
-  /** @internal Made by the client: `client.access`. */
+  /** @internal Use `client.access`. */
   constructor(private readonly calls: Calls) {}
 
   async createToken(token: TokenRequest, options: CallOptions = {}): Promise<NewToken> {
@@ -41,7 +41,10 @@ export class AccessClient {
     });
   }
 
-  /** An admin's token, for a process that can write the data directory of one of this client's coordinators. */
+  /**
+   * Creates an admin token without needing a token. The process must be able to write to `directory`, which must be the
+   * data directory of one of this client's coordinators.
+   */
   async bootstrapToken(directory: string, options: CallOptions = {}): Promise<NewToken> {
     const proof = randomBytes(32).toString('base64url');
     const file = bootstrapFile(directory, proof);
@@ -75,7 +78,7 @@ export class AccessClient {
     }
   }
 
-  /** Oldest first, also those that have ended. */
+  /** Lists tokens, oldest first, including expired and revoked tokens. */
   async tokens(options: CallOptions = {}): Promise<readonly AccessToken[]> {
     const { tokens } = await this.calls.withFailover(
       ({ access }, once) => callUnary(access, 'listTokens', {}, once),
@@ -84,26 +87,35 @@ export class AccessClient {
     return tokens.map(readAccessToken);
   }
 
-  /** @throws SynodClientError `notFound` */
+  /**
+   * Revokes a token.
+   * @throws SynodClientError `notFound` if the token doesn't exist
+   */
   async revokeToken(id: string, options: CallOptions = {}): Promise<void> {
     await this.calls.withFailover(({ access }, once) => callUnary(access, 'revokeToken', { id }, once), options);
   }
 
-  /** Who the cluster takes this client for. */
+  /** Returns this client's identity and permissions, as the cluster sees them. */
   async caller(options: CallOptions = {}): Promise<Caller> {
     return readGetCallerResponse(
       await this.calls.withFailover(({ access }, once) => callUnary(access, 'getCaller', {}, once), options),
     );
   }
 
-  /** Who was refused since the coordinators started, or in an open cluster would have been. */
+  /**
+   * Reports the callers that were denied since the coordinators started. An open cluster reports the callers that would
+   * have been denied if tokens were required.
+   */
   async report(options: CallOptions = {}): Promise<AccessReport> {
     return readGetAccessReportResponse(
       await this.calls.withFailover(({ access }, once) => callUnary(access, 'getAccessReport', {}, once), options),
     );
   }
 
-  /** `adminToken` is a new one when tokens are needed from now on and no admin had one; else it is empty. */
+  /**
+   * Sets whether the cluster requires tokens. If this call makes tokens required and no admin token exists,
+   * `adminToken` is the secret of a new admin token. Otherwise `adminToken` is empty.
+   */
   async set(mode: AccessMode, options: CallOptions = {}): Promise<{ readonly adminToken: string }> {
     const request = writeSetAccessRequest(checked('SetAccessRequest', { access: mode }));
     return this.calls.withFailover(({ access }, once) => callUnary(access, 'setAccess', request, once), {
@@ -112,7 +124,7 @@ export class AccessClient {
     });
   }
 
-  /** Newest first; pages are fetched as they are read. */
+  /** Iterates over the audit log, newest first. Pages are fetched on demand. */
   async *audit(filter: AuditFilter = {}, options: CallOptions = {}): AsyncIterableIterator<AuditRecord> {
     const request = writeListAuditRequest(checked('ListAuditRequest', filter));
     do {

@@ -1,7 +1,7 @@
-/** Where `npm start` and `synod dev` put their coordinators. */
+/** The coordinator addresses that `npm start` and `synod dev` use. */
 const DEFAULT_ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'];
 
-/** The addresses given, else those of `SYNOD_ADDRESS` (host:port, separated by commas), else those of a cluster on this machine. */
+/** Returns `given` if set, else the comma-separated addresses in `SYNOD_ADDRESS`, else the local defaults. */
 export function addressesOr(
   given: readonly string[] | undefined,
   env: Readonly<Record<string, string | undefined>> = process.env,
@@ -14,7 +14,7 @@ export function addressesOr(
   return named.length > 0 ? named : DEFAULT_ADDRESSES;
 }
 
-/** The token given, else that of `SYNOD_TOKEN`. */
+/** Returns `given` if set, else the value of `SYNOD_TOKEN`. */
 export function tokenOr(given: string | undefined): string | undefined {
   return given ?? process.env['SYNOD_TOKEN'];
 }

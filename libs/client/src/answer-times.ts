@@ -1,11 +1,11 @@
-/** Weight of the newest answer: some ten answers make the others forgotten. */
+/** The weight of the newest sample in the moving average, which therefore reflects about the last ten calls. */
 const NEWEST = 1 / 8;
-/** A call may take so many times as long as calls have lately taken. */
+/** A call's timeout is at least this multiple of the recent average duration. */
 const MARGIN = 3;
 
 /**
- * How long the calls of this client have lately taken, those that timed out included. Where all coordinators are slow, or this
- * process itself is, calls that give up too early are sent again and again, and make everything slower still.
+ * A moving average of this client's call durations, including calls that timed out. Timeouts adapt to this average: if
+ * all coordinators or this process are slow, short timeouts would cause retries that add even more load.
  */
 export class AnswerTimes {
   private usualMs = 0;
@@ -14,7 +14,7 @@ export class AnswerTimes {
     this.usualMs += (tookMs - this.usualMs) * NEWEST;
   }
 
-  /** What a call should be given at least. */
+  /** The minimum timeout for the next call. */
   get enoughMs(): number {
     return MARGIN * this.usualMs;
   }

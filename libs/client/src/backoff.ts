@@ -3,7 +3,7 @@ import type { Timers } from '@synod/base';
 const FIRST_PAUSE_MS = 25;
 const LONGEST_PAUSE_MS = 1_000;
 
-/** Pauses between attempts to reach a coordinator: doubling from 25 ms to 1 s, each between half and whole by chance. */
+/** Exponential backoff between retries. The delay doubles from 25 ms to 1 s, and jitter shortens it by up to half. */
 export class Backoff {
   private nextMs = FIRST_PAUSE_MS;
 
@@ -13,7 +13,7 @@ export class Backoff {
     this.nextMs = FIRST_PAUSE_MS;
   }
 
-  /** Resolves after the next pause, at least `atLeastMs` long, or at once when `signal` is aborted. */
+  /** Waits for the next delay, clamped to `atLeastMs` and `atMostMs`. Resolves immediately when `signal` aborts. */
   pause({ atLeastMs = 0, atMostMs = Infinity, signal }: PauseOptions = {}): Promise<void> {
     const jittered = this.nextMs * (0.5 + Math.random() / 2);
     this.nextMs = Math.min(LONGEST_PAUSE_MS, this.nextMs * 2);

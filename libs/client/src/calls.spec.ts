@@ -4,7 +4,7 @@ import { VirtualClock } from '@synod/testkit';
 import { Calls } from './calls.js';
 import type { Channels, Coordinator } from './channels.js';
 
-/** Coordinators by address alone: the tries are the test's own. */
+/** Creates `Calls` over coordinators that are only addresses. Each test supplies its own function for a try. */
 function callsOn(addresses: readonly string[], time: Clock & Timers = new VirtualClock()): Calls {
   let index = 0;
   const channels = {
@@ -16,7 +16,7 @@ function callsOn(addresses: readonly string[], time: Clock & Timers = new Virtua
   return new Calls(channels, settings, time);
 }
 
-/** A clock on which a pause is over as soon as it begins. */
+/** A clock on which every pause ends immediately. */
 function withoutPauses(time: VirtualClock): Clock & Timers {
   const after = (delayMs: number, callback: () => void) => {
     time.advance(delayMs);

@@ -7,62 +7,62 @@ import { abortedError, clientError, type SynodClientError } from './errors.js';
 import { isRetryable, isUnreachable, mayBeDone, toClientError } from './faults.js';
 
 /**
- * The first try of an operation gets so long, and each one after a try that timed out twice as long, up to the longest. A
- * coordinator that hangs, or is cut off from the others, must not hold its clients up much longer than the others need for an
- * election; where all are only slow, longer tries keep the repetitions few. See also {@link AnswerTimes}.
+ * The timeout of an operation's first try. It doubles after each try that times out, up to `LONGEST_TRY_MS`. The
+ * timeout starts short so that a hung or partitioned coordinator delays clients little longer than an election takes.
+ * It grows so that a cluster that is merely slow sees few retries. See also {@link AnswerTimes}.
  */
 const FIRST_TRY_MS = 1_000;
 const LONGEST_TRY_MS = 5_000;
-/** With less time left there is no other try: it would only leave open what became of it. */
+/** No retry starts with less time left than this: it would almost certainly time out with an unknown outcome. */
 const SHORTEST_TRY_MS = 10;
 
 /**
- * So many calls that failed are tried again at a time. Hundreds at once would keep this process, or the coordinator, so busy that
- * they all time out again.
+ * The maximum number of concurrent retries. Hundreds at once would overload this process or the coordinator, and all of
+ * them would time out again.
  */
 const TRIED_AGAIN_AT_ONCE = 32;
 
-/** Told while no coordinator answers, once for each failed try. */
+/** Passed to `onUnavailable` after each failed try, while no coordinator is serving the call. */
 export interface UnavailableNotice {
   readonly address: string;
-  /** Coordinators that take turns. */
+  /** All of the coordinator addresses that the client tries in turn. */
   readonly addresses: readonly string[];
-  /** How long this operation has been without an answer. */
+  /** How long the operation has gone without a successful response. */
   readonly sinceMs: number;
   readonly message: string;
-  /** Why those that could be reached don't serve, such as that there is no leader; empty when none could be. */
+  /** The last error from a reachable coordinator, such as that there is no leader. Empty if none was reachable. */
   readonly said: string;
 }
 
 export interface CallOptions {
-  /** Whole time for the call with all its tries; default: the client's. */
+  /** The total time allowed for the call, including retries. Defaults to the client's `deadlineMs`. */
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface TryOptions extends CallOptions {
-  /** What one try needs at least, such as one that carries thousands of jobs; default 0: as long as others. */
+  /** The minimum timeout per try, for slow calls such as a submission of thousands of jobs. Defaults to 0. */
   readonly enoughMs?: number;
 }
 
 export interface CallsSettings {
   readonly deadlineMs: number;
   readonly connectDeadlineMs: number;
-  /** Every try gets at least this long, within the call's deadline. */
+  /** The minimum timeout of every try. The call's deadline still applies. */
   readonly minTryMs?: number | undefined;
   readonly onUnavailable: ((notice: UnavailableNotice) => void) | undefined;
 }
 
-/** One try of a call. */
+/** Performs a single try of a call against one coordinator. */
 type Once<Answer> = (coordinator: Coordinator, options: { deadlineMs: number }) => Promise<Answer>;
 
 type Tried<Answer> =
   | { readonly answer: Answer }
   | { readonly fault: SynodClientError; readonly coordinator: Coordinator };
 
-/** Calls on whichever coordinator answers. */
+/** Runs calls against the coordinators, with retries and failover. */
 export class Calls {
-  /** Whether any coordinator has ever answered this client: until then it gives up after `connectDeadlineMs`. */
+  /** Whether any coordinator has ever responded. Until one has, calls give up after `connectDeadlineMs`. */
   private everAnswered = false;
   private readonly answerTimes = new AnswerTimes();
   private readonly tryingAgain = new ConcurrencyLimiter(TRIED_AGAIN_AT_ONCE);
@@ -74,8 +74,8 @@ export class Calls {
   ) {}
 
   /**
-   * Tries `once` on the current coordinator, and on the others while the fault is one that another coordinator or a later
-   * moment may not have. `once` must be safe to repeat.
+   * Runs `once` against the current coordinator, and retries on the other coordinators while the error is retryable.
+   * `once` must be safe to repeat.
    * @throws SynodClientError
    */
   async withFailover<Answer>(
@@ -94,8 +94,9 @@ export class Calls {
   }
 
   /**
-   * As `withFailover`, for a change whose repetition finds it done and answers otherwise: "unchanged", "not found", another revision.
-   * A coordinator that is only slow is waited for, as long as that leaves time for two more tries.
+   * Like `withFailover`, for a write whose retry would get a different response if the first try took effect, such as
+   * "unchanged", "not found" or a revision mismatch. To avoid needless retries, each try waits longer for a slow
+   * coordinator, while leaving time for two more tries.
    * @throws SynodClientError
    */
   change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -104,7 +105,8 @@ export class Calls {
   }
 
   /**
-   * One try with the whole time, at a coordinator that has just answered a read: for what takes long, or must not be repeated unseen.
+   * Finds a responsive coordinator with a cheap read, then runs `once` a single time with the full deadline. For calls
+   * that are slow, or that must not be retried without the caller's knowledge.
    * @throws SynodClientError
    */
   async patiently<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
@@ -151,15 +153,15 @@ export class Calls {
     this.everAnswered = true;
   }
 
-  /** The tries of one operation. `deadlineMs` may be Infinity: then only refusals end it. */
+  /** Creates the retry state for one operation. If `deadlineMs` is Infinity, retryable errors never exhaust it. */
   outage(deadlineMs: number): Outage {
     return new Outage(this.channels, this.settings, this.time, deadlineMs, () => this.everAnswered);
   }
 }
 
 /**
- * The answer, for as long as somebody wants it. The call itself is left to end: an HTTP/2 server closes a connection on which many
- * calls are cancelled, and all others break with it.
+ * Settles like `answer`, but rejects as soon as `signal` aborts. The underlying call is not cancelled, because an
+ * HTTP/2 server closes a connection on which many calls are cancelled, which would break all other calls on it.
  */
 export function unlessAborted<Answer>(answer: Promise<Answer>, signal: AbortSignal | undefined): Promise<Answer> {
   if (signal === undefined) return answer;
@@ -171,14 +173,17 @@ export function unlessAborted<Answer>(answer: Promise<Answer>, signal: AbortSign
   });
 }
 
-/** A time without an answer: it moves on to the next coordinator, pauses once all were tried, and knows when to give up. */
+/**
+ * The retry state of one operation. It fails over to the next coordinator, backs off after all coordinators were tried,
+ * and decides when to give up.
+ */
 export class Outage {
   private startedAtMs: number;
   private failedTries = 0;
   private timedOutTries = 0;
-  /** The last answer of a coordinator that was there: those that are gone must not hide it. */
+  /** The last error from a reachable coordinator. Connection errors from other coordinators must not hide it. */
   private said: SynodClientError | undefined;
-  /** Addresses that took a request and were too late with the answer: somebody is there, and busy, until a connection to it fails. */
+  /** Coordinators that accepted a request but timed out. They count as alive until a try fails in another way. */
   private readonly busy = new Set<string>();
   private readonly backoff: Backoff;
 
@@ -197,13 +202,16 @@ export class Outage {
     return this.startedAtMs + this.deadlineMs - this.time.monotonicMs();
   }
 
-  /** How long the next try may take: by its number, or by what calls have lately needed. What this call needs may be more than the longest. */
+  /**
+   * The timeout for the next try. It grows with the number of timeouts and with recent call durations (`latelyMs`), up
+   * to `LONGEST_TRY_MS`. `neededMs` may exceed that cap.
+   */
   tryMs(latelyMs: number, neededMs = 0): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, latelyMs), LONGEST_TRY_MS);
     return Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
   }
 
-  /** An answer came: the next outage begins anew. */
+  /** Resets the retry state after a successful response. */
   over(): void {
     this.startedAtMs = this.time.monotonicMs();
     this.failedTries = 0;
@@ -213,7 +221,7 @@ export class Outage {
     this.backoff.reset();
   }
 
-  /** Resolves when it is time for another try at the then current coordinator; throws when there is no use in one. */
+  /** Handles a failed try. Resolves when it is time to retry, and throws if the error is final or time is up. */
   async endure(error: unknown, coordinator: Coordinator, signal: AbortSignal | undefined): Promise<void> {
     if (signal?.aborted) throw abortedError(signal);
     const fault = toClientError(error);
@@ -229,7 +237,7 @@ export class Outage {
     const said = this.said?.message ?? '';
     this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
     this.channels.moveOnFrom(coordinator);
-    // The first try also pays for this process's own start, which on a busy host may take all of the time.
+    // The first coordinator gets a second try, because on a busy host this process's startup may use up the first.
     const isAllTried = this.failedTries > addresses.length;
     const unreachable = isAllTried && !this.everAnswered() && this.said === undefined && this.busy.size === 0;
     const giveUpMs = unreachable ? Math.min(this.deadlineMs, this.settings.connectDeadlineMs) : this.deadlineMs;
@@ -242,7 +250,7 @@ export class Outage {
     if (this.leftMs() < SHORTEST_TRY_MS) throw this.givenUp(this.said ?? fault);
   }
 
-  /** A short wait that counts as no failure. */
+  /** Backs off without counting a failed try. */
   pause(signal: AbortSignal | undefined): Promise<void> {
     return this.backoff.pause({ signal });
   }

@@ -39,7 +39,7 @@ describe('channels of many clients', () => {
       }
       channels.close();
     }
-    // A fair share is 100 and 50; less than a fifth of that has a chance of 10^-10 at the most.
+    // The expected counts are 100 and 50. The chance of getting less than a fifth of that is at most 10^-10.
     for (const address of ADDRESSES) expect(begins.get(address)).toBeGreaterThan(20);
     for (const address of ADDRESSES.slice(1)) expect(next.get(address)).toBeGreaterThan(10);
   });

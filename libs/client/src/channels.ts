@@ -15,17 +15,17 @@ import {
 import { clientError } from './errors.js';
 import { toClientError } from './faults.js';
 
-/** TLS of all connections. Without any of it, only loopback addresses are allowed unless `insecure` is set. */
+/** TLS settings for all connections. Without TLS, only loopback addresses are allowed unless `insecure` is set. */
 export interface ClientSecurity {
   readonly tlsCertFile?: string;
   readonly tlsKeyFile?: string;
   readonly tlsCaFile?: string;
   readonly insecure?: boolean;
-  /** For workers of a cluster that has a key: the file that holds it. */
+  /** The file that contains the cluster key. Workers need it if the cluster has a key. */
   readonly clusterKeyFile?: string;
 }
 
-/** The services of one coordinator. */
+/** The gRPC service clients for one coordinator. */
 export interface Coordinator {
   readonly address: string;
   readonly access: AccessServiceClient;
@@ -42,14 +42,14 @@ type ServiceName = keyof typeof services;
 type AnyService = Parameters<typeof connect>[0];
 type ClientOf<Name extends ServiceName> = InstanceType<(typeof services)[Name]>;
 
-/** Connections to the coordinators, opened on first use; calls go to one of them until it fails. */
+/** Lazily opened connections to the coordinators. All calls go to the same coordinator until it fails. */
 export class Channels {
-  /** By service and address. */
+  /** The open gRPC clients, keyed by service name and address. */
   private readonly clients = new Map<string, InstanceType<AnyService>>();
-  /** The order in which this client tries them: its own, so that the clients of a coordinator that is lost don't all go to the same one. */
+  /** The addresses in random order, so that the clients of a failed coordinator spread over the other coordinators. */
   private readonly order: readonly string[];
   private index = 0;
-  /** The coordinator whose turn it is: another object at each of its turns. */
+  /** The current coordinator. Each failover creates a new object, which `moveOnFrom` compares by identity. */
   private turn: Coordinator | undefined;
   private closed = false;
 
@@ -68,7 +68,9 @@ export class Channels {
     return this.turn;
   }
 
-  /** The output of a job, on a connection of its own: a reader that stands still would hold up all other calls of this client. */
+  /**
+   * Streams a job's output on a separate connection, so that a stalled reader can't block this client's other calls.
+   */
   jobLogs({ address }: Coordinator, request: WireGetJobLogsRequestInput): ReturnType<JobServiceClient['getJobLogs']> {
     const security = { insecure: false, ...this.security };
     return callOnOwnConnection(services.JobService, address, security, (jobs) => jobs.getJobLogs(request));
@@ -82,7 +84,7 @@ export class Channels {
     return callOnOwnConnection(services.ClusterService, address, security, (cluster) => cluster.makeBackup(request));
   }
 
-  /** The client of jobs is made at once, so that wrong settings show here. Each other one is made when it is first used. */
+  /** Creates the job service client eagerly, so that invalid settings fail here. The other clients are lazy. */
   private coordinatorAt(address: string): Coordinator {
     const clientOf = <Name extends ServiceName>(name: Name) => this.clientOf(name, address);
     return {
@@ -130,8 +132,8 @@ export class Channels {
   }
 
   /**
-   * Takes the next coordinator, unless another call has moved on from this one already. A call that fails late says nothing of a
-   * coordinator that has its turn again.
+   * Fails over to the next coordinator, unless another call has already moved on from `failed`. A late failure from an
+   * earlier turn is ignored, even if the same address has become current again.
    */
   moveOnFrom(failed: Coordinator): void {
     if (this.turn !== failed) return;

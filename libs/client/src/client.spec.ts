@@ -34,7 +34,7 @@ afterEach(async () => {
   await Promise.all(fakes.splice(0).map((fake) => fake.kill()));
 });
 
-/** An address where nobody listens. */
+/** Returns an address on which no server listens. */
 async function deadAddress(): Promise<string> {
   const fake = await new FakeCoordinator('dead', {}).start();
   await fake.kill();
@@ -96,7 +96,7 @@ describe('submit', () => {
         throw rpcError('UNAVAILABLE', reason, 'no quorum');
       },
     });
-    // The deadline ends during a pause. A try that it cut short would leave open whether the job was taken.
+    // The deadline must expire during a pause. If it interrupted a try, the job might or might not have been accepted.
     const time = clockWithPausesOf(HANG_LIMIT_MS / 4);
     const client = new SynodClient(
       { addresses: [await deadAddress(), fake!.address], deadlineMs: HANG_LIMIT_MS },
@@ -332,7 +332,7 @@ describe('logs', () => {
           chunk(0, 4);
           return halfway.resolve(from);
         }
-        // A coordinator that answers from an earlier place than asked for.
+        // The coordinator resends output from before the requested position.
         chunk(2, 10);
         final = true;
         stream.end();
@@ -412,7 +412,7 @@ describe('logs', () => {
     const [fake] = await coordinators(1, {
       submitJob: () => ({ jobId: 'j2' }),
       logs(_request, stream) {
-        // Four times what a connection's window holds.
+        // Sends four times the size of a connection's flow-control window.
         for (let at = 0; at < 64; at += 1) {
           const data = Buffer.alloc(64 * 1024);
           stream.write({ attempt: 1, stream: 'LOG_STREAM_STDOUT', position: at * data.length, data });

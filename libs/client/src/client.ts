@@ -64,77 +64,88 @@ import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChang
 
 export interface SynodClientOptions {
   /**
-   * Coordinators as host:port; any of them will do, the others are for when it fails. Default: those that the environment variable
-   * `SYNOD_ADDRESS` names, separated by commas; else 127.0.0.1:7401, :7402 and :7403, where `synod dev` puts them.
+   * The coordinators' addresses, as host:port. One is enough, and the others are used for failover. Defaults to the
+   * comma-separated list in the environment variable `SYNOD_ADDRESS`, or else to the addresses that `synod dev` uses:
+   * 127.0.0.1:7401, :7402 and :7403.
    */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
-  /** For a cluster that needs one. Default: that of the environment variable `SYNOD_TOKEN`; empty: none. */
+  /** The access token. Defaults to the environment variable `SYNOD_TOKEN`. An empty string sends no token. */
   readonly token?: string | undefined;
-  /** Whole time for one call with all its retries; default 30,000. */
+  /** The total time allowed for one call, including retries. Defaults to 30,000. */
   readonly deadlineMs?: number;
-  /** How long to look for a first coordinator, though each is tried; default: as long as `deadlineMs`. */
+  /**
+   * How long to keep trying while no coordinator has ever responded to this client. Every address is tried at least
+   * once. Defaults to `deadlineMs`.
+   */
   readonly connectDeadlineMs?: number;
-  /** Who submits, for people who look at the jobs later: a name of the program, or `anna@web1`. Default: nobody is named. */
+  /** A name that is stored with each submitted job, such as the program's name or `anna@web1`. Defaults to none. */
   readonly submitter?: string;
-  /** Told at each failed try, so that a long outage can be shown. */
+  /** Called after each failed try, so that a program can report a long outage. */
   readonly onUnavailable?: (notice: UnavailableNotice) => void;
 }
 
-/** @internal For tests: another clock, no coordinators. */
+/** @internal Lets tests replace the clock and the connections. */
 export interface SynodClientModules {
   readonly time?: Clock & Timers;
   readonly channels?: Channels;
-  /** Every try gets at least this long, so that a test that counts requests sees no repetition on a slow machine. */
+  /** The minimum timeout of every try, so that a test that counts requests sees no retries on a slow machine. */
   readonly minTryMs?: number | undefined;
 }
 
 export interface SubmitOptions extends CallOptions {
-  /** The same key again gives the first answer, not another job; at most 256 characters. Default: a new one for each call. */
+  /**
+   * Submitting again with the same key returns the original result instead of creating another job. At most 256
+   * characters. By default, each call generates a new key.
+   */
   readonly idempotencyKey?: string;
-  /** For how long the key is remembered: a second to 7 days; default 24 hours. */
+  /** How long the cluster remembers `idempotencyKey`, from 1 second to 7 days. Defaults to 24 hours. */
   readonly idempotencyKeyLifetimeMs?: number;
-  /** Where the jobs stood, for people who look at them later. */
+  /** The file that defines the jobs. Stored with the jobs for information only. */
   readonly file?: string;
 }
 
 export interface JobChange {
   readonly priority?: number;
   readonly queue?: string;
-  /** Rejects with `aborted` unless the job has this revision. */
+  /** If set, the call rejects with `aborted` unless the job has this revision. */
   readonly ifRevision?: number;
 }
 
 export interface SubmitResult {
   readonly jobId: string;
-  /** True when the key was used before, and this is the answer of then. */
+  /** True if the idempotency key was used before, and this is the original result. */
   readonly replayed: boolean;
 }
 
 const DEFAULT_DEADLINE_MS = 30_000;
-/** A few times what a cluster needs that has little else to do: thousands of jobs that are sent again would keep a busy one busier. */
+/**
+ * The timeout per submitted job: several times what an idle cluster needs, because resending thousands of jobs would
+ * add to the load of a busy cluster.
+ */
 const ENOUGH_MS_A_JOB = 1;
 
-/** The coordinators that stay may have to be heard first, and to catch up. */
+/** Removing a member can be slow, because the remaining coordinators may first have to respond and catch up. */
 const REMOVAL_TRY_MS = 15_000;
 const INVITATION_TRY_MS = 20_000;
 
 /**
- * Submits jobs and follows them. Every call finds a coordinator that answers, and repeats what was lost on the way; a submit
- * carries an idempotency key, so that a repetition never makes a second job. All errors are `SynodClientError`s.
+ * A client that submits and monitors jobs. Calls fail over between coordinators and are retried automatically. Each
+ * submission carries an idempotency key, so a retry never creates a duplicate job. All errors are instances of {@link
+ * SynodClientError}.
  */
 export class SynodClient {
-  /** Jobs that are submitted again and again. */
+  /** Manages schedules, which submit jobs at recurring times. */
   readonly schedules: Schedules;
   private readonly calls: Calls;
   private readonly waits: JobWaits;
-  /** What is set of queues, and what is in them. */
+  /** Manages queue settings, and reports job counts per queue. */
   readonly queues: QueuesClient;
-  /** Counts, statistics, and actions on many jobs at once. */
+  /** Counts jobs, reports statistics, and acts on many jobs at once. */
   readonly bulk: JobSets;
-  /** Who is told when something is wrong. */
+  /** Manages notifications, which send alerts when something goes wrong. */
   readonly notifications: Notifications;
-  /** Tokens, and who did what. */
+  /** Manages access tokens and reads the audit log. */
   readonly access: AccessClient;
   private readonly submittedBy: string;
 
@@ -162,7 +173,7 @@ export class SynodClient {
     this.access = new AccessClient(this.calls);
   }
 
-  /** Resolves when a quorum of coordinators has the job on disk. */
+  /** Submits a job. Resolves when a quorum of coordinators has written the job to disk. */
   async submit(
     spec: JobSpec,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
@@ -170,7 +181,7 @@ export class SynodClient {
     const source = { submitter: this.submittedBy, file };
     const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     if (spec.workflow !== undefined) {
-      // Coordinators decode this call in slices, so that thousands of steps hold up nobody.
+      // Coordinators decode SubmitJobs in slices, so a workflow with thousands of steps doesn't block other calls.
       const { jobIds, replayed } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
@@ -185,7 +196,7 @@ export class SynodClient {
     return { jobId, replayed };
   }
 
-  /** All or none, in one call: at most 10,000 jobs or 4 MiB. Ids come in the order of the specs. */
+  /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
   async submitMany(
     specs: readonly JobSpec[],
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
@@ -199,7 +210,7 @@ export class SynodClient {
     return jobIds;
   }
 
-  /** A new job like this one, which may be in history. It starts at once: a delay and a time of expiry are left out. */
+  /** Submits a copy of an existing job, which may be in history. The copy has no delay and no expiry time. */
   async resubmit(
     jobId: string,
     { idempotencyKey, ...options }: CallOptions & Pick<SubmitOptions, 'idempotencyKey'> = {},
@@ -210,22 +221,28 @@ export class SynodClient {
     );
   }
 
-  /** For thousands of jobs a second: batches by itself, on one stream. */
+  /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */
   submitter(options?: SubmitterOptions): Submitter {
     return new Submitter(this.calls, { submitter: this.submittedBy, ...options });
   }
 
-  /** @throws SynodClientError `notFound` */
+  /**
+   * Returns a job.
+   * @throws SynodClientError `notFound` if the job doesn't exist
+   */
   get(jobId: string, options?: CallOptions): Promise<Job> {
     return getJob(this.calls, jobId, options);
   }
 
-  /** Newest first; pages are fetched as they are read. */
+  /** Iterates over the jobs that match `filter`, newest first. Pages are fetched on demand. */
   list(filter: JobFilter = {}): AsyncIterableIterator<Job> {
     return listJobs(this.calls, filter);
   }
 
-  /** Resolves when the cancellation is decided; the job ends soon after. True when it had ended before. */
+  /**
+   * Cancels a job. Resolves when the cluster has recorded the cancellation, and the job stops soon after.
+   * `alreadyFinal` is true if the job had already finished.
+   */
   async cancel(
     jobId: string,
     { reason = '', ...options }: CallOptions & { readonly reason?: string } = {},
@@ -238,10 +255,12 @@ export class SynodClient {
   }
 
   /**
-   * Runs a job again that has ended, under its id, or ends the wait of one that waits. Rejects with `failedPrecondition` in any other
-   * state, and when it ended too long ago; with `aborted` when it hasn't the revision of `ifRevision`. A call that was repeated
-   * because its answer was lost may be told `failedPrecondition` though it took effect. Of a workflow or an array it runs what didn't succeed,
-   * or else all; `ID.load` runs that step and those behind it.
+   * Runs a finished job again under the same id, or makes a waiting job ready immediately. For a workflow or an array,
+   * it reruns the child jobs that didn't succeed, or all of them if all succeeded. An id such as `ID.load` reruns the
+   * step `load` and the steps that depend on it.
+   * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
+   * `ifRevision` doesn't match. If a response is lost and the call is resent, it may reject with `failedPrecondition`
+   * even though it took effect.
    */
   async retry(
     jobId: string,
@@ -250,13 +269,13 @@ export class SynodClient {
     await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', { jobId, ifRevision }, once), options);
   }
 
-  /** Another priority or queue for a job that no worker has. */
+  /** Changes the priority or queue of a job that is not assigned to a worker. */
   async change(jobId: string, { ifRevision = 0, priority, queue, ...options }: CallOptions & JobChange): Promise<void> {
     const request = { jobId, ifRevision, ...(priority === undefined ? {} : { priority }), queue: queue ?? '' };
     await this.calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
   }
 
-  /** What submitting these would do now, job by job and step by step. Nothing is submitted. */
+  /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */
   async plan(specs: readonly JobSpec[], options: CallOptions = {}): Promise<readonly PlannedJob[]> {
     const request = { specs: specsToWire(specs) };
     const response = await this.calls.withFailover(
@@ -266,7 +285,7 @@ export class SynodClient {
     return readPlanJobsResponse(response).jobs;
   }
 
-  /** Why a job does not run, and what would start it. */
+  /** Explains why a job is not running, and what would let it start. */
   async explain(jobId: string, options: CallOptions = {}): Promise<Explanation> {
     const response = await this.calls.withFailover(
       ({ jobs }, once) => callUnary(jobs, 'explainJob', { jobId }, once),
@@ -276,8 +295,8 @@ export class SynodClient {
   }
 
   /**
-   * Submits a job and resolves with what its handler returned. Rejects with `JobFailedError` when the job failed for good, was
-   * cancelled or expired. One that is given up (`signal`, `timeoutMs`) goes on.
+   * Submits a job, waits for it, and resolves with its handler's return value. Rejects with {@link JobFailedError} if
+   * the job finally fails, is cancelled or expires. If `signal` or `timeoutMs` ends the wait, the job keeps running.
    */
   async run<Result = unknown>(
     spec: HandlerJob<Result>,
@@ -290,58 +309,68 @@ export class SynodClient {
     );
   }
 
-  /** Resolves with the job when it has ended, whatever happens to coordinators meanwhile. */
+  /** Waits for a job to finish, and resolves with the job. The wait survives coordinator failures. */
   wait(jobId: string, options: WaitOptions = {}): Promise<Job> {
     return this.waits.wait(jobId, options);
   }
 
-  /** Output of a command, or the log of a handler, each byte once. */
+  /** Streams a command's output or a handler's log. No byte is delivered twice, even after a failover. */
   logs(jobId: string, options: LogOptions = {}): AsyncIterableIterator<LogChunk> {
     return readLogs(this.calls, jobId, options);
   }
 
-  /** Some lines of the output, from any place in it, and its size. */
+  /** Returns a range of lines from a job's output, and the output's size. */
   lines(jobId: string, query: LinesQuery = {}, options: CallOptions = {}): Promise<JobLines> {
     return getLines(this.calls, jobId, query, options);
   }
 
   /**
-   * What a job says of its progress, through all of its attempts, until it ends: by a handler's `progress`, or by lines of a command's
-   * stdout such as `[progress 40%] 4 of 10 files`.
+   * Streams a job's progress updates across all attempts, until the job finishes. A handler reports progress by calling
+   * `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout.
    */
   progress(jobId: string, { signal, quietBytes }: ProgressOptions = {}): AsyncIterableIterator<JobProgress> {
     return readProgress(this.logs(jobId, { follow: true, ...(signal && { signal }) }), quietBytes);
   }
 
-  /** Events from now, or from behind a cursor; goes on elsewhere when its coordinator is lost. `outOfRange`: the cursor is too old. */
+  /**
+   * Streams events from now, or after `options.cursor`. If the coordinator fails, the stream resumes on another
+   * coordinator. Rejects with `outOfRange` if the cursor is too old.
+   */
   async *watchEvents(options: WatchOptions = {}): AsyncGenerator<JobEvent, void, undefined> {
     for await (const step of watch(this.calls, options)) yield* step.events;
   }
 
   /**
-   * Whether a fencing token may still write, for resources that can't compare tokens themselves. Linearizable. A write that follows
-   * is protected only if the resource remembers the highest token it saw. `notFound`: there is no such job.
+   * Checks whether the holder of a fencing token may still write. Use it for resources that can't compare tokens
+   * themselves. The check is linearizable, but a later write is protected only if the resource remembers the highest
+   * token it has seen. Rejects with `notFound` if the job doesn't exist.
    */
   checkFence(jobId: string, fencingToken: string, options?: CallOptions): Promise<FenceCheck> {
     return checkFence(this.calls, jobId, fencingToken, options);
   }
 
-  /** Sorted by id; with `includeGone` also those that are lost or left. */
+  /** Lists workers, sorted by id. `includeGone` adds workers that are lost or have left. */
   workers(options: CallOptions & { readonly includeGone?: boolean } = {}): Promise<readonly Worker[]> {
     return listWorkers(this.calls, options);
   }
 
-  /** @throws SynodClientError `notFound` */
+  /**
+   * Returns a worker.
+   * @throws SynodClientError `notFound` if the worker is unknown
+   */
   worker(workerId: string, options: CallOptions = {}): Promise<Worker> {
     return getWorker(this.calls, workerId, options);
   }
 
-  /** Resolves when it is decided. `failedPrecondition` while a member of the cluster runs a program that can't do it. */
+  /**
+   * Cordons, drains or reactivates a worker. Resolves when the cluster has recorded the change. Rejects with
+   * `failedPrecondition` while a coordinator runs a version that doesn't support this call.
+   */
   setWorkerScheduling(workerId: string, change: WorkerSchedulingChange, options: CallOptions = {}): Promise<void> {
     return setWorkerScheduling(this.calls, workerId, change, options);
   }
 
-  /** The cluster as one coordinator sees it by asking the others. */
+  /** Returns the cluster's status, which one coordinator collects from all members. */
   async clusterStatus(options: CallOptions = {}): Promise<ClusterStatus> {
     const response = await this.calls.withFailover(
       ({ cluster }, once) => callUnary(cluster, 'getClusterStatus', {}, once),
@@ -350,7 +379,7 @@ export class SynodClient {
     return readGetClusterStatusResponse(response);
   }
 
-  /** Who owns a key, and who would get a job of it now. */
+  /** Shows which worker owns a placement key, and which worker would receive a job with that key now. */
   async showPlacement(query: ShowPlacementQuery, options: CallOptions = {}): Promise<KeyPlacement> {
     const request = writeShowPlacementRequest(checked('ShowPlacementRequest', query));
     const response = await this.calls.withFailover(
@@ -360,7 +389,7 @@ export class SynodClient {
     return readShowPlacementResponse(response);
   }
 
-  /** What would move if workers came, went, or a queue were placed otherwise; nothing is changed. */
+  /** Shows what would move if workers joined or left, or if a queue used another policy. Changes nothing. */
   async simulatePlacement(query: SimulatePlacementQuery, options: CallOptions = {}): Promise<PlacementSimulation> {
     const request = writeSimulatePlacementRequest(checked('SimulatePlacementRequest', query));
     const response = await this.calls.withFailover(
@@ -371,8 +400,9 @@ export class SynodClient {
   }
 
   /**
-   * Hands the lead to the member `to`, or to the one that is furthest. Rejects with `failedPrecondition` when it can't lead now, and
-   * with `aborted` when it didn't take over in time: then the leader goes on.
+   * Transfers leadership to the member `to`, or by default to the most up-to-date member. Rejects with
+   * `failedPrecondition` if the target can't lead now. Rejects with `aborted` if the target didn't take over in time,
+   * in which case the old leader continues.
    */
   async transferLeadership(to = '', options: CallOptions = {}): Promise<LeadershipTransfer> {
     const response = await this.calls.withFailover(
@@ -383,14 +413,15 @@ export class SynodClient {
   }
 
   /**
-   * A word with which other coordinators may join, for `ttlMs`; default an hour. With `certificate` it is one for `synod tls join`, and rejects with
-   * `failedPrecondition` when no coordinator has the authority's key.
+   * Creates a join token with which other coordinators can join. The token is valid for `ttlMs`, by default one hour.
+   * With `certificate`, the token is for `synod tls join`, and the call rejects with `failedPrecondition` if no
+   * coordinator has the certificate authority's key.
    */
   async inviteMember(
     ttlMs = 0,
     options: CallOptions & { readonly certificate?: CertificateGrant } = {},
   ): Promise<Invitation> {
-    // The coordinator may have to ask each of the others for the key.
+    // The coordinator may have to ask every other member for the certificate authority's key.
     const patience = options.certificate === undefined ? {} : { deadlineMs: INVITATION_TRY_MS };
     const response = await this.calls.withFailover(
       ({ cluster }, once) =>
@@ -403,11 +434,11 @@ export class SynodClient {
   }
 
   /**
-   * Takes a coordinator out of the cluster. When this resolves its data directory isn't needed any more. Rejects with `failedPrecondition`
-   * when nothing could be decided without it.
+   * Removes a coordinator from the cluster. Resolves when the coordinator's data directory is no longer needed. Rejects
+   * with `failedPrecondition` if the cluster would have no quorum without that coordinator.
    */
   async removeMember(id: string, options: CallOptions = {}): Promise<MemberRemoval> {
-    // A try that took effect may be repeated, and would find that it is no member.
+    // Read the membership first: a retry after a successful try would report that `id` was not a member.
     const { members } = await this.clusterStatus(options);
     const response = await this.calls.withFailover(
       ({ cluster }, once) => callUnary(cluster, 'removeMember', { id }, { ...once, deadlineMs: REMOVAL_TRY_MS }),
@@ -418,11 +449,11 @@ export class SynodClient {
   }
 
   /**
-   * The bytes of a backup with all that was acknowledged before: the state, and the jobs that have ended. `key` encrypts it. One that breaks off is
-   * begun anew by the caller.
+   * Streams a backup of everything acknowledged before the call, including finished jobs. If `key` is given, the backup
+   * is encrypted with it. An interrupted backup is not resumed, so the caller must start again.
    */
   async *backup(key = ''): AsyncGenerator<Uint8Array, void, undefined> {
-    // Finds a coordinator that answers.
+    // This call fails over until the current coordinator is a responsive one.
     await this.clusterStatus();
     const { channels } = this.calls;
     try {
@@ -433,7 +464,7 @@ export class SynodClient {
     }
   }
 
-  /** Lets a cluster go on that was restored from a backup; `dryRun` only says what that would do. */
+  /** Releases a cluster that is on hold after a restore. With `dryRun`, only reports what releasing would do. */
   async releaseCluster({
     dryRun = false,
     ...options
@@ -445,7 +476,7 @@ export class SynodClient {
     return readReleaseClusterResponse(response);
   }
 
-  /** Closes all connections; what is under way fails. Twice is fine. */
+  /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */
   close(): void {
     this.waits.close();
     this.calls.channels.close();

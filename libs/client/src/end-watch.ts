@@ -3,39 +3,42 @@ import { pause } from './backoff.js';
 import { clientError } from './errors.js';
 import { watch, type WatchStep } from './watch.js';
 
-/** A coordinator takes so many ids for one stream; for more jobs the ends of all jobs are watched. */
+/** The most job ids that a coordinator accepts for one stream. Above this limit, the stream covers all jobs. */
 const MAX_WATCHED_IDS = 1_000;
-/** Jobs that join within this time get their stream together. */
+/** How long to collect newly awaited jobs before opening a stream for all of them. */
 const GATHER_MS = 10;
-/** HTTP/2 servers close a connection on which streams are cancelled all the time (33 a second, in Node): each is kept for so long. */
+/**
+ * The minimum lifetime of a stream. HTTP/2 servers close a connection on which streams are cancelled too often (33 per
+ * second in Node).
+ */
 const SHORTEST_STREAM_MS = 250;
-/** Then another stream takes its place: the coordinator may be cut off from the others, and would tell nothing for ever. */
+/** A stream is replaced after this long, because a partitioned coordinator would keep it open but never send events. */
 const LONGEST_STREAM_MS = 15_000;
 
-/** Somebody who waits for the end of a job. */
+/** The callbacks of a caller that waits for a job to finish. */
 export interface EndWaiter {
-  /** The job may have ended: ask for it. */
+  /** Called when the job may have finished, so the waiter should fetch it. */
   look(): void;
-  /** Nobody will say any more. */
+  /** Called when the watch has failed or was closed. No further calls follow. */
   fail(error: unknown): void;
 }
 
-/** One stream of events that tells everybody who waits for a job of this client. */
+/** Shares one stream of `jobFinished` events among all of a client's waits. */
 export class EndWatch {
   private readonly waiters = new Map<string, Set<EndWaiter>>();
-  /** Jobs that have joined, and that nobody has looked at since a stream tells of them. */
+  /** Newly awaited jobs that still have to be fetched once, after a stream starts to cover them. */
   private readonly joined = new Set<string>();
   private running = false;
   private stream = new AbortController();
   private openedAtMs = -Infinity;
   private endPlanned = false;
-  /** Whether the stream stands, and of which jobs it tells; undefined: of all. */
+  /** Whether the stream is established. `watched` holds the jobs that it covers, or undefined if it covers all jobs. */
   private standing = false;
   private watched: ReadonlySet<string> | undefined;
 
   constructor(private readonly calls: Calls) {}
 
-  /** The result takes the waiter away again. */
+  /** Registers a waiter, and returns a function that removes it. */
   add(jobId: string, waiter: EndWaiter): () => void {
     const waiters = this.waiters.get(jobId) ?? new Set();
     this.waiters.set(jobId, waiters.add(waiter));
@@ -90,7 +93,10 @@ export class EndWatch {
     for (const { jobId } of events) this.look(jobId);
   }
 
-  /** What ended before the stream told of it is seen by a look. Jobs that it doesn't tell of get another stream. */
+  /**
+   * Has each newly awaited job fetched once, in case it finished before the stream covered it. If the stream doesn't
+   * cover a job, the stream is replaced.
+   */
   private lookAtJoined(): void {
     for (const jobId of this.joined) {
       if (this.watched?.has(jobId) === false) {

@@ -1,36 +1,36 @@
 import { TypedError } from '@synod/base';
 
-/** What went wrong, stable: match on this. */
+/** Identifies the kind of error. The codes are stable, so programs can match on them. */
 export type SynodClientErrorCode =
-  /** No coordinator could be reached, or none serves: start one, or check the addresses. */
+  /** No coordinator is reachable or serving. Start the cluster, or check the addresses. */
   | 'unavailable'
   | 'deadlineExceeded'
-  /** What was asked is malformed: see `violations`. */
+  /** The request is invalid. See `violations` for details. */
   | 'invalidArgument'
   | 'notFound'
-  /** The cluster has too much work: try again after `retryAfterMs`. */
+  /** The cluster is overloaded. Retry after `retryAfterMs`. */
   | 'resourceExhausted'
   | 'failedPrecondition'
-  /** Somebody was quicker, or it took too long: look at it again, then decide. Nothing was changed. */
+  /** A concurrent change came first, or the operation took too long. Nothing was changed. Reread before retrying. */
   | 'aborted'
-  /** The cursor is older than what is retained. */
+  /** The cursor is older than the retained events. */
   | 'outOfRange'
   | 'unauthenticated'
   | 'permissionDenied'
   | 'unimplemented'
   /** The caller's signal was aborted. */
   | 'cancelled'
-  /** `wait` gave up after its `timeoutMs`; the job goes on. */
+  /** `wait` reached its `timeoutMs`. The job keeps running. */
   | 'waitTimedOut'
-  /** The job ended otherwise than by success: see {@link JobFailedError}. */
+  /** The job finished without succeeding. See {@link JobFailedError}. */
   | 'jobFailed'
   /** This client, submitter or worker was closed. */
   | 'closed'
-  /** More is pending than the submitter's bound: await `room()`. */
+  /** The submitter has reached `maxPendingJobs`. Await `room()` before submitting more. */
   | 'submitterFull'
-  /** A newer process with the same worker id has registered: this one has stopped. */
+  /** A newer process has registered with the same worker id, so this worker has stopped. */
   | 'incarnationOutdated'
-  /** An answer or a fault that this library has no better word for. */
+  /** An unexpected response or error that fits no other code. */
   | 'internal';
 
 export interface FieldViolation {
@@ -40,20 +40,23 @@ export interface FieldViolation {
 
 export interface SynodClientErrorFacts {
   readonly code: SynodClientErrorCode;
-  /** The coordinator's own word for it, in UPPER_SNAKE; `UNREACHABLE` when none answered; empty when it gave none. */
+  /**
+   * The coordinator's reason code, in UPPER_SNAKE_CASE. `UNREACHABLE` if no coordinator responded, and empty if the
+   * coordinator gave no reason.
+   */
   readonly reason: string;
-  /** Coordinators that were tried; set with `unavailable`. */
+  /** The coordinators that were tried. Set when the code is `unavailable`. */
   readonly addresses: readonly string[];
   readonly violations: readonly FieldViolation[];
   readonly retryAfterMs: number | undefined;
-  /** Set when a submission failed and may have been taken all the same: repeated with this key it makes no second job. */
+  /** Set if a submission failed but may have been accepted anyway. Retry with this key to avoid a duplicate job. */
   readonly idempotencyKey: string | undefined;
 }
 
 /** The error class of this library. The message says what to do next. */
 export class SynodClientError extends TypedError<SynodClientErrorFacts> {}
 
-/** An error of this code; facts that don't apply are empty. */
+/** Creates a {@link SynodClientError}. Facts that are not given get empty values. */
 export function clientError(
   code: SynodClientErrorCode,
   message: string,
@@ -67,7 +70,7 @@ export function clientError(
   );
 }
 
-/** The error of an aborted signal, whatever its reason is. */
+/** Creates the `cancelled` error for an aborted signal, with the signal's reason as its cause. */
 export function abortedError(signal: AbortSignal | undefined): SynodClientError {
   return clientError('cancelled', 'the operation was aborted by its signal', { cause: signal?.reason });
 }

@@ -40,11 +40,11 @@ export interface Duplex<Request, Response> extends Writer<Response> {
   on(event: 'end', listener: () => void): unknown;
 }
 
-/** What a test wants its coordinators to answer; shared by them, as their state is. */
+/** The responses that a test wants from its fake coordinators. All of them share this object, like replicated state. */
 export interface FakeBehaviour {
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
-  /** Each message, with how many submissions it carries. */
+  /** Called for each stream message, with the number of submissions in the message. */
   submitMessage?(submissions: number): void;
   getJob?(jobId: string, from: FakeCoordinator): WireJobInput;
   listJobs?(pageToken: string): { jobs: WireJobInput[]; nextPageToken: string };
@@ -59,7 +59,7 @@ export interface FakeBehaviour {
 
 const notToday = () => rpcError('UNIMPLEMENTED', 'FAKE', 'this fake does not answer that');
 
-/** A coordinator without a cluster, on loopback. */
+/** A fake coordinator that listens on loopback and has no cluster behind it. */
 export class FakeCoordinator {
   address = '';
   private server: RpcServer | undefined;
@@ -124,19 +124,19 @@ export class FakeCoordinator {
     return this;
   }
 
-  /** Resolves when clients have so many connections to it. */
+  /** Resolves when `count` client connections to this coordinator are open. */
   async connections(count: number): Promise<void> {
     await this.door?.stands(count);
   }
 
-  /** Ends at once, as a killed process does. */
+  /** Drops all connections immediately, like a killed process. */
   async kill(): Promise<void> {
     this.door?.slam();
     await this.server?.stop(0);
   }
 }
 
-/** Passes connections on to a server. A grpc-js server that is shut down does not break its connections at once; this does. */
+/** A TCP proxy in front of the server. Unlike a grpc-js server, it drops its connections immediately on shutdown. */
 class FrontDoor {
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
@@ -194,7 +194,7 @@ export function answerHeartbeats(stream: Duplex<WireHeartbeatRequest, WireHeartb
   stream.on('end', () => stream.end());
 }
 
-/** A job on the wire. */
+/** Builds a job in its wire form. */
 export function wireJob(
   jobId: string,
   state: WireJobInput['state'] = 'JOB_STATE_RUNNING',
@@ -203,7 +203,7 @@ export function wireJob(
   return { jobId, state, spec: { exec: { command: 'true' } }, submittedAtMs: '1', revision: '1', ...more };
 }
 
-/** Lets a test wait for something that a server sees. */
+/** Lets a test wait for an event that a fake server observes. */
 export class Signal<Value = void> {
   readonly happened: Promise<Value>;
   resolve: (value: Value) => void = () => undefined;

@@ -9,7 +9,7 @@ const NEEDED_FEATURES = {
 };
 
 const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
-  // Nobody here cancelled: a coordinator that stops ends its calls so.
+  // The client didn't cancel the call: a coordinator that shuts down ends its calls with this status.
   CANCELLED: 'unavailable',
   INVALID_ARGUMENT: 'invalidArgument',
   DEADLINE_EXCEEDED: 'deadlineExceeded',
@@ -25,13 +25,13 @@ const CODES: Readonly<Partial<Record<StatusName, SynodClientErrorCode>>> = {
   UNAUTHENTICATED: 'unauthenticated',
 };
 
-/** Answers to what was asked, which a repetition would only get again. Other calls that were aborted are safe to repeat. */
+/** Reasons for ABORTED that a retry would only get again. Any other aborted call is safe to retry. */
 const DECIDED: ReadonlySet<string> = new Set(['REVISION_MISMATCH', 'TRANSFER_TIMED_OUT', 'TRANSFER_BUSY']);
 
-/** How grpc-js words a stream that its connection's end broke. */
+/** Matches the grpc-js error messages for a stream whose connection was closed. */
 const BROKEN_STREAM = /RST_STREAM|GOAWAY|Connection dropped|ECONNRESET|write after end|EPIPE/;
 
-/** What a call or a stream failed with, as this library's error. */
+/** Converts the error of a call or a stream to a {@link SynodClientError}. */
 export function toClientError(error: unknown): SynodClientError {
   if (error instanceof SynodClientError) return error;
   if (error instanceof RpcSetupError) return clientError('invalidArgument', error.message, { cause: error });
@@ -54,26 +54,26 @@ function codeOf(status: StatusName, reason: string, message: string): SynodClien
   if (reason === 'INCARNATION_OUTDATED') return 'incarnationOutdated';
   if (status === 'ABORTED' && DECIDED.has(reason)) return 'aborted';
   if (reason === '' && BROKEN_STREAM.test(message)) return 'unavailable';
-  // grpc-js itself refuses a message above the limit: no other coordinator would take it.
+  // grpc-js itself rejects a message above the size limit, so another coordinator would not help.
   if (reason === 'MESSAGE_TOO_LARGE') return 'invalidArgument';
   return CODES[status] ?? 'internal';
 }
 
-/** Whether another coordinator, or the same one later, may answer: calls of this library are all safe to repeat. */
+/** Whether a retry may succeed, either later or on another coordinator. */
 export function isRetryable(fault: SynodClientError): boolean {
   if (fault.code === 'resourceExhausted') return fault.facts.retryAfterMs !== undefined;
   return fault.code === 'unavailable' || fault.code === 'deadlineExceeded';
 }
 
-/** Whether the fault is the connection's, not a coordinator's answer. */
+/** Whether the error comes from the connection, rather than from a coordinator's response. */
 export function isUnreachable(fault: SynodClientError): boolean {
   return ['', 'UNREACHABLE', 'CONNECT_TIMEOUT', 'DEADLINE_EXCEEDED', 'STREAM_CLOSED'].includes(fault.facts.reason);
 }
 
-/** How grpc-js words a call that never got as far as a connection. */
+/** Matches the grpc-js error messages for a call that never got a connection. */
 const NEVER_SENT = /No connection established|Name resolution failed|Waiting for/;
 
-/** Whether what was asked may be done all the same, although this try of it failed. */
+/** Whether the request may have taken effect even though this try failed. */
 export function mayBeDone({ code, facts, message }: SynodClientError): boolean {
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (

@@ -1,16 +1,16 @@
-/** The answer to the request of an http job, as far as the attempt's result holds it (64 KiB). */
+/** The HTTP response that an `http` job received. An attempt's result holds at most 64 KiB of the response. */
 export interface HttpResult {
   readonly status: number;
-  /** Where the request ended, redirects followed. */
+  /** The final URL, after redirects. */
   readonly url: string;
-  /** Some of them. */
+  /** A subset of the response headers. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   /** True when only the first part of the body was kept. */
   readonly truncated: boolean;
 }
 
-/** Reads the `result` of an attempt of an http job; undefined when it holds no answer, as when nobody answered. */
+/** Decodes the `result` of an `http` job's attempt. Returns undefined if the attempt received no response. */
 export function readHttpResult(result: Uint8Array): HttpResult | undefined {
   let read: unknown;
   try {

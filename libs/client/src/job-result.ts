@@ -2,8 +2,9 @@ import { SynodClientError } from './errors.js';
 import type { Attempt, Job } from './generated/api-types.js';
 
 /**
- * A job ended otherwise than by success: `job.state` says how. `cause` is what its last attempt failed with, as the worker saw it: name,
- * message and stack of the error that a handler threw, or the end of a command's stderr.
+ * The error for a job that finished without succeeding. `job.state` gives the outcome. For a failed job, `cause` is the
+ * last attempt's error: the name, message and stack of the error that the handler threw, or the end of the command's
+ * stderr.
  */
 export class JobFailedError extends SynodClientError {
   constructor(readonly job: Job) {
@@ -32,8 +33,8 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
 }
 
 /**
- * What the handler of an ended job returned: JSON as the value that it says, other text as it is, undefined for nothing. The type is what
- * the caller expects.
+ * Returns the value that a finished job's handler returned. JSON is parsed, other text is returned as a string, and an
+ * empty result is undefined. The type `Result` is not checked at run time.
  * @throws JobFailedError unless the job succeeded
  */
 export function resultOf<Result = unknown>(job: Job): Result {
@@ -41,7 +42,7 @@ export function resultOf<Result = unknown>(job: Job): Result {
   return resultValue(Buffer.from(job.attempts.at(-1)?.result ?? []).toString());
 }
 
-/** The same of a result's text. */
+/** Parses a result as JSON. Returns the text itself if it is not JSON, and undefined if it is empty. */
 export function resultValue<Result>(text: string): Result {
   if (text === '') return undefined as Result;
   try {

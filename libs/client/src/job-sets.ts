@@ -5,26 +5,32 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from './generated/api-types.js';
 
-/** Jobs of which all of this is true. */
+/** Selects the jobs that match all of the given conditions. */
 export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent'>;
 
-/** The jobs that an action is for. */
+/** Selects the jobs that a bulk action applies to. */
 export interface JobSelection {
-  /** At most 10,000; an empty list is no job. With a filter as well: those of them that it still finds. */
+  /** At most 10,000 ids. An empty list selects no jobs. With `filter`, only jobs that still match it are selected. */
   readonly jobIds?: readonly string[] | undefined;
   readonly filter?: JobSetFilter;
-  /** Only says which jobs it would change. Give their ids next, and no job is touched that came since. */
+  /**
+   * Returns the jobs that would be changed, without changing them. Pass their ids in the next call to leave newer jobs
+   * untouched.
+   */
   readonly dryRun?: boolean | undefined;
 }
 
 const NOTHING: BulkResult = { jobIds: [], skipped: [], more: false };
 
-/** Many jobs at once. An action changes each job on its own, and is not repeated by itself: after an error, some may have been changed. */
+/**
+ * Counts and changes many jobs at once. Available as `client.bulk`. An action changes each job independently and is
+ * never retried automatically, so some jobs may have been changed even if the call fails.
+ */
 export class JobSets {
-  /** @internal Made by the client: `client.bulk`. */
+  /** @internal Use `client.bulk`. */
   constructor(private readonly calls: Calls) {}
 
-  /** In history too. */
+  /** Counts the jobs that match `filter`, including jobs in history. */
   async count(
     filter: JobSetFilter = {},
     { groupBy, ...options }: CallOptions & { readonly groupBy?: JobGrouping | undefined } = {},
@@ -35,7 +41,7 @@ export class JobSets {
     );
   }
 
-  /** Outcomes, waits and durations of the jobs that ended. */
+  /** Returns the outcomes, wait times and durations of finished jobs. */
   async stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<JobStats> {
     const request = checked('GetStatsRequest', query);
     return readGetStatsResponse(
@@ -50,7 +56,7 @@ export class JobSets {
     return this.act('cancelJobs', checked('CancelJobsRequest', selection), options);
   }
 
-  /** Unless the filter names states, only failed and expired jobs are retried. */
+  /** Retries the selected jobs. Unless the filter names states, only failed and expired jobs are retried. */
   async retry(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
     return this.act('retryJobs', checked('RetryJobsRequest', selection), options);
   }
@@ -67,7 +73,7 @@ export class JobSets {
     { filter = {}, ...rest }: JobSelection,
     options: CallOptions,
   ): Promise<BulkResult> {
-    // The wire can't tell an empty list from none, and would take the whole filter.
+    // On the wire an empty list is the same as no list, which would select every job that matches the filter.
     if (rest.jobIds?.length === 0) return NOTHING;
     const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
     const answer: { readonly result: WireBulkResult | null } = await this.calls.patiently(

@@ -5,7 +5,7 @@ import { checked } from './convert/checks.js';
 import { jobFromWire } from './convert/job.js';
 import type { FenceCheck, Job, JobFilter } from './generated/api-types.js';
 
-/** The job as a quorum knows it. With `waitMs` a coordinator answers when the job has ended, or after so long. */
+/** Reads a job linearizably. With `waitMs`, the coordinator waits up to that long for the job to finish. */
 export async function getJob(
   calls: Calls,
   jobId: string,
@@ -31,9 +31,9 @@ export async function checkFence(
   return readCheckFenceResponse(response);
 }
 
-/** Newest first, a page at a time. */
+/** Iterates over the matching jobs, newest first, fetching one page at a time. */
 export async function* listJobs(calls: Calls, filter: JobFilter): AsyncGenerator<Job, void, undefined> {
-  // `unknown` is no state that can be asked for, and refused.
+  // The cast is safe because `checked` rejects the state `unknown`, which can't be used in a filter.
   const request = writeListJobsRequest(checked('ListJobsRequest', filter as GivenListJobsRequest));
   let pageToken = '';
   do {

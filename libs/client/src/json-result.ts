@@ -1,6 +1,6 @@
 /**
- * Reads the `result` of an attempt whose handler returned something that is no text and no bytes: the library wrote that as JSON.
- * Undefined when it returned nothing, or when the result is no JSON. The type is what the caller expects; it is not checked.
+ * Parses an attempt's `result` as JSON, which is how a worker encodes return values other than strings and bytes.
+ * Returns undefined if the result is empty or is not JSON. The type `Value` is not checked at run time.
  */
 export function readJsonResult<Value = unknown>(result: Uint8Array): Value | undefined {
   try {

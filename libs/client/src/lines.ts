@@ -5,7 +5,7 @@ import { checked } from './convert/checks.js';
 import type { JobLines, LinesQuery, LogSpan } from './generated/api-types.js';
 
 const EMPTY: LogSpan = { from: 0, to: 0, sizeBytes: 0, truncated: false };
-/** The worker has to be asked, for a search several times. */
+/** A longer timeout per try, because the coordinator has to call the worker, and for a search several times. */
 const ENOUGH_MS = 5_000;
 
 export async function getLines(

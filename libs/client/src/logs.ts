@@ -8,13 +8,13 @@ import { readStream } from './read-stream.js';
 import { ReachedOutput } from './reached-output.js';
 import { isFinal, type LogOptions } from './types.js';
 
-/** How long the end of an output is asked for that can't be had, while nothing comes: its worker may be on its way back. */
+/** How long to keep retrying, without new data, when the end of the output is missing. The worker may reconnect. */
 const COMPLETION_MS = 10_000;
 
 /**
- * Output of a job, each byte once. When the coordinator that passes it on is lost, reading goes on at the same position with
- * another one. Following ends when the job has ended and all that is left of its output was read; `unavailable` if the end of
- * it can't be had.
+ * Streams a job's output without duplicates. If the coordinator fails, reading resumes at the same position on another
+ * coordinator. With `follow`, the stream ends when the job has finished and all remaining output was read. Throws
+ * `unavailable` if the end of the output can't be retrieved.
  */
 export async function* readLogs(
   calls: Calls,
@@ -54,7 +54,7 @@ export async function* readLogs(
       await outage.pause(signal);
     } catch (error) {
       const fault = toClientError(error);
-      // A coordinator that lags behind does not know a new job yet: the quorum's word counts, and throws if there is none.
+      // A lagging coordinator may not know a new job yet. The linearizable read throws if the job really is missing.
       if (fault.code === 'notFound') await getJob(calls, jobId, { signal });
       else if (fault.facts.reason !== 'LOG_INCOMPLETE') await outage.endure(error, coordinator, signal);
       else if (isGivenUp()) throw fault;

@@ -5,11 +5,11 @@ import { isFinal } from './types.js';
 
 const { messages } = loadWire();
 
-/** A field that no version has yet: number 500, with a text. */
+/** An encoded string field with the number 500, which no message defines. */
 const UNKNOWN_FIELD = Buffer.from([0xa2, 0x1f, 3, 0x6e, 0x65, 0x77]);
-/** A value that no enum has yet, at a field of numbers up to 15. */
+/** Encodes an undefined enum value (99) in the given field, whose number must be at most 15. */
 const unknownValueAt = (field: number): Buffer => Buffer.from([field << 3, 99]);
-/** A message inside another, at a field of numbers up to 15. */
+/** Encodes a nested message in the given field, whose number must be at most 15. */
 const inside = (field: number, bytes: Buffer): Buffer =>
   Buffer.concat([Buffer.from([(field << 3) | 2, bytes.length]), bytes]);
 

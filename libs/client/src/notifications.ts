@@ -6,37 +6,40 @@ import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from
 
 export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster';
 
-/** Who is told of what. */
+/** Defines which alerts are sent, and to which receivers. */
 export interface NotificationSpec {
-  /** 1 to 16 receivers: `mailto:ops@example.org`, `slack:https://…`, or the URL of a webhook. */
+  /** From 1 to 16 receivers, such as `mailto:ops@example.org`, `slack:https://…` or a webhook URL. */
   readonly to: readonly string[];
-  /** Default: all; with a queue, a schedule or labels, `failed` and `late`. */
+  /** The alerts to send. Defaults to all, or to `failed` and `late` if `queue`, `schedule` or `labels` is set. */
   readonly on?: readonly Trouble[];
-  /** Only jobs and schedules of this queue, of this schedule, with these labels. */
+  /** `queue`, `schedule` and `labels` restrict the alerts to matching jobs and schedules. */
   readonly queue?: string;
   readonly schedule?: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Signs webhooks: `whsec_` and 24 to 64 bytes in base64. Default: the one that it has, or a new one. */
+  /**
+   * The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. By default, the existing key is kept,
+   * or a new key is generated.
+   */
   readonly signingKey?: string;
 }
 
 export interface Notification {
   readonly name: string;
-  /** Without its key, and without the paths of URLs: they are secret. */
+  /** The definition, without the signing key and URL paths, which are secret. */
   readonly spec: Required<Omit<NotificationSpec, 'signingKey'>>;
   readonly incidents: readonly Incident[];
-  /** The oldest 100. */
+  /** The oldest 100 unsent messages, including dead letters. */
   readonly unsent: readonly UnsentMessage[];
-  /** Messages that had to make room: the cluster keeps 5,000. */
+  /** The number of messages that were dropped because the cluster keeps at most 5,000. */
   readonly dropped: number;
 }
 
-/** Word to people and programs when something is wrong. */
+/** Manages notifications, which send alerts when something goes wrong. Available as `client.notifications`. */
 export class Notifications {
-  /** @internal Made by the client: `client.notifications`. */
+  /** @internal Use `client.notifications`. */
   constructor(private readonly calls: Calls) {}
 
-  /** Makes a notification or replaces it; the same again changes nothing. */
+  /** Creates or replaces a notification. Setting the same definition again changes nothing. */
   async set(name: string, spec: NotificationSpec, options: CallOptions = {}): Promise<NotificationChange> {
     const request = checked('SetNotificationRequest', { name, spec });
     return this.calls.patiently(
@@ -45,7 +48,7 @@ export class Notifications {
     );
   }
 
-  /** Sorted by name. */
+  /** Lists notifications, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly Notification[]> {
     const answer = await this.calls.withFailover(
       ({ notifications }, once) => callUnary(notifications, 'listNotifications', {}, once),
@@ -57,7 +60,7 @@ export class Notifications {
     });
   }
 
-  /** Its incidents, and its messages that are not sent yet, go with it. */
+  /** Deletes a notification, together with its incidents and unsent messages. */
   async delete(name: string, options: CallOptions = {}): Promise<void> {
     await this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'deleteNotification', { name }, once),
@@ -65,7 +68,7 @@ export class Notifications {
     );
   }
 
-  /** Sends a message to each of its receivers now. */
+  /** Sends a test message to each of the notification's receivers now, and returns the results. */
   async test(name: string, options: CallOptions = {}): Promise<readonly TestedReceiver[]> {
     const { receivers } = await this.calls.patiently(
       ({ notifications }, once) => callUnary(notifications, 'testNotification', { name }, once),
@@ -74,7 +77,7 @@ export class Notifications {
     return receivers;
   }
 
-  /** Sends its dead letters again, and the messages that wait for another try. Gives their number. */
+  /** Resends the notification's dead letters and its messages that await a retry. Resolves with their number. */
   async redrive(name: string, options: CallOptions = {}): Promise<number> {
     const { redriven } = await this.calls.change(
       ({ notifications }, once) => callUnary(notifications, 'redriveNotification', { name }, once),

@@ -4,12 +4,12 @@ import { clientError } from './errors.js';
 import { mayBeDone, toClientError } from './faults.js';
 
 /**
- * How long the cluster is to remember a key that this library made, to repeat a call whose answer was lost. Such keys are many; so
- * short a life keeps them apart from those that people give, which are remembered for a day.
+ * How long the cluster remembers an idempotency key that this library generated for its own retries. Generated keys are
+ * numerous, and the short lifetime keeps them separate from user-supplied keys, which last a day by default.
  */
 export const OWN_KEY_LIFETIME_MS = 3_600_000;
 
-/** The key of a submission as the wire has it: what the caller gave, or one of this library's own. */
+/** Returns the idempotency fields of a request: the caller's key, or else a generated key. */
 export function keyOf(
   idempotencyKey: string | undefined,
   idempotencyKeyLifetimeMs: number | undefined,
@@ -18,7 +18,7 @@ export function keyOf(
   return { idempotencyKey: randomUUID(), idempotencyKeyLifetimeMs: OWN_KEY_LIFETIME_MS };
 }
 
-/** A submission on whichever coordinator answers. When it fails and may have been taken all the same, its error has the key. */
+/** Runs a submission with failover. If it fails but may have been accepted, the error includes the idempotency key. */
 export async function submitUnderKey<Answer>(
   calls: Calls,
   idempotencyKey: string,

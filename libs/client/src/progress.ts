@@ -1,23 +1,27 @@
 import type { LogChunk } from './generated/api-types.js';
 import { readProgressLine, type ProgressMark } from './progress-line.js';
 
-/** How far an attempt of a job was at a time. */
+/** A progress update from one attempt of a job. */
 export interface JobProgress extends ProgressMark {
   readonly attempt: number;
-  /** When it was said; undefined when that isn't known any more. */
+  /** When the progress was reported, in Unix milliseconds. Undefined if the time is no longer known. */
   readonly timeMs: number | undefined;
 }
 
-/** Lines above this are no progress, and are not held. */
+/** An incomplete line longer than this is not buffered, because it is too long to be a progress line. */
 const MAX_LINE_CHARACTERS = 4_096;
 
 export interface ProgressOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Ends when the job has put out so many bytes without a word of its progress. Default: never. */
+  /**
+   * Ends the stream after the job has written this many bytes without a progress line. By default, there is no limit.
+   */
   readonly quietBytes?: number | undefined;
 }
 
-/** What a job says of its progress on stdout, by all of its output; for `quietBytes` see {@link ProgressOptions}. */
+/**
+ * Extracts progress updates from the stdout chunks of a job's output. For `quietBytes`, see {@link ProgressOptions}.
+ */
 export async function* readProgress(
   output: AsyncIterable<LogChunk>,
   quietBytes = Infinity,
@@ -47,7 +51,7 @@ export async function* readProgress(
   }
 }
 
-/** When the byte at `position` was written, as far as the chunk tells. */
+/** When the byte at `position` was written, according to the chunk's timestamps. */
 function timeAt({ times }: LogChunk, position: number): number | undefined {
   return (times.findLast((it) => it.position <= position) ?? times[0])?.timeMs;
 }

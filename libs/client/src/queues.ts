@@ -5,12 +5,12 @@ import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
 import type { Queue, QueueSettings } from './generated/api-types.js';
 
-/** What is set of queues, and what is in them. Calls are repeated until a coordinator has answered, as all of the client's. */
+/** Manages queue settings and reports job counts. Available as `client.queues`. Calls are retried automatically. */
 export class QueuesClient {
-  /** @internal Made by the client: `client.queues`. */
+  /** @internal Use `client.queues`. */
   constructor(private readonly calls: Calls) {}
 
-  /** By name: those that have jobs, or of which something is set. */
+  /** Lists the queues that have jobs or settings, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly Queue[]> {
     const { queues } = await this.calls.withFailover(
       (coordinator, once) => callUnary(coordinator.queues, 'listQueues', {}, once),
@@ -19,7 +19,10 @@ export class QueuesClient {
     return queues.map(queueFromWire);
   }
 
-  /** @throws SynodClientError `notFound` */
+  /**
+   * Returns a queue.
+   * @throws SynodClientError `notFound` if the queue has no jobs and no settings
+   */
   async get(queue: string, options: CallOptions = {}): Promise<Queue> {
     const response = await this.calls.withFailover(
       ({ queues }, once) => callUnary(queues, 'getQueue', { queue }, once),
@@ -29,8 +32,9 @@ export class QueuesClient {
   }
 
   /**
-   * All that is set of it, but whether it is paused; the new revision. With `ifRevision` it rejects with `aborted` when somebody
-   * else changed it meanwhile; so it may also when a repeated call finds its own change.
+   * Replaces all of a queue's settings, without pausing or resuming it, and resolves with the new revision. With
+   * `ifRevision`, it rejects with `aborted` if the queue has changed since that revision. That can also happen when an
+   * automatic retry finds this call's own change.
    */
   async set(
     queue: string,
@@ -45,7 +49,7 @@ export class QueuesClient {
     return Number(revision);
   }
 
-  /** Nothing of it starts any more; what runs goes on. */
+  /** Pauses a queue, so that none of its jobs start. Running attempts continue. */
   async pause(
     queue: string,
     { reason = '', ...options }: CallOptions & { readonly reason?: string } = {},
@@ -60,12 +64,12 @@ export class QueuesClient {
     await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resumeQueue', { queue }, once), options);
   }
 
-  /** Nothing is set of it any more; its jobs stay. */
+  /** Removes a queue's settings and resumes it. Its jobs are kept. */
   async reset(queue: string, options: CallOptions = {}): Promise<void> {
     await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resetQueue', { queue }, once), options);
   }
 
-  /** Runs failed and expired jobs again, those that ended first, at most 1,000 a call. */
+  /** Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call. */
   async redrive(
     queue: string,
     { limit = 0, ...options }: CallOptions & { readonly limit?: number } = {},

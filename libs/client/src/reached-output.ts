@@ -3,19 +3,19 @@ import { clientError } from './errors.js';
 import type { Job, LogChunk, LogStreamName, LogTime } from './generated/api-types.js';
 import type { LogOptions } from './types.js';
 
-/** What is kept of each stream to compare with the tail in the job's record. */
+/** How many trailing bytes of each stream are kept, for comparison with the output tail in the job's record. */
 const KEPT_BYTES = 4_096;
-/** A tail in a job's record is cut at this length: a shorter one is the whole output. */
+/** The length at which a job's record truncates an output tail. A shorter tail is the complete output. */
 const CUT_TAIL_BYTES = 4_096;
 
 const STREAMS: readonly LogStreamName[] = ['stdout', 'stderr'];
 
-/** How far the output of a job was read: the attempt, the bytes of each of its streams, and the last of them. */
+/** Tracks how much of a job's output was read: the attempt, and each stream's position and trailing bytes. */
 export class ReachedOutput {
   private positions: { stdout: number; stderr: number };
   private lastBytes = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
-  /** `attempt` 0: the current one, whichever that is. `positions`: what was read of it before. */
+  /** An `attempt` of 0 means the current attempt. `positions` are the bytes of that attempt that were already read. */
   constructor(
     private attempt: number,
     positions: NonNullable<LogOptions['positions']> = {},
@@ -34,12 +34,12 @@ export class ReachedOutput {
     this.lastBytes = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
   }
 
-  /** The part of a message that was not read before; undefined when there is none. */
+  /** Returns the unread part of a response, or undefined if all of it was already read. */
   take(wire: WireGetJobLogsResponse): LogChunk | undefined {
     const response = readGetJobLogsResponse(wire);
     const { stream, position } = response;
     if (response.attempt < this.attempt) return undefined;
-    // The positions given are those of the attempt that comes first.
+    // The initial positions apply to the first attempt that arrives, so they are not reset.
     if (this.attempt === 0) this.attempt = response.attempt;
     if (response.attempt > this.attempt) this.goTo(response.attempt);
     const reached = this.positions[stream];
@@ -58,17 +58,19 @@ export class ReachedOutput {
   ): LogChunk {
     this.positions[stream] = position + data.length;
     const last = truncated || data.length >= KEPT_BYTES ? data : Buffer.concat([this.lastBytes[stream], data]);
-    // A copy: a view would keep the whole message alive.
+    // Copy the bytes, because a view would keep the whole message in memory.
     this.lastBytes[stream] = Buffer.from(last.subarray(-KEPT_BYTES));
     return { attempt: this.attempt, stream, position, data, truncated, times };
   }
 
-  /** The attempt that comes after this one, if any. */
+  /** The number of the attempt after the attempt being read, if any. */
   attemptAfter(job: Job): number | undefined {
     return job.attempts.find(({ attempt }) => this.attempt > 0 && attempt > this.attempt)?.attempt;
   }
 
-  /** False when the job's record ends in output that was not read. Of a lost attempt nothing is known. */
+  /**
+   * False if the job's record ends with output that was not read. A lost attempt has no tail, so it counts as complete.
+   */
   isComplete(job: Job): boolean {
     return STREAMS.every((stream) => {
       const tail = this.tailOf(job, stream);
@@ -80,7 +82,10 @@ export class ReachedOutput {
     });
   }
 
-  /** What the record has beyond what was read. @throws SynodClientError `unavailable` when it doesn't say what lies between. */
+  /**
+   * Yields the unread output that the job's record contains.
+   * @throws SynodClientError `unavailable` if the record's tail is too short to complete the output
+   */
   *remainder(job: Job): Generator<LogChunk, void, undefined> {
     for (const stream of STREAMS) {
       const tail = this.tailOf(job, stream);

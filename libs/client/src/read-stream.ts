@@ -2,7 +2,10 @@ import { messagesOf } from '@synod/rpc';
 
 type Readable<Message> = Parameters<typeof messagesOf<Message>>[0] & { cancel(): void };
 
-/** Reads a server stream one message at a time; cancels it when the reader leaves or `signal` aborts. Throws what broke it. */
+/**
+ * Iterates over a server stream, and throws the stream's error. Cancels the stream when the consumer stops iterating or
+ * `signal` aborts.
+ */
 export async function* readStream<Message>(
   stream: Readable<Message>,
   signal: AbortSignal | undefined,

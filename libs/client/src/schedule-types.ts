@@ -8,42 +8,45 @@ import type {
 } from './generated/api-types.js';
 import type { JobSpec } from './types.js';
 
-/** When a schedule is due: by a clock on the wall, or at even intervals. */
+/** When a schedule fires: according to a cron expression, or at a fixed interval. */
 export type ScheduleTiming =
   | {
-      /** Five fields, six with the second in front, or a macro such as `@daily`. */
+      /** A cron expression with five fields, or six with seconds first, or a macro such as `@daily`. */
       readonly cron: string;
-      /** Of the IANA database; default UTC. */
+      /** An IANA time zone name. Defaults to UTC. */
       readonly timeZone?: string;
-      /** What happens to times that the clock skips or shows twice; default `cron`: as Debian's cron does. */
+      /** How to handle times that daylight saving skips or repeats. Defaults to `cron`, which follows Debian's cron. */
       readonly dst?: DstRule;
     }
   | {
-      /** Whole seconds, in milliseconds. */
+      /** The interval in milliseconds. It must be a whole number of seconds. */
       readonly everyMs: number;
-      /** Due when (Unix time - offset) is a multiple of `everyMs`; default 0. */
+      /** The schedule fires when the Unix time minus this offset is a multiple of `everyMs`. Defaults to 0. */
       readonly offsetMs?: number;
     };
 
-/** What a schedule is to be: when stands beside the job, as in job files. */
+/** A schedule's definition with the timing fields, such as `cron`, at the top level, as in job files. */
 export type ScheduleDefinition = ScheduleTiming & Omit<ScheduleSpec, 'timing'>;
 
-/** A schedule as it is told. It may be set again as it is. */
+/** A schedule's definition as the cluster returns it. It can be passed back to `schedules.set` unchanged. */
 export interface ScheduleSpec {
   readonly timing: ScheduleTiming;
-  /** What each firing submits. */
+  /** The job that each firing submits. */
   readonly job: JobSpec;
-  /** What happens to a firing while a job of an earlier one is unfinished; default `skip`. */
+  /** What happens when the schedule fires while one of its earlier jobs is unfinished. Defaults to `skip`. */
   readonly overlap?: OverlapPolicy;
-  /** What happens to times that are decided more than 10 s late; default `latest`. */
+  /** What happens to nominal times that are handled more than 10 seconds late. Defaults to `latest`. */
   readonly catchUp?: CatchUpPolicy;
-  /** With `window`. */
+  /** With the catch-up policy `window`, how late a time may be and still fire. */
   readonly catchUpWindowMs?: number;
-  /** Each firing is put off by up to this; default 0. */
+  /** Each firing is delayed by up to this long. Defaults to 0. */
   readonly jitterMs?: number;
   readonly startAtMs?: number;
   readonly endAtMs?: number;
-  /** The schedule is late when no job of it has succeeded this long after a nominal time; default: it never is. */
+  /**
+   * The schedule counts as late if none of its jobs has succeeded this long after a nominal time. By default, a
+   * schedule is never late.
+   */
   readonly lateMs?: number;
 }
 
@@ -56,31 +59,31 @@ export interface Schedule {
   readonly createdAtMs: number;
   readonly changedAtMs: number;
   readonly principal: string;
-  /** Who defined it, such as `anna@web1`, and the file that it stood in, as they said; each may be empty. */
+  /** Who defined the schedule, such as `anna@web1`. Like `file`, it is supplied by the client and may be empty. */
   readonly submitter: string;
   readonly file: string;
   readonly decidedThroughMs: number;
   readonly nextNominalMs: number | undefined;
   readonly counts: Readonly<Record<Exclude<FiringOutcome, 'notTaken'>, number>>;
-  /** Of its job that ended last. */
+  /** The result of the schedule's most recently finished job. */
   readonly lastResult?: { readonly jobId: string; readonly state: JobState; readonly finishedAtMs: number } | undefined;
   readonly lastSuccessMs?: number | undefined;
-  /** Undefined when it isn't late. */
+  /** When the schedule became late. Undefined if it is not late. */
   readonly lateSinceMs?: number | undefined;
-  /** Oldest first; empty in lists. */
+  /** The recent firing decisions, oldest first. Empty in the results of `list`. */
   readonly ledger: readonly FiringDecision[];
   readonly activeJobIds: readonly string[];
   readonly waitingJobIds: readonly string[];
 }
 
-/** The times of one schedule. */
+/** The past and upcoming nominal times of one schedule. */
 export interface CalendarRow {
   readonly scheduleId: string;
-  /** Oldest first. `jobState` is undefined when there was no job, or history has dropped it. */
+  /** The past times, oldest first. `jobState` is undefined if no job was submitted or the job has left history. */
   readonly past: readonly (FiringDecision & { readonly jobState: JobState | undefined })[];
-  /** The ledger is full, and knows nothing of times before this one. */
+  /** Set if the ledger is full and has no entries before this time. */
   readonly knownFromMs: number | undefined;
-  /** The first 200; none while it is paused. */
+  /** The first 200 upcoming nominal times. Empty while the schedule is paused. */
   readonly comingMs: readonly number[];
   readonly moreComing: boolean;
 }

@@ -14,11 +14,14 @@ import type { CalendarQuery, FiringOutcome, OverlapPolicy } from './generated/ap
 import type { CalendarRow, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from './schedule-types.js';
 
 export interface SetScheduleOptions extends CallOptions {
-  /** `aborted` unless it has this revision; 0: unless it doesn't exist. Default: whatever it has. */
+  /**
+   * If set, the call rejects with `aborted` unless the schedule has this revision. Revision 0 matches a schedule that
+   * doesn't exist.
+   */
   readonly ifRevision?: number;
-  /** Where it is made: begin paused. */
+  /** If the call creates the schedule, the schedule starts paused. */
   readonly paused?: boolean;
-  /** Where it stood, for people who look at it or at its jobs later. */
+  /** The file that defines the schedule. Stored with the schedule and its jobs, for information only. */
   readonly file?: string;
 }
 
@@ -26,16 +29,19 @@ export interface RevisionOptions extends CallOptions {
   readonly ifRevision?: number;
 }
 
-/** Schedules: jobs that are submitted again and again. All errors are `SynodClientError`s. */
+/**
+ * Manages schedules, which submit jobs at recurring times. Available as `client.schedules`. All errors are instances of
+ * {@link SynodClientError}.
+ */
 export class Schedules {
-  /** @internal Made by the client: `client.schedules`. */
+  /** @internal Use `client.schedules`. */
   constructor(
     private readonly calls: Calls,
     private readonly submitter: string,
   ) {}
 
   /**
-   * Makes a schedule or replaces its definition; the same one again changes nothing. As in
+   * Creates a schedule or replaces its definition. Setting the same definition again changes nothing. For example:
    * `set('backup', { cron: '30 2 * * *', timeZone: 'Europe/Berlin', job: { exec: { command: 'backup' } } })`.
    */
   async set(
@@ -53,7 +59,10 @@ export class Schedules {
     return { revision: Number(revision), change };
   }
 
-  /** @throws SynodClientError `notFound` */
+  /**
+   * Returns a schedule.
+   * @throws SynodClientError `notFound` if the schedule doesn't exist
+   */
   async get(scheduleId: string, options: CallOptions = {}): Promise<Schedule> {
     const { schedule } = await this.calls.withFailover(
       ({ schedules }, once) => callUnary(schedules, 'getSchedule', { scheduleId }, once),
@@ -64,7 +73,7 @@ export class Schedules {
     return scheduleFromWire(schedule);
   }
 
-  /** Sorted by id; pages are fetched as they are read. */
+  /** Iterates over all schedules, sorted by id. Pages are fetched on demand. */
   async *list(options: CallOptions = {}): AsyncGenerator<Schedule, void, undefined> {
     for (let pageToken = ''; ;) {
       const token = pageToken;
@@ -78,7 +87,7 @@ export class Schedules {
     }
   }
 
-  /** Its jobs go on. */
+  /** Deletes a schedule. Jobs that it has already submitted continue. */
   async delete(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<void> {
     const request = atRevision(scheduleId, ifRevision);
     await this.calls.change(({ schedules }, once) => callUnary(schedules, 'deleteSchedule', request, once), options);
@@ -89,20 +98,20 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<void> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    // It may be urgent, and without a revision a repetition has the same answer.
+    // Pausing may be urgent, so fail over quickly. Without `ifRevision`, a retry gets the same response.
     const how = ifRevision === undefined ? 'withFailover' : 'change';
     await this.calls[how](({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once), options);
   }
 
-  /** Times that passed while it was paused are not made up for. */
+  /** Resumes a paused schedule. Times that passed while it was paused don't fire. */
   async resume(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<void> {
     const request = atRevision(scheduleId, ifRevision);
     await this.calls.change(({ schedules }, once) => callUnary(schedules, 'resumeSchedule', request, once), options);
   }
 
   /**
-   * Fires now, paused or not. Never repeated by itself: when an answer is lost (`unavailable`, `deadlineExceeded`), the ledger says
-   * whether it fired.
+   * Fires a schedule now, even if it is paused. The call is never retried automatically. If it rejects with
+   * `unavailable` or `deadlineExceeded`, check the schedule's ledger to see whether it fired.
    */
   async trigger(
     scheduleId: string,
@@ -115,7 +124,10 @@ export class Schedules {
     return readTriggerScheduleResponse(response);
   }
 
-  /** Fires for the nominal times from `fromMs` to `toMs`, both inclusive; not repeated by itself, as `trigger`. Default `bufferAll`. */
+  /**
+   * Fires a schedule for every nominal time from `fromMs` to `toMs`, inclusive. `overlap` defaults to `bufferAll`. Like
+   * `trigger`, the call is never retried automatically.
+   */
   async backfill(
     scheduleId: string,
     span: { readonly fromMs: number; readonly toMs: number; readonly overlap?: OverlapPolicy },
@@ -130,7 +142,7 @@ export class Schedules {
     return { fired: Number(fired), skipped: Number(skipped) };
   }
 
-  /** The next nominal times of a schedule, or of a timing that is none yet. */
+  /** Returns the next nominal times of a schedule, given its id, or of a timing that has not been saved. */
   async preview(
     of: string | ScheduleTiming,
     { count = 10, afterMs, ...options }: CallOptions & { readonly count?: number; readonly afterMs?: number } = {},
@@ -144,7 +156,7 @@ export class Schedules {
     return nominalMs.map(Number);
   }
 
-  /** What past times became, and which are to come; sorted by id. */
+  /** Iterates over the schedules in order of id, with the outcomes of their past times and their upcoming times. */
   async *calendar(query: CalendarQuery = {}, options: CallOptions = {}): AsyncGenerator<CalendarRow, void, undefined> {
     let pageToken = '';
     do {
@@ -159,7 +171,7 @@ export class Schedules {
     } while (pageToken !== '');
   }
 
-  /** One try, at a coordinator that has just answered. */
+  /** Finds a responsive coordinator by reading the schedule, then runs `call` against it without retries. */
   private async once<Answer>(
     scheduleId: string,
     options: CallOptions,
@@ -178,14 +190,17 @@ export class Schedules {
   }
 }
 
-/** A lost answer leaves open what was done; anything else says that nothing was. */
+/** Adds advice to errors that leave the outcome unknown. Any other error means that the schedule didn't fire. */
 function unknownOutcome(scheduleId: string, fault: SynodClientError): SynodClientError {
   if (fault.code !== 'unavailable' && fault.code !== 'deadlineExceeded') return fault;
   const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;
   return clientError(fault.code, message, { reason: fault.facts.reason, cause: fault });
 }
 
-/** What requests about one schedule begin with. @throws SynodClientError `invalidArgument` */
+/**
+ * Builds the common fields of a request about one schedule.
+ * @throws SynodClientError `invalidArgument`
+ */
 function atRevision(scheduleId: string, ifRevision: number | undefined) {
   return checked('DeleteScheduleRequest', { scheduleId, ifRevision });
 }

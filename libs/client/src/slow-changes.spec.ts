@@ -5,7 +5,7 @@ import { SynodClient } from './client.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-/** Longer than the first try of a read may take. */
+/** Longer than the timeout of a read's first try. */
 const SLOW_MS = 1_200;
 
 it('a change that a coordinator is slow to answer is sent once, so that it does not find itself done', async () => {

@@ -16,26 +16,28 @@ import { OWN_KEY_LIFETIME_MS } from './own-keys.js';
 import type { JobSpec } from './types.js';
 
 export interface SubmitterOptions {
-  /** Jobs in one message; default 500, at most 10,000. Larger batches cost less and answer later. */
+  /** The maximum number of jobs per batch, up to 10,000. Defaults to 500. Larger batches are cheaper but slower. */
   readonly maxBatchJobs?: number;
-  /** Messages sent and not answered; default 16. */
+  /** The maximum number of batches that are sent but not yet acknowledged. Defaults to 16. */
   readonly maxInFlightBatches?: number;
-  /** Jobs taken and not answered; above it `submit` refuses with `submitterFull`. Default 100,000. */
+  /**
+   * The maximum number of unacknowledged jobs, above which `submit` rejects with `submitterFull`. Defaults to 100,000.
+   */
   readonly maxPendingJobs?: number;
-  /** Who submits; default: whom the client names. */
+  /** A name that is stored with each job. Defaults to the client's `submitter`. */
   readonly submitter?: string;
 }
 
-/** What one call of the user asked for: its jobs stay together in one batch. */
+/** The jobs of one `submit` or `submitMany` call. They always stay together in one batch. */
 interface Unit {
   readonly specs: readonly WireJobSpecInput[];
-  /** About what they take on the wire, without numbers and such. */
+  /** An estimate of the specs' encoded size. */
   readonly bytes: number;
   resolve(jobIds: readonly string[]): void;
   reject(error: SynodClientError): void;
 }
 
-/** First in, first out, in constant time each: a caller may have a hundred thousand waiting. */
+/** A FIFO queue with amortized constant-time operations, because a hundred thousand units may be waiting. */
 class UnitQueue {
   private units: Unit[] = [];
   private head = 0;
@@ -67,21 +69,22 @@ class UnitQueue {
   }
 }
 
-/** One submission: all of its jobs or none. */
+/** One atomic submission: the cluster accepts either all of its jobs or none. */
 interface Batch {
   readonly requestId: string;
   readonly idempotencyKey: string;
   readonly units: readonly Unit[];
 }
 
-/** A message may have 8 MiB; what is larger than this alone travels alone. */
+/** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
 const MAX_BUNDLE_BYTES = 1024 * 1024;
 
 type Stream = ReturnType<Coordinator['jobs']['submitStream']>;
 
 /**
- * Submits many jobs on one stream: what is asked for while the window is full goes into the next batch. Batches not answered
- * when the coordinator is lost are sent again to another one under the same idempotency key, so that no job is doubled.
+ * Submits many jobs over one stream. Jobs submitted while `maxInFlightBatches` batches are in flight are collected into
+ * the next batch. If the coordinator fails, unacknowledged batches are resent to another coordinator with the same
+ * idempotency keys, so no job is duplicated.
  */
 export class Submitter {
   private readonly maxBatchJobs: number;
@@ -100,7 +103,7 @@ export class Submitter {
   private readonly outage: Outage;
   private roomWaiters: (() => void)[] = [];
 
-  /** @internal Made by the client: `client.submitter()`. */
+  /** @internal Use `client.submitter()`. */
   constructor(
     private readonly calls: Calls,
     options: SubmitterOptions = {},
@@ -112,12 +115,12 @@ export class Submitter {
     this.outage = calls.outage(calls.deadlineMs);
   }
 
-  /** Resolves with the job's id when a quorum has it. */
+  /** Submits a job. Resolves with the job's id when a quorum of coordinators has stored the job. */
   submit(spec: JobSpec): Promise<string> {
     return this.submitMany([spec]).then(([jobId]) => jobId ?? '');
   }
 
-  /** All or none, in one message: at most 10,000 jobs or 4 MiB. */
+  /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     return new Promise((resolve, reject) => {
       if (this.closing) throw clientError('closed', 'this submitter was closed: make a new one');
@@ -136,13 +139,13 @@ export class Submitter {
     });
   }
 
-  /** Resolves when fewer than half of `maxPendingJobs` are pending: at once when they are. */
+  /** Resolves as soon as fewer than half of `maxPendingJobs` jobs are pending. Await it to apply back-pressure. */
   room(): Promise<void> {
     if (this.pendingJobs * 2 < this.maxPendingJobs) return Promise.resolve();
     return new Promise((resolve) => this.roomWaiters.push(resolve));
   }
 
-  /** Takes nothing more; resolves when everything was answered. */
+  /** Stops accepting jobs, and resolves when every pending submission has succeeded or failed. */
   async close(): Promise<void> {
     this.closing = true;
     while (this.pendingJobs > 0) await new Promise<void>((resolve) => this.roomWaiters.push(resolve));
@@ -150,7 +153,7 @@ export class Submitter {
     this.stream = undefined;
   }
 
-  /** One send for all that is asked for in a turn of the event loop. */
+  /** Schedules a single send for all jobs that are submitted in this turn of the event loop. */
   private plan(): void {
     if (this.planned) return;
     this.planned = true;
@@ -172,7 +175,7 @@ export class Submitter {
     this.write(batches);
   }
 
-  /** Batches travel together as far as a message may hold them. */
+  /** Writes batches to the stream, packing as many into each message as `MAX_BUNDLE_BYTES` allows. */
   private write(batches: Iterable<Batch>): void {
     const { stream } = this;
     if (stream === undefined) return;
@@ -260,7 +263,7 @@ export class Submitter {
 
   private refused(batch: Batch, fault: SynodClientError): void {
     if (isRetryable(fault) && this.outage.leftMs() > 0) {
-      // The same batch again under the same key: the cluster asked for patience.
+      // The error is temporary, so resend the batch later with the same idempotency key.
       this.calls.time.after(fault.facts.retryAfterMs ?? 100, () => {
         if (this.inFlight.has(batch.requestId)) this.write([batch]);
       });
@@ -272,7 +275,7 @@ export class Submitter {
     this.proceed();
   }
 
-  /** A batch is all or none: what another caller got wrong must not fail the rest. */
+  /** Resends each unit as its own batch. A batch is atomic, and one caller's invalid job must not fail the others. */
   private sendApart(batch: Batch): void {
     for (const unit of batch.units) {
       const single = this.batchOf([unit]);
@@ -313,7 +316,7 @@ function submissionOf({ requestId, idempotencyKey, units }: Batch, submitter: st
   return { requestId, idempotencyKey, idempotencyKeyLifetimeMs: OWN_KEY_LIFETIME_MS, specs, submitter };
 }
 
-/** Of all texts and buffers in it; text counts as it would with three bytes a character, the most there is for one of UTF-16. */
+/** Estimates a value's encoded size. Strings count three bytes per UTF-16 code unit, which is the maximum in UTF-8. */
 function textBytes(value: unknown): number {
   if (typeof value === 'string') return 3 * value.length;
   if (ArrayBuffer.isView(value)) return value.byteLength;

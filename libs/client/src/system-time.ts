@@ -1,9 +1,9 @@
 import type { Clock, Timers } from '@synod/base';
 
-/** 24.8 days: setTimeout fires at once when it is given more. */
+/** The longest delay that setTimeout supports (24.8 days). With a longer delay, it fires immediately. */
 const LONGEST_MS = 2 ** 31 - 1;
 
-/** The process's own clock and timers. Delays may be of any length, or Infinity. */
+/** The real clock and timers. `after` accepts delays of any length, including Infinity. */
 export const systemTime: Clock & Timers = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),

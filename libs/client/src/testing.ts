@@ -10,9 +10,10 @@ import type { WaitOptions } from './wait.js';
 import type { WorkerHandlers } from './worker/handlers.js';
 
 /**
- * A client for tests, without a cluster: it runs the handlers of its jobs itself, in this process. Payloads, results, errors, logs and
- * retries are as they are with a cluster; delays and back-offs are passed over, and a limit of a queue has no effect. Commands and
- * requests are only kept, for `get` and `list`. What a cluster is needed for rejects with `unimplemented`.
+ * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
+ * and retries behave as they do with a cluster. Delays and retry backoff are skipped, and queue limits have no effect.
+ * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Methods that need a cluster reject with
+ * `unimplemented`.
  */
 export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;

@@ -1,17 +1,17 @@
 import type { ExecTaskSpec, HttpTaskSpec, JobOptions, JobState, WorkflowTaskSpec } from './generated/api-types.js';
 
-/** A function that a {@link SynodWorker} registered under this name. */
+/** A task that calls the function which a {@link SynodWorker} registered under the name `handler`. */
 export interface HandlerTaskSpec {
   readonly handler: string;
-  /** At most 256 KiB. */
+  /** The handler's input, at most 256 KiB. */
   readonly payload?: Uint8Array;
-  /** Instead of `payload`: anything that JSON can say, sent as JSON. A job that was read has `payload` only. */
+  /** A value to send as the JSON-encoded payload, instead of `payload`. A job that is read back has only `payload`. */
   readonly json?: unknown;
-  /** The payload is for the handler alone: whoever reads the job gets `[synod:secret]` in its place. */
+  /** Marks the payload as secret. Only the handler receives it. Anyone who reads the job sees `[synod:secret]`. */
   readonly secretPayload?: boolean;
 }
 
-/** What to run and how: exactly one of `exec`, `http`, `handler` and `workflow`. */
+/** Describes a job: its options, and exactly one of the tasks `exec`, `http`, `handler` and `workflow`. */
 export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'>);
 
 interface Tasks {
@@ -25,7 +25,10 @@ type Only<Kind extends keyof Tasks> = Pick<Tasks, Kind> & {
   readonly [Other in Exclude<keyof Tasks, Kind>]?: undefined;
 };
 
-/** A job whose handler returns a `Result`, as `defineHandler` makes them. (`~result` is for the type alone, and never there.) */
+/**
+ * A job spec whose handler returns a `Result`, as created by {@link defineHandler}. The `~result` property only carries
+ * the type, and doesn't exist at run time.
+ */
 export type HandlerJob<Result = unknown> = JobOptions & {
   readonly handler: HandlerTaskSpec;
   readonly exec?: undefined;
@@ -35,56 +38,61 @@ export type HandlerJob<Result = unknown> = JobOptions & {
 };
 
 export interface WatchOptions {
-  /** Go on behind this event; default: from now. */
+  /** Resumes after the event with this cursor. By default, the watch starts from now. */
   readonly cursor?: string;
-  /** Only events of these jobs, at most 1,000; default: all. */
+  /** Only events for these jobs, at most 1,000. Defaults to all jobs. */
   readonly jobIds?: readonly string[];
   readonly types?: readonly string[];
-  /** Only events of this queue or schedule, and of its jobs. */
+  /** `queue` and `schedule` select the events for that queue or schedule and for its jobs. */
   readonly queue?: string | undefined;
   readonly schedule?: string | undefined;
-  /** Only events of this workflow or array, and of its parts. */
+  /** Only events for this workflow or array and its child jobs. */
   readonly parent?: string | undefined;
-  /** Merges the changes of this time: the last event of each job, worker, queue and schedule, and `changesOmitted` beyond 50. */
+  /**
+   * Coalesces events over this interval, keeping the latest event for each job, worker, queue and schedule. If there
+   * are more than 50, a `changesOmitted` event stands for the rest.
+   */
   readonly everyMs?: number | undefined;
   readonly signal?: AbortSignal;
 }
 
 export interface LogOptions {
-  /** Default: the last one or, when following, all from the current one on. */
+  /**
+   * The attempt to read. Defaults to the last attempt or, with `follow`, the current attempt and all later attempts.
+   */
   readonly attempt?: number;
-  /** When following: begins with this attempt, and goes on with those after it. */
+  /** With `follow`, starts at this attempt and continues with the later attempts. */
   readonly fromAttempt?: number;
-  /** Waits for output that is still to come, until the job ends. */
+  /** Keeps streaming new output until the job finishes. */
   readonly follow?: boolean;
   /**
-   * The job waits for this reader, as it would behind a pipe, rather than have output dropped that was not read yet: for a reader that wants
-   * all of a long output. One that takes nothing for 10 minutes is waited for no longer.
+   * Makes the job wait for this reader, as it would when writing to a pipe, instead of dropping unread output. Use it
+   * to receive all of a long output. The job stops waiting for a reader that reads nothing for 10 minutes.
    */
   readonly lossless?: boolean;
-  /** Bytes of each stream to pass over, of the attempt that is read first: to go on where an earlier reading ended. */
+  /** The number of bytes to skip in each stream of the first attempt that is read. Use it to resume an earlier read. */
   readonly positions?: { readonly stdout?: number; readonly stderr?: number };
   readonly signal?: AbortSignal;
 }
 
-/** How a step must have ended. A skipped one counts as `succeeded`, a cancelled one as `failed`. */
+/** The outcome required of an earlier step. A skipped step counts as `succeeded`, and a cancelled step as `failed`. */
 export type NeededEnd = 'succeeded' | 'failed' | 'finished';
 
-/** `cpu` in processors, `memory` in bytes, `gpu` and any other name in pieces. */
+/** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
 export type Resources = Readonly<Record<string, number>>;
 
-/** Which certificates a join word shall bring along. */
+/** The certificates that a join token grants. */
 export interface CertificateGrant {
   readonly role: 'coordinator' | 'agent' | 'registry' | 'client';
-  /** How many; default one. */
+  /** How many certificates the token grants. Defaults to one. */
   readonly uses?: number;
-  /** The one name that they may have; that of agents may end in `*`. Default: any. */
+  /** The only name for which certificates are granted. An agent name may end in `*`. Defaults to any name. */
   readonly name?: string;
 }
 
 const FINAL_STATES: ReadonlySet<JobState> = new Set<JobState>(['succeeded', 'failed', 'cancelled', 'expired']);
 
-/** Whether a job in this state has ended for good. */
+/** Whether a job in this state has finished: `succeeded`, `failed`, `cancelled` or `expired`. */
 export function isFinal(state: JobState): boolean {
   return FINAL_STATES.has(state);
 }

@@ -5,10 +5,10 @@ import { FakeCoordinator, wireJob, type FakeBehaviour, type Writer } from './fak
 
 jest.useFakeTimers(STEPPED_TIME);
 
-/** A coordinator whose jobs end when they are told to, and that knows who asks for them. */
+/** A fake coordinator whose jobs finish when the test decides, and that records which jobs are fetched. */
 class Jobs {
   private readonly ended = new Set<string>();
-  /** How many jobs each stream of events was to tell of. */
+  /** The number of job ids that each event stream requested. */
   readonly watched: number[] = [];
   private readonly streams = new Set<Writer<WireWatchEventsResponseInput>>();
   private onAsked: (jobId: string) => void = () => undefined;
@@ -32,7 +32,7 @@ class Jobs {
     for (const stream of this.streams) stream.write({ events, cursor: 'c' });
   }
 
-  /** Resolves when each of these has been asked for. */
+  /** Resolves when every job in `jobIds` has been fetched. */
   asked(jobIds: readonly string[]): Promise<void> {
     const missing = new Set(jobIds);
     return new Promise((resolve) => {
@@ -68,7 +68,7 @@ describe('waits of one client', () => {
     await asked;
     jobs.end(ids);
     expect((await waits).map(({ jobId, state }) => `${jobId} ${state}`)).toEqual(ids.map((id) => `${id} succeeded`));
-    // More ids than a coordinator takes: it tells of all jobs.
+    // There are more ids than one stream may name, so the stream covers all jobs.
     expect(jobs.watched[0]).toBe(0);
   });
 

@@ -8,21 +8,24 @@ import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
 import { isFinal } from './types.js';
 
-/** Most jobs that are waited for end soon: one call tells of their end. It is well within the time that a first try gets. */
+/**
+ * The duration of the initial long poll. Most awaited jobs finish quickly, so one call is enough. The value is well
+ * below the timeout of a first try.
+ */
 const SHORT_WAIT_MS = 500;
-/** So many at a time: of thousands the first call would only hold up the others. */
+/** The maximum number of concurrent long polls. With thousands of waits, the polls would only delay other calls. */
 const SHORT_WAITS_AT_ONCE = 32;
-/** Other calls at a time that ask for a job. */
+/** The maximum number of concurrent job fetches, apart from long polls. */
 const LOOKS_AT_ONCE = 64;
 
 export interface WaitOptions {
-  /** Ends the wait with `cancelled`; the job goes on. */
+  /** Aborting the signal rejects the wait with `cancelled`. The job keeps running. */
   readonly signal?: AbortSignal;
-  /** Ends the wait with `waitTimedOut`; the job goes on. Default: none. */
+  /** Rejects the wait with `waitTimedOut` after this long. The job keeps running. By default, there is no timeout. */
   readonly timeoutMs?: number;
 }
 
-/** Waits for a job until `options` end that; `wait` is told by its signal. */
+/** Runs `wait` with a signal that aborts when the caller's signal aborts or `timeoutMs` elapses. */
 export async function unlessGivenUp(
   timers: Timers,
   jobId: string,
@@ -32,7 +35,7 @@ export async function unlessGivenUp(
   if (signal?.aborted) throw abortedError(signal);
   const ending = new AbortController();
   const onAbort = () => ending.abort();
-  // Node warns of a leak when more than ten things listen to one signal: here thousands of waits may share it.
+  // Node warns of a leak when a signal has more than ten listeners, but thousands of waits may share this signal.
   if (signal !== undefined) setMaxListeners(0, signal);
   signal?.addEventListener('abort', onAbort);
   const cancelTimeout = timers.after(timeoutMs, onAbort);
@@ -48,7 +51,7 @@ export async function unlessGivenUp(
   }
 }
 
-/** All who wait for jobs with one client. */
+/** Manages all of a client's waits for jobs to finish. */
 export class JobWaits {
   private readonly looks = new ConcurrencyLimiter(LOOKS_AT_ONCE);
   private shortWaits = 0;
@@ -58,7 +61,7 @@ export class JobWaits {
     this.ends = new EndWatch(calls);
   }
 
-  /** Resolves with the job when it has ended; survives the loss of coordinators, for as long as it takes. */
+  /** Resolves with the job when it has finished. Retries indefinitely if coordinators fail. */
   wait(jobId: string, options: WaitOptions): Promise<Job> {
     return unlessGivenUp(this.calls.time, jobId, options, async (signal) => {
       if (jobId.includes('.')) return this.endOfPart(jobId, signal);
@@ -71,7 +74,7 @@ export class JobWaits {
     this.ends.close();
   }
 
-  /** No event has the name `ID.load`, and some parts end without any. */
+  /** Polls a child job, because events don't use ids like `ID.load`, and some child jobs finish without an event. */
   private async endOfPart(name: string, signal: AbortSignal): Promise<Job> {
     for (;;) {
       const job = await getJob(this.calls, name, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });
@@ -96,7 +99,7 @@ export class JobWaits {
     return getJob(this.calls, jobId, { deadlineMs: Infinity, signal }).finally(leave);
   }
 
-  /** Gives a part as soon as it is seen to be one. */
+  /** Waits on the event stream until the job finishes. Returns early if the job turns out to be a child job. */
   private async end(jobId: string, signal: AbortSignal): Promise<Job> {
     let leave: (() => void) | undefined;
     try {

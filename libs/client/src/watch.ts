@@ -8,17 +8,20 @@ import { readStream } from './read-stream.js';
 import type { WatchOptions } from './types.js';
 
 export interface WatchStep {
-  /** The watch has begun without a cursor: what happened before has to be asked for. Such a step has no events. */
+  /**
+   * True if the watch has just started without a cursor. Such a step has no events, and earlier changes were missed.
+   */
   readonly fromNow: boolean;
   readonly events: readonly JobEvent[];
-  /** Behind these events, and behind others that were not wanted. */
+  /** The position after these events, and after any events that were filtered out. */
   readonly cursor: string;
 }
 
 /**
- * Events from behind the cursor on. When its coordinator is lost, the watch goes on at the last cursor elsewhere. A coordinator that was
- * started again keeps less than others: only a cursor that is older than what all of them keep is outdated. With `whenTooOld` being
- * `fromNow` it is given up for that. The first step comes as soon as the watch stands.
+ * Streams the events after a cursor. The first step is yielded as soon as the watch is established. If the coordinator
+ * fails, the watch resumes from the last cursor on another coordinator. A restarted coordinator retains fewer events
+ * than the others, so a cursor counts as too old only if all coordinators reject it. The watch then throws, or restarts
+ * from now if `whenTooOld` is `fromNow`.
  */
 export async function* watch(
   calls: Calls,
@@ -27,7 +30,7 @@ export async function* watch(
   const { signal } = options;
   const outage = calls.outage(Infinity);
   let cursor = options.cursor ?? '';
-  /** Coordinators that no longer keep what follows this cursor. */
+  /** The coordinators that no longer retain the events after the cursor. */
   const outdatedAt = new Set<string>();
   while (true) {
     if (signal?.aborted) throw abortedError(signal);
@@ -50,7 +53,7 @@ export async function* watch(
         await outage.endure(error, coordinator, signal);
         continue;
       }
-      // One that refuses it again has been reached around others that don't answer: there is nobody left to ask.
+      // A second rejection from the same coordinator means that the others were tried and are unreachable.
       const isLast = outdatedAt.has(coordinator.address) || outdatedAt.size + 1 >= calls.channels.addresses.length;
       outdatedAt.add(coordinator.address);
       if (!isLast) calls.channels.moveOnFrom(coordinator);

@@ -5,15 +5,15 @@ import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
 import type { Worker } from './generated/api-types.js';
 
-/** Whether a worker may be given new attempts; holds until changed, over restarts of the worker. */
+/** Sets whether a worker may receive new attempts. The setting lasts until it is changed, even across restarts. */
 export type WorkerSchedulingChange =
   | { readonly scheduling: 'active' }
   | { readonly scheduling: 'cordoned'; readonly reason?: string }
   | {
       readonly scheduling: 'draining';
       /**
-       * How long what runs has until it is ended, to run elsewhere, without counting as lost; default: for ever. Attempts that may
-       * run at most once are left to finish.
+       * How long running attempts may continue before they are evicted. Evicted attempts run again elsewhere, and don't
+       * count as lost. At-most-once attempts are never evicted. By default, there is no time limit.
        */
       readonly evictAfterMs?: number;
       readonly reason?: string;
@@ -40,7 +40,7 @@ export async function getWorker(calls: Calls, workerId: string, options: CallOpt
   return readWorker(worker);
 }
 
-/** Safe to repeat, though a repetition counts `evictAfterMs` anew. */
+/** Safe to retry, although a retry restarts the `evictAfterMs` countdown. */
 export async function setWorkerScheduling(
   calls: Calls,
   workerId: string,

@@ -7,7 +7,9 @@ import type { HandlerContext } from './worker/attempt.js';
 
 type Names<Results> = keyof Results & string;
 
-/** The ways into `Value` that lead to a `Wanted`, three fields deep. Of a result without a type, any. */
+/**
+ * The dotted paths into `Value` that lead to a `Wanted`, checked three levels deep. An untyped result allows any path.
+ */
 type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []> = unknown extends Value
   ? Path | `${Path}.${string}`
   : Value extends Wanted
@@ -22,13 +24,13 @@ type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []
 
 type ResultPath<Results, Wanted> = { [Name in Names<Results>]: PathsTo<Wanted, Results[Name], Name> }[Names<Results>];
 
-/** When a step runs. The compiler knows the steps before it, and the fields of their results. */
+/** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
 export interface StepOptions<Results> {
   readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
   readonly when?:
     | `${ResultPath<Results, string | number | boolean>} ${'==' | '!='} ${string}`
     | `${ResultPath<Results, number>} ${'<' | '<=' | '>' | '>='} ${number}`;
-  /** Items that are no texts are given as JSON. */
+  /** Runs the job once for each item of a list, or of an earlier result. Non-string items are passed as JSON. */
   readonly forEach?: ResultPath<Results, readonly unknown[] | string> | readonly unknown[];
 }
 
@@ -39,14 +41,14 @@ type StepResult<Spec, Options> =
   | (Spec & Options extends Repeats ? readonly OneResult<Spec>[] : OneResult<Spec>)
   | (Options extends MaySkip ? undefined : never);
 
-/** A workflow in the making. It never changes: `step` gives another one. */
+/** An immutable workflow builder. Each call to `step` returns a new builder. */
 export class Workflow<Results = object> {
   constructor(
     private readonly options: JobOptions,
     private readonly steps: readonly StepSpec[],
   ) {}
 
-  /** With one step more. A job of `defineHandler` brings the type of its result. */
+  /** Returns the workflow with one more step. For a job from `defineHandler`, the step's result type is inferred. */
   step<Name extends string, Spec extends JobSpec, const Options extends StepOptions<Results> = object>(
     name: Name,
     job: Spec,
@@ -55,19 +57,20 @@ export class Workflow<Results = object> {
     return new Workflow(this.options, [...this.steps, stepOf(name, job, options ?? {})]);
   }
 
-  /** For `submit`, `plan` or a schedule. */
+  /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
   job(options?: JobOptions): JobSpec {
     return { ...this.options, ...options, workflow: { steps: this.steps } };
   }
 
-  /** In the handler of a step: the results of earlier ones, with their types. */
+  /** Returns the typed results of earlier steps. Call it in a step's handler, with the handler's context. */
   resultsIn({ results }: Pick<HandlerContext, 'results'>): Partial<Results> {
     return results as Partial<Results>;
   }
 
   /**
-   * Waits for one step of a submitted workflow, and gives its result: a list if it has items, undefined if it was skipped.
-   * @throws JobFailedError when it failed or was cancelled
+   * Waits for one step of a submitted workflow, and returns its result. The result is a list if the step ran once per
+   * item, and undefined if the step was skipped.
+   * @throws JobFailedError if the step failed or was cancelled
    */
   async result<Name extends Names<Results>>(
     client: Pick<SynodClient, 'wait' | 'list'>,
@@ -84,7 +87,7 @@ export class Workflow<Results = object> {
   }
 }
 
-/** Begins a workflow; `options` are those of the whole. */
+/** Starts building a workflow. `options` apply to the workflow as a whole. */
 export function workflow(options: JobOptions = {}): Workflow {
   return new Workflow(options, []);
 }

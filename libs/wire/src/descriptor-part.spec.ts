@@ -4,7 +4,7 @@ import { descriptorPart } from './descriptor-part.js';
 import { loaderOptions } from './generated/descriptor.js';
 import { loadWire, services, statusMessages } from './load.js';
 
-/** What a definition says of the wire: the fields of a message, the values of an enum, or the paths of a service's methods. */
+/** Summarizes a definition: the fields of a message, the values of an enum, or the paths of a service's methods. */
 function said(definition: PackageDefinition[string] | undefined): unknown {
   if (definition === undefined) return undefined;
   if ('format' in definition) return definition.type;
@@ -12,7 +12,7 @@ function said(definition: PackageDefinition[string] | undefined): unknown {
 }
 
 describe('a part of the descriptor', () => {
-  // These come first: nothing has loaded the whole package yet.
+  // These are loaded first, before any test loads the whole package.
   const early = { worker: services.WorkerService, status: statusMessages().Status };
 
   it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {

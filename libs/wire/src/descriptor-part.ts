@@ -1,20 +1,22 @@
 import { descriptor } from './generated/descriptor.js';
 
-/** A namespace, service, message or enum, as protobufjs writes it. */
+/** A namespace, service, message or enum in protobufjs's JSON format. */
 interface Item {
   readonly nested?: Readonly<Record<string, Item>>;
   readonly fields?: Readonly<Record<string, { readonly type: string }>>;
   readonly methods?: Readonly<Record<string, { readonly requestType: string; readonly responseType: string }>>;
 }
 
-/** The descriptor, with nothing of synod.v1 but these services and the types that they use. Google's types are always in it. */
+/**
+ * Returns the descriptor with synod.v1 reduced to the given services and their types. Google's types are always kept.
+ */
 export function descriptorPart(...serviceNames: readonly string[]): typeof descriptor {
   const { synod, ...others } = (descriptor as Item).nested ?? {};
   const v1 = synod?.nested?.['v1'];
   const nested: Record<string, Item> = {};
   const wanted = new Set(serviceNames);
   for (const name of wanted) {
-    // Scalar types and Google's are not found here.
+    // Scalar types and Google's types are not in synod.v1, so they are skipped.
     const item = v1?.nested?.[name];
     if (item === undefined) continue;
     nested[name] = item;

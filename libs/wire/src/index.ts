@@ -6,8 +6,9 @@ export { commentOf, messageShape, methodShape } from './schema.js';
 export type { FieldShape, MessageShape, ScalarType } from './schema.js';
 export { STATUS_NAMES, statusName, statusNumber } from './status.js';
 export type { FieldViolation, StatusDescription, StatusName } from './status.js';
-/* eslint-disable no-restricted-syntax -- lists: all that they have, and nothing else */
-// For message M of synod.v1: `WireM` is what arrives (defaults filled in), `WireMInput` is what may be sent. Enums likewise.
+/* eslint-disable no-restricted-syntax -- every export of these modules is public */
+// For a message M of synod.v1, `WireM` is the received form (with defaults filled in) and `WireMInput` is the form to
+// send. Enums follow the same pattern.
 export type * from './generated/types.js';
 export * from './limits.js';
 export * from './generated/words.js';

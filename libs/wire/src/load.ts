@@ -35,7 +35,7 @@ interface Codec<Input, Output> {
   readonly deserialize: Deserialize<Output>;
 }
 
-/** Names of the messages among the generated types (the rest are services and enums). */
+/** Picks the messages from the generated types, leaving out services and enums. */
 type MessagesOf<Types> = {
   readonly [
     Name in keyof Types as Types[Name] extends { format: 'Protocol Buffer 3 DescriptorProto' } ? Name : never
@@ -49,7 +49,7 @@ type ServicesOf<Types> = {
 /** Constructors of the grpc-js clients, each with its `.service` definition. */
 export type Services = ServicesOf<SynodTypes>;
 
-/** Serialization of single messages, without a call. */
+/** Codecs that serialize individual messages outside of a gRPC call. */
 export type MessageCodecs = MessagesOf<SynodTypes> & MessagesOf<RpcTypes>;
 
 export interface Wire {
@@ -63,15 +63,16 @@ let statusPart: Wire | undefined;
 const loadedServices: Partial<Services> = {};
 
 /**
- * The whole wire package, built from the descriptor on first use and kept: no .proto file is read at run time. That takes about a tenth
- * of a second. A program that uses most services calls this first: they then share the code for their messages.
+ * Loads all services and messages from the generated descriptor, and caches them. No .proto file is read at run time.
+ * Loading takes about 100 ms. A program that uses most services should call this first, so that the services share
+ * their message code.
  */
 export function loadWire(): Wire {
   whole ??= build(descriptor);
   return whole;
 }
 
-/** google.rpc.Status and its details, without the rest of the package. */
+/** Returns the codecs for google.rpc.Status and its details, without loading the rest of the package. */
 export function statusMessages(): MessagesOf<RpcTypes> {
   return (whole ?? (statusPart ??= build(descriptorPart()))).messages;
 }
@@ -90,7 +91,7 @@ function build(schema: typeof descriptor): Wire {
   return { services: own, messages: { ...root.google.rpc, ...own }, definition };
 }
 
-/** `services.JobService` and the others; each is loaded when it is first asked for. */
+/** The gRPC services, such as `services.JobService`. Each service is loaded on first access. */
 export const services: Services = {
   get AccessService() {
     return loadService('AccessService');

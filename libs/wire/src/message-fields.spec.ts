@@ -4,7 +4,7 @@ import { messageFields } from './message-fields.js';
 const codec = loadWire().messages.SubmitJobsRequest;
 const decode = (field: Uint8Array) => codec.deserialize(Buffer.from(field));
 
-/** Jobs whose payloads make lengths of one, two and three bytes. */
+/** Jobs whose encoded lengths need varints of one, two and three bytes. */
 const specs = [0, 1, 100, 127, 128, 16_383, 16_384, 70_000].map((length) => ({
   handler: { handler: 'h', payload: Buffer.alloc(length, 1) },
 }));
@@ -21,7 +21,7 @@ describe('the fields of an encoded message', () => {
   });
 
   it('may be unknown here, of every type', () => {
-    // Fields 100 to 103: a number, eight bytes, four bytes, a text.
+    // Fields 100 to 103: a varint, a fixed64, a fixed32 and a string.
     const unknown = Buffer.from('a006ffffffffffffffff7fa9060102030405060708b50601020304ba0603616263', 'hex');
     const fields = messageFields(Buffer.concat([unknown, message]));
     expect(fields.slice(0, 4).map((field) => field.length)).toEqual([11, 10, 6, 6]);

@@ -4,8 +4,9 @@ const LENGTH_DELIMITED = 2;
 const FIXED_32 = 5;
 
 /**
- * The fields of an encoded message, each of which is an encoded message of the same type by itself: of a repeated field, one item. So a large
- * one can be decoded bit by bit. Bytes that are no message come back whole, for the decoder to refuse.
+ * Splits an encoded message into its fields, with one entry for each item of a repeated field. Each entry is itself a
+ * valid message of the same type, so a large message can be decoded incrementally. Malformed input is returned whole,
+ * for the decoder to reject.
  */
 export function messageFields(message: Uint8Array): readonly Uint8Array[] {
   const fields: Uint8Array[] = [];
@@ -18,14 +19,14 @@ export function messageFields(message: Uint8Array): readonly Uint8Array[] {
   return fields;
 }
 
-/** The message inside one of these fields; undefined unless it is whole and has this number. */
+/** Returns the nested message in an encoded field, or undefined if the field is malformed or has another number. */
 export function messageIn(field: Uint8Array, number: number): Uint8Array | undefined {
   const tag = varint(field, 0);
   const isIt = tag.value === 8 * number + LENGTH_DELIMITED && endOfField(field, 0) === field.length;
   return isIt ? field.subarray(varint(field, tag.end).end) : undefined;
 }
 
-/** Infinity for what is no field. */
+/** The offset just past the field that starts at `from`, or Infinity if the bytes there are not a valid field. */
 function endOfField(bytes: Uint8Array, from: number): number {
   const tag = varint(bytes, from);
   switch (tag.value & 7) {
@@ -44,7 +45,7 @@ function endOfField(bytes: Uint8Array, from: number): number {
   }
 }
 
-/** Exact up to 2^53, and no length or tag is larger. */
+/** Decodes a varint. The value is exact up to 2^53, which covers every length and tag. */
 function varint(bytes: Uint8Array, from: number): { readonly value: number; readonly end: number } {
   let value = 0;
   let unit = 1;

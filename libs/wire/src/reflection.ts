@@ -1,12 +1,12 @@
 import type { PackageDefinition } from '@grpc/proto-loader';
 import { fileDescriptorSet } from './generated/file_descriptors.js';
 
-/** Field 1 of FileDescriptorSet, length-delimited. */
+/** The tag of FileDescriptorSet's field 1, which is length-delimited. */
 const FILE_TAG = 0x0a;
 
 /**
- * The whole schema for server reflection, as the protobuf compiler describes it. The package that proto-loader makes of the
- * descriptor won't do: it has camelCase field names and no imports, so that strict clients reject it.
+ * The schema for server reflection, as the protobuf compiler emits it. proto-loader's own descriptors can't be used:
+ * they have camelCase field names and no imports, so strict clients reject them.
  */
 export function reflectionDefinition(): PackageDefinition {
   const format = 'Protocol Buffer 3 EnumDescriptorProto';
@@ -15,7 +15,7 @@ export function reflectionDefinition(): PackageDefinition {
   };
 }
 
-/** The encoded files of an encoded set. */
+/** Splits an encoded FileDescriptorSet into its encoded files. */
 export function fileDescriptors(set: Buffer): Buffer[] {
   const files: Buffer[] = [];
   for (let offset = 0; offset < set.length;) {

@@ -1,7 +1,7 @@
 import { comments } from './generated/comments.js';
 import { descriptor } from './generated/descriptor.js';
 
-// The schema as data, for those who make something else of it, such as JSON schemas. Names are those of the generated types.
+// Exposes the proto schema as data, for deriving JSON schemas and validators. Names match the generated types.
 
 /** Scalar types of Protocol Buffers that this schema uses. */
 export type ScalarType =
@@ -22,16 +22,16 @@ export interface FieldShape {
   readonly type: string;
   readonly kind: 'scalar' | 'enum' | 'message';
   readonly repeated: boolean;
-  /** A map from text to `type`. */
+  /** True for a map from strings to `type`. */
   readonly isMap: boolean;
-  /** Declared `optional`, or one of several: it may be absent. */
+  /** True if the field may be absent, because it is declared `optional` or belongs to a oneof. */
   readonly optional: boolean;
 }
 
 export interface MessageShape {
   readonly name: string;
   readonly fields: readonly FieldShape[];
-  /** Fields of which one at most may be set; each group has two or more. */
+  /** The oneof groups with two or more fields. At most one field of each group may be set. */
   readonly alternatives: readonly (readonly string[])[];
 }
 
@@ -65,7 +65,7 @@ function itemOf(name: string): RawItem {
 
 const shapes = new Map<string, MessageShape>();
 
-/** A message of synod.v1; throws TypeError for a name that is none. */
+/** Describes a message of synod.v1. Throws a TypeError if there is no message with that name. */
 export function messageShape(name: string): MessageShape {
   let shape = shapes.get(name);
   if (shape === undefined) {
@@ -94,7 +94,7 @@ function shapeOf(name: string): MessageShape {
   };
 }
 
-/** What a method takes and gives; names of messages. */
+/** Returns the names of a method's request and response messages. */
 export function methodShape(service: string, method: string): { readonly request: string; readonly response: string } {
   const found = itemOf(service).methods?.[method];
   if (found === undefined) throw new TypeError(`${service} has no ${method}`);
@@ -108,8 +108,8 @@ function kindOf(type: string): FieldShape['kind'] {
 }
 
 /**
- * What the schema says of a message, `Message.field`, an enum, `Enum.VALUE` (`Enum.UNSPECIFIED` for what isn't said) or `Service.Method`; empty
- * when it says nothing.
+ * Returns the proto comment of a message, an enum, `Message.field`, `Enum.VALUE` or `Service.Method`, or an empty
+ * string if there is no comment. `Enum.UNSPECIFIED` stands for an enum's zero value.
  */
 export function commentOf(path: string): string {
   return comments[path] ?? '';

@@ -1,4 +1,4 @@
-/** Names of the gRPC status codes, by number. */
+/** The names of the gRPC status codes, indexed by number. */
 export const STATUS_NAMES = [
   'OK',
   'CANCELLED',
@@ -23,32 +23,35 @@ export type StatusName = (typeof STATUS_NAMES)[number];
 
 /** One field of a request and what is wrong with it. */
 export interface FieldViolation {
-  /** Path as in the proto, such as `specs[3].exec.command`. */
+  /** The field's path in proto spelling, such as `specs[3].exec.command`. */
   readonly field: string;
   /** What is wrong and what to do. */
   readonly description: string;
 }
 
-/** How a call failed, independent of the transport: gRPC puts it into the status and its details, HTTP into a problem. */
+/**
+ * A transport-independent description of a failed call. gRPC encodes it as a status with details, and HTTP as a problem
+ * document.
+ */
 export interface StatusDescription {
   readonly status: StatusName;
-  /** UPPER_SNAKE, stable: programs match on it. Empty when the failure came without one. */
+  /** A stable code in UPPER_SNAKE_CASE that programs can match on. Empty if the error has no reason code. */
   readonly reason: string;
-  /** For people: what happened and what to do next. */
+  /** A human-readable description of what happened and what to do next. */
   readonly message: string;
-  /** Facts of the failure, by camelCase name. */
+  /** Additional details of the error, with camelCase keys. */
   readonly metadata: Readonly<Record<string, string>>;
   readonly violations: readonly FieldViolation[];
-  /** When to try again, in milliseconds; undefined when the server doesn't say. */
+  /** How long to wait before retrying. Undefined if the server gave no hint. */
   readonly retryAfterMs: number | undefined;
 }
 
-/** Number of a status name, as gRPC sends it. */
+/** Returns the gRPC status code for a status name. */
 export function statusNumber(name: StatusName): number {
   return STATUS_NAMES.indexOf(name);
 }
 
-/** Name of a status number; numbers that gRPC doesn't know are UNKNOWN. */
+/** Returns the name of a gRPC status code, or UNKNOWN for an undefined code. */
 export function statusName(number: number): StatusName {
   return STATUS_NAMES[number] ?? 'UNKNOWN';
 }

@@ -2,12 +2,12 @@ import { messageShape, TOKEN_FIELDS, WORDS } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
 
-/** `description` goes on from the name of the field: `must be …`, `is missing`. */
+/** Creates an `invalidArgument` error. `description` follows the field name, as in `must be …` or `is missing`. */
 export function invalid(field: string, description: string): SynodClientError {
   return clientError('invalidArgument', `${field} ${description}`, { violations: [{ field, description }] });
 }
 
-/** What `convert` finds wrong is told as a part of `field`. */
+/** Runs `convert`, and prefixes the field path of any validation error with `field`. */
 export function within<Wire>(field: string, convert: () => Wire): Wire {
   try {
     return convert();
@@ -17,7 +17,10 @@ export function within<Wire>(field: string, convert: () => Wire): Wire {
   }
 }
 
-/** The types of this library don't hold for callers in JavaScript. @throws SynodClientError `invalidArgument` unless it is an object. */
+/**
+ * Checks that `value` is an object, because JavaScript callers are not type-checked.
+ * @throws SynodClientError `invalidArgument`
+ */
 export function required<Value>(value: Value, field: string): Value {
   if (typeof value === 'object' && value !== null) return value;
   throw invalid(field, value === undefined ? 'is missing' : `must be an object, not ${JSON.stringify(value)}`);
@@ -29,8 +32,8 @@ type Check = (value: unknown, path: string, name: string) => void;
 const checks = new Map<string, ReadonlyMap<string, Check>>();
 
 /**
- * What was given for a message, if the message can say it: not a field that it doesn't have, a fraction or an unknown word, which the wire
- * would leave out or change in silence. Ranges are the coordinator's to judge.
+ * Validates `given` against a proto message, and returns it. Rejects unknown fields, fractional integers and unknown
+ * enum values, which serialization would silently drop or change. Value ranges are left to the coordinator.
  * @throws SynodClientError `invalidArgument`
  */
 export function checked<Given extends object>(message: string, given: Given, path = ''): Given {
@@ -65,7 +68,9 @@ function checkOf(message: string, field: FieldShape): Check {
   };
 }
 
-/** The wire library makes text of what should be text, and refuses what it can't. */
+/**
+ * Accepts any value. The protobuf library converts values to strings where needed, and rejects what it can't encode.
+ */
 const anything: Check = () => undefined;
 
 function checkOfItem({ kind, type }: FieldShape): Check {

@@ -23,7 +23,7 @@ export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): Wir
   return writeScheduleSpec(checked('ScheduleSpec', given));
 }
 
-/** Coordinators of all versions know when it is due by `timing`. */
+/** Moves top-level timing fields, such as `cron`, into `timing`, which coordinators of all versions understand. */
 function apart(given: ScheduleDefinition | ScheduleSpec): ScheduleSpec {
   const { cron, timeZone, dst, everyMs, offsetMs, ...spec } = given as ScheduleSpec & GivenScheduleSpec;
   const said = Object.entries({ cron, timeZone, dst, everyMs, offsetMs }).filter(([, value]) => value !== undefined);

@@ -4,19 +4,28 @@ import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { checked, invalid, required, within } from './checks.js';
 
-/** A spec as it travels. @throws SynodClientError `invalidArgument` */
+/**
+ * Validates a job spec and converts it to its wire form.
+ * @throws SynodClientError `invalidArgument`
+ */
 export function specToWire(spec: JobSpec): WireJobSpecInput {
   return writeJobSpec(givenSpec(spec));
 }
 
-/** Of several specs, an error says which: `specs[3].mode`. More than one submission may have are refused here, at once. */
+/**
+ * Converts several specs. An error names the invalid spec, as in `specs[3].mode`. Too many specs for one submission are
+ * rejected here, before anything is sent.
+ */
 export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
   if (required(specs, 'specs').length > SUBMIT_MAX_JOBS)
     throw invalid('specs', `has ${specs.length} jobs; at most ${SUBMIT_MAX_JOBS} are allowed: submit them in parts`);
   return specs.map((spec, index) => within(`specs[${index}]`, () => specToWire(spec)));
 }
 
-/** A spec in the words of the schema, checked. @throws SynodClientError `invalidArgument` */
+/**
+ * Validates a job spec and converts it to the shape of the proto message.
+ * @throws SynodClientError `invalidArgument`
+ */
 export function givenSpec(spec: JobSpec): GivenJobSpec {
   const given = checked('JobSpec', inWordsOfSchema(required(spec, 'spec')));
   const tasks =
@@ -52,7 +61,10 @@ function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
   return marked.length + files.length > 0 || (exec?.secretStdin ?? http?.secretBody) === true;
 }
 
-/** What only this library knows: JSON as a payload, and a placement that follows from its key. Most specs have none of it, and no copy. */
+/**
+ * Expands this library's shorthands, such as a `json` payload or the policy that `placementKey` implies. Most specs use
+ * no shorthand, and are returned without copying.
+ */
 function inWordsOfSchema(spec: JobSpec): GivenJobSpec {
   const { handler, onFailure, placement, placementKey, array, workflow } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
@@ -83,12 +95,12 @@ function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   return { ...given, payload: Buffer.from(text) };
 }
 
-/** A spec as a coordinator tells it: what is at its default is left out, except for the queue. */
+/** Converts a spec from a coordinator. Fields at their default are omitted, except for the queue. */
 export function specFromWire(wire: WireJobSpec): JobSpec {
   return withTask(readJobSpec(wire));
 }
 
-/** Exactly one task: of a kind that this library doesn't know, a command without a name. */
+/** Returns the spec with exactly one task. A task of an unknown kind becomes an `exec` task with an empty command. */
 export function withTask({ exec, handler, http, workflow, onFailure, ...rest }: ReadJobSpec): JobSpec {
   const options = onFailure === undefined ? rest : { ...rest, onFailure: withTask(onFailure) };
   if (workflow !== undefined) {

@@ -3,12 +3,16 @@ import type { ScheduleSpec } from '../schedule-types.js';
 import type { JobSpec, NeededEnd, Resources } from '../types.js';
 
 /**
- * - `open`: Whoever can connect may do everything.
- * - `tokens`: People and programs need a token.
+ * Whether callers need a token.
+ * - `open`: Anyone who can connect may do everything.
+ * - `tokens`: Users and programs need a token.
  */
 export type AccessMode = 'open' | 'tokens';
 
-/** - `unknown`: A value that only a newer cluster knows. */
+/**
+ * The state of an attempt.
+ * - `unknown`: A value that only a newer cluster knows.
+ */
 export type AttemptState =
   | 'assigned'
   | 'starting'
@@ -20,60 +24,73 @@ export type AttemptState =
   | 'lost'
   | 'unknown';
 
+/** The kind of object that an audit record is about. */
 export type AuditSubject = 'submission' | 'job' | 'queue' | 'schedule' | 'worker' | 'token' | 'cluster';
 
 /**
- * - `linear`: Adds `initialMs` with each further failure.
- * - `exponential`: Doubles with each further failure.
+ * How the delay between retries grows.
+ * - `fixed`: The delay is always `initialMs`.
+ * - `linear`: The delay grows by `initialMs` with each failure.
+ * - `exponential`: The delay doubles with each failure.
  */
 export type Backoff = 'fixed' | 'linear' | 'exponential';
 
 /**
- * What happens to times that are decided more than 10 s late, because no coordinator led.
- * - `latest`: The newest one fires.
- * - `window`: Those fire that are no later than `catchUpWindowMs`.
+ * What happens to nominal times that are handled more than 10 seconds late because the cluster had no leader.
+ * - `none`: No late time fires.
+ * - `latest`: Only the most recent time fires.
+ * - `all`: Every late time fires.
+ * - `window`: Times that are at most `catchUpWindowMs` late fire.
  */
 export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 
 /**
- * How a coordinator's disk does.
- * - `low`: Below the watermark of free space: it doesn't lead, and takes no new work.
- * - `full`: No room for another write: it is as silent as one that crashed, until there is.
- * - `slow`: A write has been under way for too long: it doesn't lead.
- * - `unknown`: It can't be reached, or runs a version that doesn't say.
+ * The health of a coordinator's disk.
+ * - `low`: Free space is below the watermark. The coordinator doesn't lead, and accepts no new work.
+ * - `full`: The disk has no room for another write. The coordinator behaves as if it had crashed until space is
+ * freed.
+ * - `slow`: A write has been pending for too long. The coordinator doesn't lead.
+ * - `unknown`: The coordinator is unreachable, or its version doesn't report a disk state.
  */
 export type DiskState = 'ok' | 'low' | 'full' | 'slow' | 'unknown';
 
 /**
- * What happens to times that a zone's clock skips or shows twice.
- * - `cron`: As Debian's cron(8): `both` for an expression with a star in second, minute or hour, `once` for any
- * other.
- * - `skip`: What is skipped is not run; what is repeated is run the first time.
- * - `once`: What is skipped is run once, at the moment of the jump; what is repeated is run the first time.
- * - `both`: What is skipped is not run; what is repeated is run each time.
+ * How a schedule handles local times that a daylight saving change skips or repeats.
+ * - `cron`: Behaves like Debian's cron(8): `both` if the second, minute or hour field has a star, and `once`
+ * otherwise.
+ * - `skip`: A skipped time doesn't fire. A repeated time fires at its first occurrence.
+ * - `once`: A skipped time fires once, when the clock jumps. A repeated time fires at its first occurrence.
+ * - `both`: A skipped time doesn't fire. A repeated time fires at both occurrences.
  */
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
 /**
- * What happens to an attempt whose worker can't be reached.
- * - `oneLiveHolder`: The old attempt is ended before a new one starts.
- * - `atLeastOnce`: An unreachable attempt is left alone, and another one starts.
- * - `atMostOnce`: A lost attempt is not run again.
+ * What happens to an attempt whose worker is unreachable.
+ * - `oneLiveHolder`: The old attempt is stopped before a new attempt starts.
+ * - `atLeastOnce`: The old attempt keeps running, and a new attempt starts elsewhere.
+ * - `atMostOnce`: The job is not run again after its attempt is lost.
  */
 export type ExecutionMode = 'oneLiveHolder' | 'atLeastOnce' | 'atMostOnce';
 
 /**
- * - `caughtUp`: Fired late, as the catch-up policy says.
- * - `skipped`: Its overlap policy or a limit was against it.
- * - `missed`: Too late for the catch-up policy.
- * - `notTaken`: A stretch of time in which none was taken: the schedule was paused, or redefined.
+ * What happened at a schedule's nominal time.
+ * - `caughtUp`: The schedule fired late, as its catch-up policy allows.
+ * - `skipped`: The overlap policy or a limit prevented the firing.
+ * - `missed`: The time was too late for the catch-up policy.
+ * - `notTaken`: No times were handled in this period, because the schedule was paused or redefined.
  */
 export type FiringOutcome = 'fired' | 'caughtUp' | 'skipped' | 'missed' | 'notTaken';
 
-/** - `worker`: That of the last attempt. */
+/**
+ * The property by which job counts are grouped.
+ * - `worker`: Groups by the worker of each job's last attempt.
+ */
 export type JobGrouping = 'state' | 'queue' | 'schedule' | 'worker';
 
-/** - `unknown`: A value that only a newer cluster knows. */
+/**
+ * The state of a job. `succeeded`, `failed`, `cancelled` and `expired` are final.
+ * - `unknown`: A value that only a newer cluster knows.
+ */
 export type JobState =
   | 'waiting'
   | 'ready'
@@ -86,46 +103,55 @@ export type JobState =
   | 'unknown';
 
 /**
- * What happens where the host can't enforce a limit of a control group.
- * - `require`: The attempt fails, with exit status 126.
- * - `prefer`: It runs without the limit; its agent's log says so.
+ * What happens if the host can't enforce a control group (cgroup) limit.
+ * - `require`: The attempt fails with exit status 126.
+ * - `prefer`: The attempt runs without the limit, and the agent logs that the limit was not applied.
  */
 export type LimitsPolicy = 'require' | 'prefer';
 
+/** One of an attempt's two output streams. */
 export type LogStreamName = 'stdout' | 'stderr';
 
-/** - `unreachable`: It can't be reached. */
+/**
+ * A coordinator's role in the consensus protocol.
+ * - `unreachable`: The coordinator is unreachable.
+ */
 export type MemberRole = 'follower' | 'candidate' | 'leader' | 'unreachable';
 
 /**
- * What happens to a firing while a job of an earlier one is unfinished.
- * - `bufferOne`: Starts when the others have finished; one waits at the most.
- * - `bufferAll`: All wait, up to 1,000, and start one after another.
- * - `cancelOther`: Cancels the others, and starts when they have ended.
- * - `terminateOther`: As `cancelOther`, without grace.
+ * What happens when a schedule fires while one of its earlier jobs is unfinished.
+ * - `skip`: No job is submitted.
+ * - `bufferOne`: The new job starts when the earlier jobs have finished. At most one job waits.
+ * - `bufferAll`: Up to 1,000 jobs wait, and they start one after another.
+ * - `cancelOther`: The earlier jobs are cancelled, and the new job starts when they have finished.
+ * - `terminateOther`: Like `cancelOther`, but the earlier jobs get no grace period.
+ * - `allowAll`: The new job runs alongside the earlier jobs.
  */
 export type OverlapPolicy = 'skip' | 'bufferOne' | 'bufferAll' | 'cancelOther' | 'terminateOther' | 'allowAll';
 
 /**
- * - `waiting`: Its turn has not come.
- * - `ready`: It waits for a worker, its delay or its next try.
+ * The state of a workflow step or an array task.
+ * - `waiting`: The step or task is not yet eligible to run.
+ * - `ready`: The step or task waits for a worker, for its delay or for its next retry.
  */
 export type PartState = 'waiting' | 'ready' | 'running' | 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 
 /**
- * How a worker is chosen among those that can run a job and have room. Beyond `consistentHash`:
- * FAILED_PRECONDITION with reason FEATURE_LEVEL_TOO_LOW while a member of the cluster runs an older program.
- * - `leastLoaded`: The one with the smallest part of its capacity in use; a slow worker counts as a smaller
- * one.
- * - `consistentHash`: By `placementKey`: equal keys go to the same worker while it can take them.
- * - `random`: Any, each as likely.
- * - `roundRobin`: One after the other.
- * - `weightedRoundRobin`: One after the other, each as often as its capacity and measured speed say, evenly in
- * between.
- * - `powerOfChoices`: The least loaded of a few drawn at random.
- * - `boundedHash`: By `placementKey`, but no worker is loaded far above the mean.
- * - `binPack`: The fullest that has room, so that others become empty.
- * - `spread`: Where the queue has the fewest attempts.
+ * How a worker is chosen among the workers that can run a job and have free capacity. Policies other than
+ * `leastLoaded` and `consistentHash` are rejected (reason FEATURE_LEVEL_TOO_LOW) while a coordinator runs a
+ * version that lacks them.
+ * - `leastLoaded`: Picks the worker with the smallest share of its capacity in use. A slow worker counts as
+ * having less capacity.
+ * - `consistentHash`: Hashes `placementKey`, so jobs with the same key go to the same worker while that worker
+ * can take them.
+ * - `random`: Picks a worker uniformly at random.
+ * - `roundRobin`: Picks the workers in turn.
+ * - `weightedRoundRobin`: Picks the workers in turn, evenly interleaved, in proportion to their capacity and
+ * measured speed.
+ * - `powerOfChoices`: Picks the least loaded worker from a small random sample.
+ * - `boundedHash`: Hashes `placementKey`, but skips workers whose load is far above the mean.
+ * - `binPack`: Picks the fullest worker that has room, so that other workers become idle.
+ * - `spread`: Picks the worker that has the fewest attempts from the job's queue.
  */
 export type PlacementPolicy =
   | 'leastLoaded'
@@ -139,595 +165,726 @@ export type PlacementPolicy =
   | 'spread';
 
 /**
- * Why a job would go to a worker, or pass it over.
- * - `full`: All its capacity is in use.
- * - `unfit`: It can't run such jobs.
+ * Whether a worker could take a job, and if not, why.
+ * - `full`: All of the worker's capacity is in use.
+ * - `unfit`: The worker doesn't meet the job's requirements.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type PlacementVerdict = 'free' | 'full' | 'cordoned' | 'draining' | 'unfit' | 'unknown';
 
 /**
- * - `reader`: Looks at jobs, their output, and the cluster.
- * - `submitter`: Also submits and changes jobs and schedules.
- * - `worker`: Runs handlers, and nothing else.
- * - `operator`: As a submitter; also sets queues, drains workers, moves the lead and reads the audit.
- * - `admin`: Everything: also tokens, members and backups.
+ * What the holder of a token may do.
+ * - `reader`: May read jobs, their output and the cluster's status.
+ * - `submitter`: May read, and also submit and change jobs and schedules.
+ * - `worker`: May run handlers, and nothing else.
+ * - `operator`: May do what a submitter may, and also configure queues, drain workers, transfer leadership and
+ * read the audit log.
+ * - `admin`: May do everything, including managing tokens, members and backups.
  */
 export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin';
 
 /**
- * - `cordoned`: No new attempts; what runs goes on.
- * - `draining`: No new attempts; what runs is to end, by itself or by eviction.
+ * Whether a worker may receive new attempts.
+ * - `active`: The worker receives new attempts.
+ * - `cordoned`: The worker receives no new attempts. Running attempts continue.
+ * - `draining`: The worker receives no new attempts. Running attempts finish or are evicted.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type WorkerScheduling = 'active' | 'cordoned' | 'draining' | 'unknown';
 
 /**
- * - `online`: May be given work.
- * - `lost`: Unheard too long, or its guard ended it.
- * - `left`: Said goodbye.
+ * Whether a worker is connected to the cluster.
+ * - `online`: The worker is connected and can receive work.
+ * - `lost`: The worker missed heartbeats for too long, or its guard reported that the agent died.
+ * - `left`: The worker shut down cleanly.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type WorkerState = 'online' | 'lost' | 'left' | 'unknown';
 
-/** The job runs once for each index from 0. */
+/** Makes a job an array, which runs one task for each index, starting at 0. */
 export interface ArraySpec {
-  /** 1 to 1,000,000; left out with broadcast, `forEach` and items. */
+  /** The number of tasks, from 1 to 1,000,000. Omit it with `broadcast`, `forEach` and `items`. */
   readonly size?: number;
-  /** Indexes that are under way at once; 0 means no limit. */
+  /** The maximum number of tasks in progress at the same time. By default (0), there is no limit. */
   readonly maxRunning?: number;
-  /** When this many have failed, the rest is cancelled; 0 means never. */
+  /** When this many tasks have failed, the remaining tasks are cancelled. By default (0), there is no limit. */
   readonly maxFailed?: number;
 }
 
+/** Selects audit records. */
 export interface AuditFilter {
-  /** Only what was done then or later. */
+  /** Only records from this time or later, in Unix milliseconds. */
   readonly sinceMs?: number | undefined;
   readonly subject?: AuditSubject | undefined;
   readonly target?: string | undefined;
-  /** Only of callers that have this in their name, such as the id of a token. */
+  /** Only records whose principal contains this text, such as the id of a token. */
   readonly principal?: string | undefined;
-  /** Only records with a lower sequence; 0: from the newest. */
+  /** Only records with a lower sequence number. By default (0), the list starts at the newest record. */
   readonly before?: number | undefined;
-  /** Up to 1,000; 0 means 100. */
+  /** The number of records per page, at most 1,000. The default (0) is 100. */
   readonly pageSize?: number | undefined;
 }
 
+/** Selects the period and the schedules for a calendar. */
 export interface CalendarQuery {
-  /** Nominal times from here, inclusive, to there, exclusive. Unset: from a day ago, to a day ahead. */
+  /** The start of the period, inclusive, in Unix milliseconds. Defaults to one day ago. */
   readonly fromMs?: number | undefined;
+  /** The end of the period, exclusive, in Unix milliseconds. Defaults to one day from now. */
   readonly toMs?: number | undefined;
-  /** Empty means all schedules, 100 a page. */
+  /** Only this schedule. By default, all schedules are returned, 100 per page. */
   readonly scheduleId?: string | undefined;
 }
 
-/** Limits of a process. */
+/** Resource limits for a process. */
 export interface ExecLimits {
-  /** File mode bits to clear, 0 to 511 (octal 777); unset means the agent's own. */
+  /** The file mode bits to clear, from 0 to 511 (octal 777). Defaults to the agent's own umask. */
   readonly umask?: number;
-  /** Each name once. */
+  /** POSIX resource limits. Each name may appear only once. */
   readonly ulimits?: readonly Ulimit[];
-  /** Limits of a control group of the attempt's own; 0 means none. */
+  /** The memory limit of the attempt's control group (cgroup). By default (0), there is no limit. */
   readonly memoryMaxBytes?: number;
-  /** Of one processor: 150 is one and a half. */
+  /** The CPU limit of the attempt's control group, in percent of one processor: 150 is one and a half processors. */
   readonly cpuMaxPercent?: number;
+  /** The maximum number of processes in the attempt's control group. */
   readonly pidsMax?: number;
+  /** What happens if the host can't enforce a control group limit. Defaults to `require`. */
   readonly policy?: LimitsPolicy;
 }
 
-/** A process. The guard starts it as the leader of a process group of its own. */
+/** A task that runs a command on a worker agent. The process starts as the leader of its own process group. */
 export interface ExecTaskSpec {
   readonly command: string;
   readonly args?: readonly string[];
-  /** Added to the agent's environment and to the SYNOD_* variables of the attempt, which win. */
+  /** Environment variables to add to the agent's environment. The attempt's `SYNOD_*` variables take precedence. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Working directory; empty means a directory of the attempt's own. */
+  /** The working directory. By default, each attempt gets its own directory. */
   readonly cwd?: string;
   readonly stdin?: Uint8Array;
-  /** User to run as, with that user's groups; empty means the agent's --job-user. */
+  /** The user to run as, with that user's groups. Defaults to the agent's `--job-user`. */
   readonly user?: string;
-  /** Unset means the agent's own limits. */
+  /** Resource limits for the process. Defaults to the agent's own limits. */
   readonly limits?: ExecLimits;
   /**
-   * Variables whose values the agent reads from files in its --secrets directory: the name of the variable, and
-   * that of the file. At most 64. The job waits for an agent that has such a directory.
+   * Environment variables whose values the agent reads from files in its `--secrets` directory. Maps variable
+   * names to file names, such as `PGPASSWORD` to `db-password`. At most 64. The job waits for an agent that has a
+   * secrets directory.
    */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
-   * Names in env whose values are secret. Readers get "[synod:secret]" in their place. SetSchedule takes that for
-   * the value that the schedule has; anywhere else it is refused.
+   * The names of the variables in `env` whose values are secret. Anyone who reads the job sees `[synod:secret]`
+   * instead of the value. When a schedule is updated, that placeholder keeps the stored value. Anywhere else, the
+   * placeholder is rejected.
    */
   readonly secretEnv?: readonly string[];
-  /** stdin is secret, in the same way. */
+  /** Marks `stdin` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
   readonly secretStdin?: boolean;
 }
 
 /**
- * A request over HTTP, made by the worker. The job fails unless the status is one of those expected. The
- * attempt's result is a JSON object of at most 64 KiB: `status`, `url` (where it ended), `headers` (some of
- * them), `body` (text) or `bodyBase64` (anything else), and `truncated`.
+ * A task in which a worker agent sends an HTTP request. The attempt fails unless the response has an expected
+ * status. The attempt's result is a JSON object of at most 64 KiB with the keys `status`, `url` (after
+ * redirects), `headers` (a subset), `body` (for text) or `bodyBase64` (for other content), and `truncated`.
  * Decode the result with {@link readHttpResult}.
  */
 export interface HttpTaskSpec {
-  /** GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS; empty means GET. */
+  /** GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS. Defaults to GET. */
   readonly method?: string;
-  /** Absolute, http or https, without user and password. */
+  /** An absolute http or https URL, without a user name or password. */
   readonly url: string;
-  /** Synod-Job-Id, Synod-Attempt and Synod-Fencing-Token are added. */
+  /** The request headers. The worker adds Synod-Job-Id, Synod-Attempt and Synod-Fencing-Token. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** Empty means 200 to 299. */
+  /** The response statuses that count as success. Defaults to 200 to 299. */
   readonly expectedStatuses?: readonly StatusRange[];
-  /** For the whole of it, redirects included, in milliseconds; 0 means 30,000. */
+  /** The timeout for the whole request, including redirects. The default (0) is 30,000. */
   readonly requestTimeoutMs?: number;
   /**
-   * Redirects that are followed, up to 20; 0: an answer that redirects is an answer like any other. Into private
-   * networks they lead only from a service to itself, unless the worker allows more.
+   * The maximum number of redirects to follow, up to 20. By default (0), a redirect is treated like any other
+   * response. A redirect into a private network is followed only from a service to itself, unless the worker
+   * allows more.
    */
   readonly maxRedirects?: number;
   /**
-   * Headers whose values the agent reads from files in its --secrets directory: the name of the header, and that
-   * of the file. At most 64.
+   * Headers whose values the agent reads from files in its `--secrets` directory. Maps header names to file
+   * names, such as `Authorization` to `hook-token`. At most 64.
    */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** Names in headers whose values are secret, as with ExecTask.`secretEnv`. */
+  /**
+   * The names of the `headers` whose values are secret. Anyone who reads the job sees `[synod:secret]` instead of
+   * the value.
+   */
   readonly secretHeaders?: readonly string[];
-  /** The body is secret, in the same way. */
+  /** Marks `body` as secret. Anyone who reads the job sees `[synod:secret]` instead. */
   readonly secretBody?: boolean;
 }
 
+/** Selects the jobs to list. A job must match all of the given conditions. */
 export interface JobFilter {
-  /** 1 to 1,000; 0 means 100. */
+  /** The number of jobs per page, from 1 to 1,000. The default (0) is 100. */
   readonly pageSize?: number;
-  /** Empty means all. */
+  /** Only jobs in one of these states. Defaults to all states. */
   readonly states?: readonly JobState[];
   readonly queue?: string;
   /** Only jobs that have all of these labels, with these values. */
   readonly labels?: Readonly<Record<string, string>>;
-  /**
-   * Only jobs with this text in their command, handler, URL, schedule or the value of a label, in upper or lower
-   * case.
-   */
+  /** Only jobs with this text in their command, handler, URL, schedule or a label value. Case-insensitive. */
   readonly text?: string;
   /** Only jobs that this schedule submitted. */
   readonly schedule?: string;
-  /** Only jobs of which an attempt was given to this worker. */
+  /** Only jobs that had an attempt assigned to this worker. */
   readonly worker?: string;
-  /** Only jobs that were submitted at this time or later, and before that one; in Unix milliseconds. */
+  /** Only jobs submitted at or after this time, in Unix milliseconds. */
   readonly sinceMs?: number;
+  /** Only jobs submitted before this time, in Unix milliseconds. */
   readonly untilMs?: number;
+  /**
+   * How much of each job to return. Defaults to `full`. `summary` omits the environment, input and output, keeps
+   * only the last attempt, and truncates long commands.
+   */
   readonly view?: 'full' | 'summary';
-  /** The parts of this workflow or array, in their own order. Without it, and without worker, a list has no parts. */
+  /**
+   * Lists the child jobs of this workflow or array, in step or index order. Child jobs are listed only if
+   * `parent` or `worker` is set.
+   */
   readonly parent?: string;
 }
 
+/** Describes how, where and when a job runs. */
 export interface JobOptions {
-  /** Empty means "default". */
+  /** The job's queue. Defaults to the queue named `default`. */
   readonly queue?: string;
-  /** At most 64. */
+  /** Labels by which the job can be found. At most 64. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Labels that a worker must have, with these values. */
+  /** The job runs only on workers that have all of these labels, with these values. */
   readonly workerLabels?: Readonly<Record<string, string>>;
+  /** How the job's worker is chosen. Defaults to the queue's policy, or `leastLoaded` if the queue has no policy. */
   readonly placement?: PlacementPolicy;
-  /** Setting a key makes `placement` default to `consistentHash`. */
+  /**
+   * With a hashing policy, jobs with the same key go to the same worker while that worker can take them.
+   * Setting a key makes `placement` default to `consistentHash`.
+   */
   readonly placementKey?: string;
   readonly placementOptions?: PlacementOptions;
+  /** What happens to an attempt whose worker is unreachable. Defaults to `oneLiveHolder`. */
   readonly mode?: ExecutionMode;
   /**
-   * How long a worker may be unheard before its attempts count as lost, in milliseconds: 3,000 to 86,400,000; 0
-   * means 10,000.
+   * How long a worker may miss heartbeats before the job's attempt counts as lost, from 3,000 to 86,400,000. The
+   * default (0) is the queue's setting, or else 10,000.
    */
   readonly lostAfterMs?: number;
-  /** Time from start to forced end, in milliseconds; 0 means none. */
+  /** How long an attempt may run before it is stopped. By default (0), there is no timeout. */
   readonly startToCloseTimeoutMs?: number;
-  /** Time between SIGTERM and SIGKILL, in milliseconds: up to 3,600,000; unset means 5,000. */
+  /** The grace period between SIGTERM and SIGKILL, at most 3,600,000. Defaults to 5,000. */
   readonly killGraceMs?: number;
-  /** After so many lost attempts the job fails rather than run again: 1 to 1,000; 0 means 10. */
+  /**
+   * The job fails after this many lost attempts, instead of running again. From 1 to 1,000. The default (0) is
+   * 10.
+   */
   readonly maxLostAttempts?: number;
-  /** Jobs of higher priority are assigned first: -1,000 to 1,000. */
+  /** Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0. */
   readonly priority?: number;
-  /** The job waits so long from its submission, in milliseconds: up to 366 days; not together with `runAtMs`. */
+  /** How long the job waits after its submission, at most 366 days. Can't be combined with `runAtMs`. */
   readonly delayMs?: number;
-  /** It waits until this time, in Unix milliseconds; one that has passed means no wait. */
+  /** The job waits until this time, in Unix milliseconds. A time in the past means no wait. */
   readonly runAtMs?: number;
-  /** A job that no worker has started by then expires. */
+  /** The job expires if no worker has started it by this time, in Unix milliseconds. */
   readonly expiresAtMs?: number;
-  /** The same, counted from the submission or from the end of its delay: up to 366 days; 0 means none. */
+  /**
+   * The job expires if no worker has started it this long after its submission, or after the end of its delay. At
+   * most 366 days. By default (0), there is no timeout.
+   */
   readonly scheduleToStartTimeoutMs?: number;
-  /** Unset: an attempt that failed ends the job. */
+  /** How failed attempts are retried. By default, the first failed attempt fails the job. */
   readonly retry?: RetryPolicy;
   /**
-   * Submitted when this job has failed or expired, without an `onFailure` of its own. It is told which: label
-   * synod.failed-job, environment SYNOD_FAILED_JOB_ID, header Synod-Failed-Job-Id.
+   * A job to submit when this job fails or expires. It must not have its own `onFailure`. It receives the failed
+   * job's id in the label `synod.failed-job`, and in the environment variable `SYNOD_FAILED_JOB_ID` or the header
+   * Synod-Failed-Job-Id.
    */
   readonly onFailure?: JobSpec;
-  /** Jobs of a queue with equal keys share the queue's `maxRunningPerKey`. At most 256 characters. */
+  /** Jobs in the same queue with the same key share the queue's `maxRunningPerKey` limit. At most 256 characters. */
   readonly limitKey?: string;
-  /** A number is short for `{ size }`. */
+  /**
+   * Runs the job once for each index of an array.
+   * A number is short for `{ size }`.
+   */
   readonly array?: ArraySpec | number;
-  /** Once on each worker that matches when the job begins. */
+  /** Runs the job once on each worker that matches when the job starts. */
   readonly broadcast?: boolean;
   /**
-   * What an attempt holds of its worker: cpu in processors, memory in bytes, gpu and any other name in pieces. At
-   * most 16.
+   * The resources that each attempt reserves on its worker: `cpu` in processors, `memory` in bytes, and `gpu` or
+   * any other name as a count. At most 16.
    */
   readonly resources?: Resources;
-  /** On labels of workers: `os != windows`, `zone in (a, b)`, `ssd exists`, `driver >= 1.2`. At most 16. */
+  /**
+   * Conditions on worker labels, such as `os != windows`, `zone in (a, b)`, `ssd exists` or `driver >= 1.2`. At
+   * most 16.
+   */
   readonly constraints?: readonly string[];
-  /** Without it, a job with resources, constraints or broadcast that no known worker could hold is refused. */
+  /**
+   * Accepts the job even if no known worker matches its `resources`, `constraints` or `broadcast`. By default,
+   * such a job is rejected.
+   */
   readonly waitForWorker?: boolean;
 }
 
+/** Selects a range of lines from a job's output. */
 export interface LinesQuery {
-  /** 0 means the last attempt. */
+  /** The attempt to read. The default (0) is the last attempt. */
   readonly attempt?: number | undefined;
-  /** Unspecified: both, by the time of arrival. */
+  /** The stream to read. By default, both streams are merged in order of arrival. */
   readonly stream?: LogStreamName | undefined;
-  /** The place, in bytes of each stream; it may lie within a line. Unset: the start, or with tail the end. */
+  /**
+   * The byte offset in stdout at which to read. It may be in the middle of a line. Defaults to the start, or to
+   * the end with `tail`.
+   */
   readonly stdoutPosition?: number | undefined;
+  /** The byte offset in stderr at which to read, with the same default as `stdoutPosition`. */
   readonly stderrPosition?: number | undefined;
-  /** This many lines that begin at the place or behind it: up to 10,000; 0 means 200. */
+  /**
+   * Reads forwards: returns up to this many lines that start at or after the offset. At most 10,000. The default
+   * (0) is 200.
+   */
   readonly limit?: number | undefined;
-  /** Instead: the last lines that begin before the place; up to 10,000. */
+  /** Reads backwards instead: returns up to this many lines that start before the offset. At most 10,000. */
   readonly tail?: number | undefined;
-  /** Only lines with this text, in upper or lower case. One call looks through about 16 MiB. */
+  /** Only lines that contain this text. Case-insensitive. One call searches about 16 MiB. */
   readonly search?: string | undefined;
 }
 
-/** What a policy goes by; each is for one policy alone. */
+/** Options for placement policies. Each option applies to one policy. */
 export interface PlacementOptions {
-  /** `powerOfChoices`: workers that are drawn, 2 to 16; 0 means 2. */
+  /** For `powerOfChoices`: how many workers to sample, from 2 to 16. The default (0) is 2. */
   readonly choices?: number;
   /**
-   * `boundedHash`: the most that a worker may be loaded, in percent of the mean by capacity, 101 to 1,000; 0
-   * means 125.
+   * For `boundedHash`: a worker's maximum load, in percent of the capacity-weighted mean, from 101 to 1,000. The
+   * default (0) is 125.
    */
   readonly loadFactorPercent?: number;
   /**
-   * `spread`: the label of workers over whose values jobs are spread first, such as zone; empty: over workers
-   * alone.
+   * For `spread`: a worker label, such as `zone`. Jobs are spread across the label's values first, and then
+   * across workers. By default, jobs are spread only across workers.
    */
   readonly spreadLabel?: string;
 }
 
+/** The limits and defaults of a queue. */
 export interface QueueSettings {
-  /** Attempts at the same time; 0 means no limit. */
+  /** The maximum number of concurrent attempts. By default (0), there is no limit. */
   readonly maxRunning?: number;
-  /** The same for jobs with equal `limitKey`: up to 10,000; 0 means no limit. */
+  /**
+   * The maximum number of concurrent attempts among jobs with the same `limitKey`, at most 10,000. By default
+   * (0), there is no limit.
+   */
   readonly maxRunningPerKey?: number;
   readonly rate?: RateLimit | undefined;
-  /** For jobs that leave open how they are placed, also those that wait already. */
+  /** The placement policy for jobs that don't set their own, including jobs that are already queued. */
   readonly placement?: PlacementPolicy | undefined;
-  /** For jobs submitted from then on that don't say their own: 3,000 to 86,400,000; 0 means the cluster's default. */
+  /**
+   * The `lostAfterMs` for newly submitted jobs that don't set their own, from 3,000 to 86,400,000. 0 means the
+   * cluster's default.
+   */
   readonly lostAfterMs?: number;
   readonly placementOptions?: PlacementOptions | undefined;
 }
 
-/** A token bucket: so many starts in so much time, and up to burst at once after a pause. */
+/**
+ * A token-bucket rate limit: `tokens` attempts may start every `perMs` milliseconds, and up to `burst` at once
+ * after an idle period.
+ */
 export interface RateLimit {
-  /** 1 to 1,000,000. */
+  /** The number of starts per period, from 1 to 1,000,000. */
   readonly tokens: number;
-  /** 1 to 86,400,000 milliseconds. */
+  /** The length of the period, from 1 to 86,400,000. */
   readonly perMs: number;
-  /** 1 to 1,000,000; 0 means as many as tokens. */
+  /** The size of the bucket, from 1 to 1,000,000. The default (0) is the value of `tokens`. */
   readonly burst?: number;
 }
 
 /**
- * When a job whose attempt failed or timed out runs again. Lost attempts are another matter: see
+ * How a job is retried after an attempt fails or times out. Lost attempts are limited separately, by
  * `maxLostAttempts`.
  */
 export interface RetryPolicy {
-  /** Attempts that may fail before the job does, the first one included: 1 to 1,000; 0 means 3. */
+  /** The job fails after this many failed attempts, including the first. From 1 to 1,000. The default (0) is 3. */
   readonly maxAttempts?: number;
+  /** How the delay between retries grows. Defaults to `exponential`. */
   readonly backoff?: Backoff;
-  /** Wait after the first failure, in milliseconds: up to 86,400,000; unset means 1,000. */
+  /** The delay after the first failure, at most 86,400,000 (one day). Defaults to 1,000. */
   readonly initialMs?: number;
-  /** The longest wait: up to 604,800,000; 0 means 3,600,000. */
+  /** The maximum delay, at most 604,800,000 (7 days). The default (0) is 3,600,000 (one hour). */
   readonly maxMs?: number;
-  /** So much of a wait may be taken off it: 0 to 100 per cent; unset means 20. */
+  /** Each delay is shortened by a varying amount of up to this percentage, from 0 to 100. Defaults to 20. */
   readonly jitterPercent?: number;
-  /** Exit statuses after which the job fails at once; at most 256. */
+  /** Exit statuses that fail the job without a retry. At most 256. */
   readonly notRetriedExitCodes?: readonly number[];
-  /** Types of errors after which it fails at once; at most 64. `timedOut` is one; a handler's error has its name. */
+  /**
+   * Error types that fail the job without a retry. At most 64. A timeout has the type `timedOut`. The type of an
+   * error that a handler throws is the error's name.
+   */
   readonly notRetriedErrors?: readonly string[];
 }
 
+/** Describes a hypothetical job, to find out where its placement key would send it. */
 export interface ShowPlacementQuery {
   readonly key: string;
-  /** Empty means "default". */
+  /** The job's queue. Defaults to the queue named `default`. */
   readonly queue?: string;
-  /** By which the job would be placed; UNSPECIFIED means `consistentHash`. */
+  /** The job's placement policy. Defaults to `consistentHash`. */
   readonly placement?: PlacementPolicy;
   readonly placementOptions?: PlacementOptions;
-  /** What the job needs of a worker: these labels, and this handler; without one, that it runs commands. */
+  /** The labels that the job requires of a worker. */
   readonly workerLabels?: Readonly<Record<string, string>>;
+  /** The handler that the job requires. By default, the job requires a worker that runs commands. */
   readonly handler?: string;
-  /** Workers of the key's preference list to be shown, up to 1,000; 0 means 5. */
+  /** How many workers of the key's preference list to return, at most 1,000. The default (0) is 5. */
   readonly count?: number;
-  /** To draw the ring: at how many evenly spaced places its owners are wanted, up to 4,096. */
+  /** For drawing the hash ring: the number of evenly spaced positions whose owners are returned, at most 4,096. */
   readonly ringPlaces?: number;
 }
 
+/** A hypothetical change to the workers or to a queue's placement policy. At least one change is required. */
 export interface SimulatePlacementQuery {
-  /** Whose jobs and keys are looked at; empty means "default". */
+  /** The queue whose jobs and keys are simulated. Defaults to the queue named `default`. */
   readonly queue?: string;
-  /** Workers that would join, up to 1,000: like the first online one by id, unless said otherwise below. */
+  /**
+   * The number of workers to add, at most 1,000. By default, they are copies of the online worker with the lowest
+   * id.
+   */
   readonly add?: number;
-  /** Of those that join; 0 means like the first online one. */
+  /** The capacity of each added worker. The default (0) is the capacity of the online worker with the lowest id. */
   readonly addCapacity?: number;
-  /** Labels of those that join; none means like the first online one. */
+  /** The labels of each added worker. Defaults to the labels of the online worker with the lowest id. */
   readonly addLabels?: Readonly<Record<string, string>>;
-  /** Workers that would leave. */
+  /** The ids of the workers to remove. */
   readonly remove?: readonly string[];
-  /** How all jobs of the queue would be placed; UNSPECIFIED: as they say. */
+  /** A policy to apply to all jobs in the queue. By default, each job keeps its current policy. */
   readonly placement?: PlacementPolicy;
   readonly placementOptions?: PlacementOptions;
 }
 
+/** Selects the period and queue for job statistics. */
 export interface StatsQuery {
-  /** In Unix milliseconds, at most 24 hours ago; unset means an hour ago. */
+  /** The start of the period, in Unix milliseconds, at most 24 hours ago. Defaults to one hour ago. */
   readonly sinceMs?: number | undefined;
-  /** Whole minutes, up to 24 hours; 0 means one. */
+  /** The interval between data points: a whole number of minutes, up to 24 hours. The default (0) is one minute. */
   readonly stepMs?: number | undefined;
-  /** Empty means all. */
+  /** Only jobs in this queue. Defaults to all queues. */
   readonly queue?: string | undefined;
 }
 
-/** Inclusive. */
+/** An inclusive range of HTTP status codes. */
 export interface StatusRange {
   readonly from: number;
-  /** 0 means the same as from. */
+  /** The last status in the range. 0 means the same as `from`. */
   readonly to: number;
 }
 
+/** One step of a workflow. */
 export interface StepSpec {
-  /** Up to 64 letters, digits, "_" and "-". */
+  /** The step's name: up to 64 letters, digits, "_" and "-". */
   readonly name: string;
-  /** No workflow, and without `onFailure`. */
+  /** The job that the step runs. It must not be a workflow, and must not have `onFailure`. */
   readonly job: JobSpec;
-  /** By the name of a step, how it must have ended: succeeded, failed or finished. */
+  /**
+   * The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `failed` or
+   * `finished`.
+   */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
-  /** One comparison, such as `extract.rows > 0`: the step is skipped unless it holds. */
+  /** A single comparison, such as `extract.rows > 0`. The step is skipped if the comparison is false. */
   readonly when?: string;
-  /** A list in a result, such as `extract.files`: the job runs once for each item. */
+  /** The path to a list in an earlier step's result, such as `extract.files`. The job runs once for each item. */
   readonly forEach?: string;
-  /** The same with a list that is known; at most 10,000. */
+  /** A fixed list of at most 10,000 items. The job runs once for each item. */
   readonly items?: readonly string[];
 }
 
+/** The settings of a new access token. */
 export interface TokenRequest {
   readonly role: TokenRole;
-  /** What the audit calls it: up to 64 letters, digits and . _ @ -. Default: its role. */
+  /** The token's name in the audit log: up to 64 letters, digits and the characters . _ @ -. Defaults to the role. */
   readonly name?: string | undefined;
-  /** Up to 100; none: all. An admin has all. */
+  /**
+   * Restricts the token to these queues, at most 100. Empty means all queues. An admin token always covers all
+   * queues.
+   */
   readonly queues?: readonly string[] | undefined;
-  /** A second to ten years; 0: until it is revoked. */
+  /** The token's lifetime, from 1 second to 10 years. By default (0), the token is valid until it is revoked. */
   readonly ttlMs?: number | undefined;
 }
 
-/** A resource limit of POSIX, in the kernel's own unit (bytes, seconds, a count); -1 is unlimited. */
+/**
+ * A POSIX resource limit, in the kernel's unit for that resource (bytes, seconds or a count). -1 means
+ * unlimited.
+ */
 export interface Ulimit {
-  /** as, core, cpu, fsize, nofile, nproc or stack. */
+  /** One of `as`, `core`, `cpu`, `fsize`, `nofile`, `nproc` and `stack`. */
   readonly name: string;
   readonly soft: number;
   readonly hard: number;
 }
 
 /**
- * Jobs that wait for each other. Its steps inherit queue, labels, `workerLabels` and priority; its
- * `startToCloseTimeoutMs` is for the whole.
+ * A task that runs other jobs as steps, in the order of their dependencies. The steps inherit the workflow's
+ * `queue`, `labels`, `workerLabels` and `priority`. The workflow's `startToCloseTimeoutMs` applies to the whole
+ * workflow.
  * Use {@link workflow} to build a workflow with typed results.
  */
 export interface WorkflowTaskSpec {
-  /** 1 to 10,000, without a cycle. Empty in a Job with more than 1,000: ask for its parts. */
+  /**
+   * From 1 to 10,000 steps, whose dependencies must not form a cycle. When a job with more than 1,000 steps is
+   * read back, this list is empty: list its child jobs instead.
+   */
   readonly steps: readonly StepSpec[];
 }
 
+/** A report on denied calls, and on whether the cluster is ready to require tokens. */
 export interface AccessReport {
   readonly access: AccessMode | 'unknown';
-  /** The latest first. */
+  /**
+   * The denied callers, most recent first. In an open cluster, the callers that would be denied if tokens were
+   * required.
+   */
   readonly refused: readonly RefusedCaller[];
-  /** Why tokens can't be demanded yet. */
+  /** The reasons why the cluster can't require tokens yet. */
   readonly obstacles: readonly string[];
-  /** Coordinators that gave no answer: their callers are missing here. */
+  /** The coordinators that didn't respond. Their callers are missing from this report. */
   readonly unreachable: readonly string[];
 }
 
-/** A token without its secret. */
+/** An access token, without its secret. */
 export interface AccessToken {
   readonly id: string;
   readonly name: string;
   readonly role: TokenRole | 'unknown';
-  /** It counts for these alone; none: for all. */
+  /** The queues that the token is restricted to. Empty means all queues. */
   readonly queues: readonly string[];
   readonly state: 'valid' | 'expired' | 'revoked' | 'unknown';
   readonly createdAtMs: number;
   readonly createdBy: string;
-  /** Unset: it counts until it is revoked. */
+  /** When the token expires, in Unix milliseconds. Unset if the token is valid until it is revoked. */
   readonly expiresAtMs: number | undefined;
 }
 
+/** One run of a job on one worker. */
 export interface Attempt {
-  /** From 1. */
+  /** The attempt's number, starting at 1. */
   readonly attempt: number;
-  /** Unique for each assignment, rising: generation * 2^48 + counter. */
+  /**
+   * A 64-bit number that is unique to the assignment and increases with each assignment: generation * 2^48 +
+   * counter.
+   */
   readonly fencingToken: string;
   readonly workerId: string;
+  /** The worker's incarnation, a number that increases each time the worker restarts. */
   readonly workerIncarnation: number;
   readonly state: AttemptState;
-  /** Times are Unix milliseconds; unset means not yet. */
+  /** When the attempt was assigned, in Unix milliseconds. */
   readonly assignedAtMs: number;
+  /** When the attempt started, in Unix milliseconds. Unset until then. */
   readonly startedAtMs: number | undefined;
+  /** When the attempt finished, in Unix milliseconds. Unset until then. */
   readonly finishedAtMs: number | undefined;
-  /** Exit status of the process; unset when a signal ended it or it never ran. */
+  /** The exit status of the process. Unset if the process was killed by a signal or never ran. */
   readonly exitCode: number | undefined;
-  /** Signal that ended the process, such as SIGKILL. */
+  /** The signal that killed the process, such as SIGKILL. Empty if there was none. */
   readonly signal: string;
-  /** Why it ended so, for people. */
+  /** A human-readable explanation of the attempt's outcome. */
   readonly message: string;
   /**
-   * Result of a handler or of a request.
+   * The handler's return value, or the response to an http task.
    * Decode it with {@link readJsonResult} or {@link readHttpResult}.
    */
   readonly result: Uint8Array;
-  /** The last part of the output. */
+  /** The end of the attempt's standard output. */
   readonly stdoutTail: Uint8Array;
+  /** The end of the attempt's standard error. */
   readonly stderrTail: Uint8Array;
   /**
-   * What kind of error a failed attempt met, such as the name of a handler's error; empty when unknown. Of one
-   * that has succeeded: "outputLost" when its worker could not keep all of its output.
+   * The type of a failed attempt's error, such as the name of the error that a handler threw. Empty if unknown. A
+   * successful attempt has `outputLost` here if its worker could not keep all of its output.
    */
   readonly errorType: string;
 }
 
+/** An entry in the audit log: who did what, and from where. */
 export interface AuditRecord {
-  /** Rises with each record. */
+  /** The record's sequence number, which increases with each record. */
   readonly sequence: number;
   readonly atMs: number;
-  /** Empty when nothing was known of the caller. */
+  /** The caller's name. Empty if the caller was anonymous. */
   readonly principal: string;
   /** The host that the request came from. */
   readonly address: string;
   readonly subject: AuditSubject | 'unknown';
-  /** Id of the job, schedule and so on; of a submission the queue of its first job. */
+  /** The id of the job, schedule or other object. For a submission, the queue of its first job. */
   readonly target: string;
-  /** Such as cancelled, paused or deleted. */
+  /** What the caller did, such as `cancelled`, `paused` or `deleted`. */
   readonly action: string;
   readonly detail: string;
-  /** How often it was done within a minute; of submissions the number of jobs. */
+  /** How many times the action was repeated within a minute. For submissions, the number of jobs. */
   readonly count: number;
-  /** What was deleted or replaced. */
+  /** The definition of a schedule before it was deleted or replaced. Set it again to undo the change. */
   readonly formerSchedule: ScheduleSpec | undefined;
+  /** The settings of a queue before they were reset or replaced. Set them again to undo the change. */
   readonly formerQueue: QueueSettings | undefined;
 }
 
-/** The backups that the coordinators make by themselves. */
+/** The status of the coordinators' automatic backups. */
 export interface BackupStatus {
-  /** The last one that succeeded holds what the cluster knew at this time; unset: there is none yet. */
+  /**
+   * The point in time that the last successful backup captures, in Unix milliseconds. Unset if no backup has
+   * succeeded yet.
+   */
   readonly madeAtMs: number | undefined;
-  /** Of its file; a command has it as SYNOD_BACKUP_NAME. */
+  /** The file name of the last backup. A backup command receives it as `SYNOD_BACKUP_NAME`. */
   readonly name: string;
   readonly sizeBytes: number;
-  /** How long it took; 0 when that isn't known any more. */
+  /** How long the last backup took, or 0 if that is no longer known. */
   readonly durationMs: number;
-  /** When the next one is due. */
+  /** When the next backup is due, in Unix milliseconds. */
   readonly nextAtMs: number | undefined;
-  /** For people: what failed, and what to do; empty when all is well. */
+  /** A human-readable description of what failed and how to fix it. Empty if backups are healthy. */
   readonly problem: string;
 }
 
+/**
+ * The ballot with which a leader was elected. Ballots are ordered by round, then priority, then node id, and
+ * the higher ballot wins.
+ */
 export interface Ballot {
   readonly round: number;
   readonly priority: number;
   readonly nodeId: string;
 }
 
+/** The result of an action on many jobs. */
 export interface BulkResult {
-  /** Those that were changed, or would be; at most 10,000. */
+  /** The jobs that were changed, or that a dry run would change. At most 10,000. */
   readonly jobIds: readonly string[];
   readonly skipped: readonly {
     readonly jobId: string;
-    /** For people. */
+    /** A human-readable reason why the job was skipped. */
     readonly reason: string;
   }[];
   /**
-   * The filter finds further ones. A job that was retried and has ended again would be found again: go on with a
-   * narrower filter.
+   * True if more jobs match the filter. A retried job that has finished again would match again, so continue with
+   * a narrower filter.
    */
   readonly more: boolean;
 }
 
+/** The caller's identity and permissions. */
 export interface Caller {
   readonly access: AccessMode | 'unknown';
-  /** As the audit names the caller; empty when nothing is known of it. */
+  /** The caller's name in the audit log. Empty if the caller is anonymous. */
   readonly principal: string;
-  /** Unset without a valid one. */
+  /** The caller's token. Unset if the caller sent no valid token. */
   readonly token: AccessToken | undefined;
   /**
-   * What it may call, by the operationId of HTTP: cancelJob, pauseQueue. A token for some queues may do it with
-   * those alone.
+   * The operations that the caller may use, by their OpenAPI operationId, such as `cancelJob` or `pauseQueue`. A
+   * token that is restricted to some queues may use them only on those queues.
    */
   readonly methods: readonly string[];
 }
 
+/** The status of one coordinator. */
 export interface ClusterMember {
   readonly id: string;
   readonly address: string;
   readonly role: MemberRole;
   readonly appliedSlot: number;
   readonly chosenThroughSlot: number;
-  /** 16 hexadecimal digits; equal on members with equal `appliedSlot`. */
+  /**
+   * A hash of the applied state, in 16 hexadecimal digits. Members with the same `appliedSlot` have the same
+   * hash.
+   */
   readonly stateHash: string;
+  /** The ballot of the leader that this member follows. */
   readonly ballot: Ballot | undefined;
-  /** Whether it serves; the reason otherwise, in `problem`. */
+  /** Whether the member is serving requests. If it is not, `problem` gives the reason. */
   readonly happy: boolean;
   readonly problem: string;
   readonly incarnation: number;
   readonly version: string;
-  /** Why it isn't fit to lead, in one word, such as `disk`, `diskFull`, `eventLoop` or `clock`; empty when it is. */
+  /**
+   * Why the member is unfit to lead, such as `disk`, `diskFull`, `eventLoop` or `clock`. Empty if the member is
+   * fit.
+   */
   readonly unfitReason: string;
-  /** Slot of its durable image of applied state; 0: none. */
+  /** The slot of the member's latest durable checkpoint, or 0 if it has no checkpoint. */
   readonly imageSlot: number;
-  /** Slots up to here are no longer in its log. */
+  /** The last slot that was trimmed from the member's log. */
   readonly trimmedThroughSlot: number;
   readonly logBytes: number;
-  /** Its state can't be completed from any log: it waits for a snapshot, or fetches one. */
+  /** True if the member can't catch up from any log, and is waiting for a snapshot or fetching one. */
   readonly needsSnapshot: boolean;
-  /** The level that its applied state is at, and the highest that its program supports. */
+  /** The feature level of the member's applied state. */
   readonly featureLevel: number;
+  /** The highest feature level that the member's version supports. */
   readonly maxFeatureLevel: number;
-  /** Damaged records of its log that are still to be fetched from others. */
+  /** The number of damaged log records that the member still has to fetch from other members. */
   readonly damagedSlots: number;
   readonly diskState: DiskState;
-  /** Free space where its data lies. */
+  /** The free space on the disk that holds the member's data directory. */
   readonly diskFreeBytes: number;
-  /** Its wall clock minus the median of the coordinators'; unset while too few are heard. */
+  /**
+   * The member's wall clock minus the median of all coordinators' clocks. Unset if too few coordinators are
+   * reachable.
+   */
   readonly clockOffsetMs: number | undefined;
-  /** Unset when no snapshot is under way. */
+  /** The snapshot transfer in progress. Unset if there is none. */
   readonly snapshot: SnapshotProgress | undefined;
-  /** Follows without a vote. */
+  /** True if the member replicates the log but doesn't vote. */
   readonly learner: boolean;
-  /** When its TLS certificate ends, or the authority of that; unset without one. */
+  /**
+   * When the member's TLS certificate or its certificate authority expires, in Unix milliseconds. Unset if the
+   * member has no certificate.
+   */
   readonly certificateExpiresAtMs: number | undefined;
-  /** Those that this member uses. The leader alone fills a task store. */
+  /** The external stores that the member uses. Only the leader writes to a task store. */
   readonly stores: readonly StoreStatus[];
-  /** host:port of its HTTP API and console; empty when it has none, or can't be reached. */
+  /** The host:port of the member's HTTP API and console. Empty if the member serves no HTTP or is unreachable. */
   readonly httpAddress: string;
 }
 
+/** The effects of releasing a cluster that was restored from a backup. */
 export interface ClusterRelease {
-  /** False: it wasn't held, and nothing was done. */
+  /** False if the cluster was not on hold, in which case nothing changed. */
   readonly wasHeld: boolean;
-  /** Jobs that may run at most once and may have started since the backup: they fail. */
+  /** The number of at-most-once jobs that fail because they may have started since the backup. */
   readonly failedJobs: number;
-  /** They go on from now. */
+  /** The number of schedules, which resume from the current time. */
   readonly schedules: number;
-  /** Jobs that are ready to start. */
+  /** The number of jobs that are ready to start. */
   readonly readyJobs: number;
-  /** When the backup was made, by the cluster's time. */
+  /** When the backup was created, in Unix milliseconds by the cluster's clock. */
   readonly backupMs: number;
-  /** Before, workers may still run jobs that the cluster doesn't know of. */
+  /**
+   * The earliest time at which the cluster can be released. Until then, workers may still be running jobs that
+   * the restored cluster doesn't know about.
+   */
   readonly notBeforeMs: number;
 }
 
+/** The status of the cluster and its coordinators. */
 export interface ClusterStatus {
   readonly clusterId: string;
-  /** Empty when there is none. */
+  /** The id of the leader. Empty if there is no leader. */
   readonly leaderId: string;
   readonly members: readonly ClusterMember[];
   readonly jobsByState: Readonly<Record<string, number>>;
-  /** The cluster's slots count from here. */
+  /** The slot number from which the cluster's log slots are counted. */
   readonly base: number;
-  /** There while it is held. */
+  /** Set while the cluster is on hold after a restore from a backup. */
   readonly hold: Hold | undefined;
-  /** For people, in one line: that all is well, or what is wrong, the worst first. */
+  /** A one-line, human-readable health summary. Problems are listed with the most severe first. */
   readonly verdict: string;
-  /** Unset when the coordinators make no backups by themselves. */
+  /** The status of automatic backups. Unset if automatic backups are off. */
   readonly backup: BackupStatus | undefined;
 }
 
-/** In milliseconds. Percentiles are right to a tenth. */
+/** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */
 export interface Durations {
   readonly meanMs: number;
   readonly p50Ms: number;
@@ -735,144 +892,188 @@ export interface Durations {
   readonly maxMs: number;
 }
 
+/** An explanation of why a job is not running. */
 export interface Explanation {
   readonly state: JobState;
-  /** Jobs of its queue that are assigned before it, of those that may be; unset unless it is ready. */
+  /**
+   * The number of eligible jobs in the same queue that will be assigned before this job. Unset unless the job is
+   * ready.
+   */
   readonly jobsBefore: number | undefined;
-  /** In one sentence. */
+  /** The explanation in one sentence. */
   readonly summary: string;
-  /** All that holds it, what must change first, first. Empty: nothing does. */
+  /** Everything that blocks the job, in the order in which it must be resolved. Empty if nothing blocks the job. */
   readonly hindrances: readonly Hindrance[];
-  /** Of a job that waits for a worker. */
+  /** Which workers could run the job. Set for a job that is waiting for a worker. */
   readonly workers?: WorkerSearch | undefined;
-  /** Of the last assignment of a job with resources or constraints. */
+  /** How the worker was chosen for the latest assignment. Set for a job with resources or constraints. */
   readonly choice?: WorkerChoice | undefined;
 }
 
+/** Whether the holder of a fencing token may still write. */
 export interface FenceCheck {
-  /** It is the token of the job's newest attempt, and that has not ended. */
+  /**
+   * True if, at some moment during the call, the token belonged to the job's newest attempt and that attempt had
+   * not finished.
+   */
   readonly current: boolean;
-  /** Of the newest attempt; unset before the first. */
+  /** The fencing token of the newest attempt. Unset before the first attempt. */
   readonly newestToken: string | undefined;
   readonly jobState: JobState;
 }
 
-/** One nominal time, or several in a row of which the same is true. */
+/**
+ * An entry in a schedule's ledger. It covers one nominal time, or several consecutive times with the same
+ * outcome.
+ */
 export interface FiringDecision {
   readonly origin: 'timer' | 'trigger' | 'backfill';
   readonly outcome: FiringOutcome;
   /**
-   * due, waitsForOthers, endsOthers, overlap, bufferFull, tooManyJobs, late, superseded, outsideWindow, paused,
-   * redefined; more may come.
+   * The reason for the outcome, such as due, waitsForOthers, endsOthers, overlap, bufferFull, tooManyJobs, late,
+   * superseded, outsideWindow, paused or redefined. New reasons may be added.
    */
   readonly reason: string;
   readonly fromMs: number;
   readonly throughMs: number;
-  /** How many nominal times; 0 with `notTaken`. */
+  /** The number of nominal times that the entry covers. 0 if the outcome is `notTaken`. */
   readonly count: number;
-  /** Of what fired. */
+  /** The job that the firing submitted. Unset if no job was submitted. */
   readonly jobId: string | undefined;
   readonly decidedAtMs: number;
 }
 
-/** One thing that keeps a job from starting. */
+/** One reason why a job can't start yet. */
 export interface Hindrance {
   /**
-   * delay, backOff, queuePaused, queueFull, rateLimited, keyFull, noWorkers, workersUnfit, workersFull,
-   * workersClosed, ahead. New ones may come.
+   * The kind of reason, such as delay, backOff, queuePaused, queueFull, rateLimited, keyFull, noWorkers,
+   * workersUnfit, workersFull, workersClosed or ahead. New codes may be added.
    */
   readonly code: string;
-  /** For people. */
+  /** A human-readable description of the reason. */
   readonly message: string;
-  /** What would take it away, such as a command. */
+  /** How to unblock the job, such as a command to run. */
   readonly remedy: string;
-  /** When it ends by itself, in Unix milliseconds, if that is known. */
+  /** When the reason stops applying on its own, in Unix milliseconds. Unset if unknown. */
   readonly untilMs: number | undefined;
 }
 
-/** A cluster that was restored from a backup, and starts nothing. */
+/** The hold on a cluster that was restored from a backup. The cluster starts no jobs until it is released. */
 export interface Hold {
+  /** When the backup was created, in Unix milliseconds by the cluster's clock. */
   readonly backupMs: number;
+  /**
+   * The earliest time at which the cluster can be released. Until then, workers may still be running jobs that
+   * the restored cluster doesn't know about.
+   */
   readonly notBeforeMs: number;
 }
 
+/** A problem that triggered an alert and is not yet resolved. */
 export interface Incident {
   readonly incidentKey: string;
-  /** failed, late, workerLost or cluster. */
+  /** The kind of alert: `failed`, `late`, `workerLost` or `cluster`. */
   readonly trouble: string;
-  /** For people: what it is about. */
+  /** A human-readable description of what the incident is about. */
   readonly subject: string;
   readonly sinceMs: number;
-  /** How often it has happened. */
+  /** How many times the problem has occurred. */
   readonly count: number;
 }
 
+/** A join token, with which other coordinators can join the cluster. */
 export interface Invitation {
+  /** The value for `--join-token`. A token that grants a certificate also works with `synod tls join`. */
   readonly token: string;
   readonly expiresAtMs: number;
 }
 
+/** A submitted job, with its current state and its recent attempts. */
 export interface Job {
   readonly jobId: string;
   readonly spec: JobSpec;
   readonly state: JobState;
+  /** A number that increases with each change to the job. */
   readonly revision: number;
   readonly submittedAtMs: number;
   readonly finishedAtMs: number | undefined;
   readonly cancelRequested: boolean;
   readonly cancelReason: string;
   readonly lostAttempts: number;
+  /** The authenticated caller that submitted the job. Empty without authentication. */
   readonly principal: string;
-  /** The last attempts, oldest first. */
+  /** The most recent attempts, oldest first. */
   readonly attempts: readonly Attempt[];
-  /** Attempts that were ended because their worker was drained; they don't count towards `maxLostAttempts`. */
+  /**
+   * The number of attempts that were stopped because their worker was drained. They don't count towards
+   * `maxLostAttempts`.
+   */
   readonly drainedAttempts: number;
-  /** Attempts that failed, of a job with a retry policy, since it was last retried by hand. */
+  /**
+   * The number of failed attempts since the job was last retried manually. Counted only for jobs with a retry
+   * policy.
+   */
   readonly failedAttempts: number;
-  /** While it waits: for what, and until when. */
+  /** Why the job is waiting. Unset if it is not waiting. */
   readonly waitReason: 'delay' | 'backOff' | 'overlap' | undefined;
+  /**
+   * When the wait ends, in Unix milliseconds. 0 if the reason is `overlap`: the job then waits for earlier jobs
+   * of its schedule.
+   */
   readonly waitsUntilMs: number | undefined;
-  /** When it was last retried by hand. */
+  /** When the job was last retried manually, in Unix milliseconds. */
   readonly retriedAtMs: number | undefined;
-  /** Of a job that a schedule submitted: which one, and the time that the job stands for, in Unix milliseconds. */
+  /** The schedule that submitted the job. Empty for other jobs. */
   readonly scheduleId: string;
+  /**
+   * The scheduled time that the job was submitted for, in Unix milliseconds. Set only if a schedule submitted the
+   * job.
+   */
   readonly nominalMs: number | undefined;
-  /** Who submitted it, and the file that it stood in, as they said; nobody checks it. */
+  /**
+   * Who submitted the job, such as `anna@web1`. The client supplies this value, and the cluster doesn't verify
+   * it. May be empty.
+   */
   readonly submitter: string;
+  /** The file that defined the job, as supplied by the client. May be empty. */
   readonly file: string;
-  /** Of a step or an index: the job that it belongs to, and its name there. Requests take PARENT.PART for its id. */
+  /** For a workflow step or an array task, the id of the parent job. */
   readonly parent?: string | undefined;
+  /** The step's name or the array task's index. Requests accept `PARENT.PART` in place of this job's id. */
   readonly part?: string | undefined;
-  /** True of a step that was skipped; its state is `cancelled`. */
+  /** True for a step that was skipped. Its state is `cancelled`. */
   readonly skipped?: boolean | undefined;
-  /** Of a workflow, an array or a broadcast, which have no attempts of their own. */
+  /** The progress of a workflow, an array or a broadcast. Such jobs have child jobs instead of attempts. */
   readonly parts?: Parts | undefined;
 }
 
+/** The number of jobs that match a filter. */
 export interface JobCounts {
   readonly total: number;
-  /** The 1,000 largest, largest first. */
+  /** The 1,000 largest groups, largest first. */
   readonly groups: readonly {
-    /** Empty: jobs without a schedule, or without a worker. */
+    /** The group's state, queue, schedule or worker. Empty for jobs without a schedule or without a worker. */
     readonly key: string;
     readonly count: number;
   }[];
-  /** The time of the call ran out first: there are at least as many. */
+  /** True if the call ran out of time, so the counts are lower bounds. */
   readonly partial: boolean;
 }
 
-/** A change of a job or a worker. */
+/** A change to a job, a worker, a queue or a schedule. */
 export interface JobEvent {
-  /** Opaque; give it to WatchEvents to go on behind this event. */
+  /** An opaque position in the event stream. Pass it to a new watch to resume after this event. */
   readonly cursor: string;
   readonly timeMs: number;
   /**
-   * jobSubmitted, attemptAssigned, attemptStarted, attemptFinished, jobRetried, cancelRequested, jobFinished,
-   * reportRefused, workerChanged, workerSchedulingChanged, evictionRequested, jobWaits, jobReady, jobReopened,
-   * jobChanged, jobProgressed, queueChanged. New types may come: ignore those you don't know.
+   * The event's type, such as jobSubmitted, attemptAssigned, attemptStarted, attemptFinished, jobRetried,
+   * cancelRequested, jobFinished, reportRefused, workerChanged, workerSchedulingChanged, evictionRequested,
+   * jobWaits, jobReady, jobReopened, jobChanged, jobProgressed or queueChanged. New types may be added, so ignore
+   * types that you don't know.
    */
   readonly type: string;
   readonly jobId: string;
+  /** The attempt's number, or 0 if the event is not about an attempt. */
   readonly attempt: number;
   readonly workerId: string;
   readonly fencingToken: string;
@@ -881,142 +1082,168 @@ export interface JobEvent {
   readonly exitCode: number | undefined;
   readonly message: string;
   /**
-   * Of jobSubmitted: where the job comes from, as Job has it. `scheduleId` also of the end of such a job, and of
-   * what is about a schedule.
+   * The schedule that the event is about, or that submitted the job. For jobs, it is set only on the events for
+   * submission and completion.
    */
   readonly scheduleId: string;
+  /** The job's `nominalMs`. Set only on jobSubmitted events. */
   readonly nominalMs: number | undefined;
+  /** The job's `submitter`. Set only on jobSubmitted events. */
   readonly submitter: string;
+  /** The job's `file`. Set only on jobSubmitted events. */
   readonly file: string;
-  /** Of an event about a step or an index, as Job has them. */
+  /** For an event about a workflow step or an array task, the id of the parent job. */
   readonly parent?: string | undefined;
+  /** The step's name or the array task's index. */
   readonly part?: string | undefined;
 }
 
+/** A range of lines from a job's output. */
 export interface JobLines {
-  /** 0: the job has had none yet. */
+  /** The attempt that was read, or 0 if the job has no attempt yet. */
   readonly attempt: number;
-  /** Oldest first; about 1 MiB at the most. */
+  /** The lines, oldest first. Limited to about 1 MiB. */
   readonly lines: readonly LogLine[];
   readonly stdout: LogSpan;
   readonly stderr: LogSpan;
-  /** The attempt has ended: the sizes are final. */
+  /** True if the attempt has finished, so the sizes are final. */
   readonly ended: boolean;
-  /** There is more to look at in the direction that was read. */
+  /** True if there is more output in the direction of reading. */
   readonly more: boolean;
 }
 
+/** Statistics about finished jobs over a period. */
 export interface JobStats {
-  /** One for each step, oldest first; the last is under way. */
+  /** One data point for each interval, oldest first. The last interval is still in progress. */
   readonly points: readonly StatsPoint[];
-  /** Of all of them together. */
+  /** The statistics for the whole period. */
   readonly total: StatsPoint | undefined;
-  /** The job that failed or expired last in that time; empty: none did. */
+  /** The most recent job that failed or expired in the period. Empty if there is none. */
   readonly lastFailedJobId: string;
   /**
-   * Older points are too low: this coordinator still reads its history, as after a start, or has too many queues
-   * to keep a day of each.
+   * True if older data points undercount. This happens while the coordinator is still reading its history, such
+   * as after a restart, or if it has too many queues to keep a day of data for each.
    */
   readonly partial: boolean;
 }
 
+/** A placement key whose owner would change. */
 export interface KeyMove {
   readonly key: string;
-  /** Unset: nobody could take it. */
+  /** The key's current owner. Unset if no worker can take the key. */
   readonly from: string | undefined;
+  /** The key's owner after the change. Unset if no worker could take the key. */
   readonly to: string | undefined;
 }
 
+/** Where a placement key sends its jobs. */
 export interface KeyPlacement {
-  /** First in the preference list that fits and is open, full or not; empty when there is none. */
+  /**
+   * The first worker in the preference list that can run the job and accepts work, even if that worker is full.
+   * Unset if there is none.
+   */
   readonly owner: string | undefined;
-  /** Where a job of this key would go now; empty: nowhere. */
+  /** The worker that would receive a job with this key now. Unset if no worker could take the job. */
   readonly chosen: string | undefined;
-  /** The key's preference list: online workers in the order in which the key falls to them. */
+  /** The key's preference list: the online workers, in the order in which they are tried for the key. */
   readonly preferred: readonly PreferredWorker[];
-  /** Where the key lies on the ring, from 0 to 1. */
+  /** The key's position on the hash ring, from 0 to 1. */
   readonly keyPlace: number;
-  /** The worker that each of `ringPlaces` belongs to, from 0 on; none when no worker is online. */
+  /** The owner of each of the requested `ringPlaces`, starting at position 0. Empty if no worker is online. */
   readonly ringOwners: readonly string[];
 }
 
+/** The result of a leadership transfer. */
 export interface LeadershipTransfer {
   readonly leaderId: string;
+  /** `alreadyLeader` means that the target was already the leader, so nothing changed. */
   readonly outcome: 'transferred' | 'alreadyLeader';
 }
 
-/** The chunks of one stream of one attempt arrive in order and never overlap. */
+/**
+ * A chunk of a job's output.
+ * The chunks of one stream of one attempt arrive in order and never overlap.
+ */
 export interface LogChunk {
   readonly attempt: number;
   readonly stream: LogStreamName;
-  /** Position of the first byte of data in this stream of this attempt. */
+  /** The offset of the first byte of `data` in this stream of this attempt. */
   readonly position: number;
   readonly data: Uint8Array;
   /**
-   * True when bytes before this position are gone: rotated away, refused by the worker's disk, or only the last
-   * part is left. Where the end of the stream is gone, data is empty.
+   * True if bytes before `position` are missing, because they were rotated away, the worker's disk rejected them,
+   * or only the end of the output remains. If the end of the stream is missing, `data` is empty.
    */
   readonly truncated: boolean;
   /**
-   * When parts of data arrived at the guard, by rising position: each holds from its position to the next one's.
-   * The first may lie before data. Empty when that isn't known.
+   * When the bytes in `data` were captured on the worker, in order of position. Each entry applies from its
+   * position up to the next entry's position. The first entry may start before `data`. Empty if the times are
+   * unknown.
    */
   readonly times: readonly LogTime[];
 }
 
+/** One line of a job's output. */
 export interface LogLine {
   readonly stream: LogStreamName;
-  /** Of its first byte in its stream. */
+  /** The offset of the line's first byte in its stream. */
   readonly position: number;
-  /** Without its end of line. A line of more than 16 KiB may come in several parts. */
+  /** The line without its line ending. A line longer than 16 KiB may be split into several entries. */
   readonly text: string;
-  /** When it arrived, if that is known. */
+  /** When the line was captured, in Unix milliseconds. Unset if unknown. */
   readonly timeMs: number | undefined;
-  /** It has no end of line, or none yet. */
+  /** True if the line has no line ending, or none yet. */
   readonly partial: boolean;
 }
 
-/** The part of a stream that was looked at. */
+/** The byte range of an output stream that a call has scanned. */
 export interface LogSpan {
-  /** The place to go on from with tail. */
+  /** The offset from which to continue reading backwards, with `tail`. */
   readonly from: number;
-  /** The place to go on from with limit. It lies before a last line that may still grow, which then comes again. */
+  /**
+   * The offset from which to continue reading forwards, with `limit`. If the last line may still grow, the offset
+   * is before that line, so the next call returns the line again.
+   */
   readonly to: number;
-  /** Of all that the attempt wrote. */
+  /** The total number of bytes that the attempt wrote to the stream. */
   readonly sizeBytes: number;
-  /** Output before `from` was looked for, and is no longer kept. */
+  /** True if the call needed output before `from` that is no longer retained. */
   readonly truncated: boolean;
 }
 
+/** The time at which the output at a byte offset was captured. */
 export interface LogTime {
   readonly position: number;
-  /** Unix milliseconds. */
+  /** The capture time, in Unix milliseconds. */
   readonly timeMs: number;
 }
 
+/** The cluster's membership after a coordinator was removed. */
 export interface MemberRemoval {
-  /** False: it was no member before. */
+  /** False if the coordinator was not a member before the call. */
   readonly wasMember: boolean;
-  /** Who is in the group now. */
+  /** The ids of the remaining members. */
   readonly memberIds: readonly string[];
 }
 
+/** A newly created access token. */
 export interface NewToken {
-  /** The secret. */
+  /** The token's secret. The cluster stores only a hash, so the secret can't be retrieved later. */
   readonly token: string;
   readonly id: string;
 }
 
+/** The result of creating or replacing a notification. */
 export interface NotificationChange {
-  /** created, updated or unchanged. */
+  /** One of `created`, `updated` and `unchanged`. */
   readonly change: string;
-  /** The key that was made for its webhooks. It is told this once. */
+  /** The webhook signing key, if this call generated one. Otherwise empty. The key is returned only once. */
   readonly signingKey: string;
-  /** For people: what will keep its messages from arriving. */
+  /** Human-readable warnings about problems that will prevent delivery. */
   readonly warnings: readonly string[];
 }
 
-/** How many parts a job has, and how many are in each state. */
+/** The number of steps or array tasks that a job has, in total and in each state. */
 export interface Parts {
   readonly size: number;
   readonly waiting: number;
@@ -1026,151 +1253,163 @@ export interface Parts {
   readonly failed: number;
   readonly cancelled: number;
   readonly skipped: number;
-  /** Why the whole has failed. */
+  /** Why the parent job failed. */
   readonly failure: string;
-  /** Of an array, such as `3,17-19`: the first 100 ranges. */
+  /** The indexes of an array's failed tasks, such as `3,17-19`. Limited to the first 100 ranges. */
   readonly failedIndexes: string;
-  /** Of a workflow, in the order of its spec. Not in a summary. */
+  /** A workflow's steps, in the order of its spec. Empty in the summary view. */
   readonly steps: readonly StepStatus[];
 }
 
+/** The effects of a simulated placement change. */
 export interface PlacementSimulation {
-  /** Keys of the queue's jobs that are ready or under way, and how many would get another owner. */
+  /** The number of placement keys among the queue's ready and active jobs. */
   readonly keys: number;
+  /** The number of keys that would get a different owner. */
   readonly movedKeys: number;
-  /** The first 1,000 of those, by key. */
+  /** The first 1,000 keys that would move, sorted by key. */
   readonly moves: readonly KeyMove[];
-  /** Part of all possible keys that would move, and the least that any placement with the same shares must move. */
+  /** The fraction of all possible keys that would move. */
   readonly movedShare: number;
+  /** The smallest fraction of keys that any placement with the same worker shares would have to move. */
   readonly leastShare: number;
-  /**
-   * Ready jobs that were looked at, the oldest 10,000; how many of them the next plan would place, as it is and
-   * with the change; and how many on another worker than as it is.
-   */
+  /** The number of ready jobs in the simulation, which covers the oldest 10,000. */
   readonly jobs: number;
+  /** How many of the simulated jobs the next plan would place without the change. */
   readonly placedBefore: number;
+  /** How many of the simulated jobs the next plan would place with the change. */
   readonly placedAfter: number;
+  /** How many of the simulated jobs the change would send to a different worker. */
   readonly movedJobs: number;
-  /** Attempts of the queue under way on workers that would leave. */
+  /** The number of the queue's active attempts on the removed workers. */
   readonly attemptsLeaving: number;
-  /** All online workers and those that would join, by id. */
+  /** The effect on each online or added worker, sorted by id. */
   readonly workers: readonly WorkerEffect[];
 }
 
+/** What would happen to a job or a step if it were submitted now, on its own. */
 export interface PlannedJob {
-  /** Its place in the request, from 0. */
+  /** The zero-based index of the job among the submitted specs. */
   readonly index: number;
-  /** Empty unless it is a step. */
+  /** The step's name. Empty if the job is not a workflow step. */
   readonly step: string;
-  /** How often it runs; unset when a result decides that. */
+  /** How many times the job would run. Unset if that depends on an earlier step's result. */
   readonly runs: number | undefined;
-  /** starts, waits or refused. */
+  /** One of `starts`, `waits` and `refused`. */
   readonly outcome: string;
-  /** Why, for people. */
+  /** A human-readable reason for the outcome. */
   readonly message: string;
   readonly workers: WorkerSearch | undefined;
 }
 
+/** A worker in a placement key's preference list. */
 export interface PreferredWorker {
   readonly workerId: string;
   readonly verdict: PlacementVerdict;
-  /** Its share of the keys, relative to others. */
+  /** The worker's share of the keys, relative to other workers. */
   readonly weight: number;
   readonly activeAttempts: number;
   readonly capacity: number;
 }
 
+/** A queue's settings and job counts. */
 export interface Queue {
   readonly queue: string;
   readonly settings: QueueSettings;
   readonly paused: boolean;
   readonly pauseReason: string;
-  /** Rises with each change; 0: nothing is set of it. */
+  /** A number that increases with each change to the queue. 0 if the queue has no settings. */
   readonly revision: number;
-  /** Its jobs, by state. */
+  /** The number of jobs in the state `waiting`. */
   readonly waiting: number;
   readonly ready: number;
-  /** With an attempt under way: these hold the limits. */
+  /** The number of jobs with an active attempt. These jobs count against the queue's limits. */
   readonly running: number;
-  /** Failed or expired, and still here to be run again. */
+  /** The number of failed or expired jobs that are kept so that they can be retried. */
   readonly deadLetters: number;
-  /** Of those ready: waiting for another job of their key to end. */
+  /** The number of ready jobs that wait for another job with the same `limitKey` to finish. */
   readonly waitingForKey: number;
-  /** Starts that the rate allows now; unset without a rate. */
+  /** How many starts the rate limit allows now. Unset if the queue has no rate limit. */
   readonly tokens: number | undefined;
-  /** When there is a token again, if there is none. */
+  /** When the rate limit allows the next start. Set only while no tokens are left. */
   readonly nextTokenMs: number | undefined;
-  /** For how long the oldest ready job has been due, in milliseconds; unset when none is ready. */
+  /** How long the oldest ready job has been due, in milliseconds. Unset if no job is ready. */
   readonly oldestReadyMs: number | undefined;
 }
 
-/** Calls of one caller at one coordinator that are refused for one reason. */
+/** The calls from one caller that one coordinator denied for the same reason. */
 export interface RefusedCaller {
   readonly principal: string;
   readonly address: string;
   readonly reason: string;
-  /** Of the last of them. */
+  /** The method of the most recent denied call. */
   readonly method: string;
   readonly lastAtMs: number;
   readonly calls: number;
   readonly coordinatorId: string;
 }
 
-/** A snapshot that a coordinator fetches or installs, because the log of no other one goes back far enough. */
+/**
+ * The progress of a snapshot transfer. A coordinator fetches a snapshot when no other member's log goes back
+ * far enough for it to catch up.
+ */
 export interface SnapshotProgress {
-  /** Coordinator that it comes from. */
+  /** The id of the coordinator that is sending the snapshot. */
   readonly fromId: string;
   readonly slot: number;
   readonly receivedRecords: number;
-  /** 0 while unknown. */
+  /** The number of records in the snapshot, or 0 if not yet known. */
   readonly totalRecords: number;
-  /** All has arrived, and takes the place of the old state. */
+  /** True once the whole snapshot has arrived and is replacing the old state. */
   readonly installing: boolean;
 }
 
-/** The jobs that ended in one step. */
+/** Statistics about the jobs that finished in one interval. */
 export interface StatsPoint {
   readonly startMs: number;
   readonly succeeded: number;
   readonly failed: number;
   readonly cancelled: number;
   readonly expired: number;
-  /** From when a job could run until it was given to a worker. Unset when none was. */
+  /** The time from when a job could run until it was assigned to a worker. Unset if no job was assigned. */
   readonly wait: Durations | undefined;
-  /** Of the last attempt. */
+  /** The duration of each job's last attempt. */
   readonly duration: Durations | undefined;
 }
 
+/** The status of one workflow step. */
 export interface StepStatus {
   readonly name: string;
   readonly state: PartState | 'unknown';
   readonly needs: Readonly<Record<string, string>>;
-  /** The longest chain of needs before it: its column in a drawing. */
+  /** The length of the longest chain of dependencies before the step. A diagram can use it as the step's column. */
   readonly stage: number;
-  /** Empty unless it became a job. */
+  /** The id of the step's job. Empty if no job has been created for the step. */
   readonly jobId: string;
-  /** Why it didn't succeed. */
+  /** Why the step didn't succeed. */
   readonly reason: string;
 }
 
-/** A store outside the cluster, which scheduling never waits for. */
+/** The status of an external store. Scheduling never waits for an external store. */
 export interface StoreStatus {
-  /** What it is for: `taskStore`, `recordCache` or `nodeStore`. */
+  /** What the store is used for: `taskStore`, `recordCache` or `nodeStore`. */
   readonly use: string;
-  /** Where it is. */
+  /** The store's location. */
   readonly place: string;
-  /** For people: what is wrong with it, or behind; empty when all is well. */
+  /** A human-readable description of the store's failure or lag. Empty if the store is healthy. */
   readonly problem: string;
-  /** Since when it can't be reached; unset when it can. */
+  /** When the store became unreachable, in Unix milliseconds. Unset if the store is reachable. */
   readonly sinceMs: number | undefined;
 }
 
+/** The result of sending a test message to one receiver. */
 export interface TestedReceiver {
   readonly to: string;
-  /** Empty: it took the message. */
+  /** Why delivery failed. Empty if the receiver accepted the message. */
   readonly error: string;
 }
 
+/** A notification message that has not been delivered. */
 export interface UnsentMessage {
   readonly id: string;
   readonly to: string;
@@ -1178,94 +1417,101 @@ export interface UnsentMessage {
   readonly timeMs: number;
   readonly failedTries: number;
   readonly error: string;
-  /** Unset for a dead letter. */
+  /** When delivery will be retried, in Unix milliseconds. Unset for a dead letter, which is no longer retried. */
   readonly nextTryMs: number | undefined;
 }
 
+/** A worker agent or handler worker that has registered with the cluster. */
 export interface Worker {
   readonly workerId: string;
   readonly incarnation: number;
   readonly state: WorkerState;
   readonly labels: Readonly<Record<string, string>>;
-  /** Attempts at the same time. */
+  /** How many attempts the worker can run concurrently. */
   readonly capacity: number;
   readonly activeAttempts: number;
   readonly runsExec: boolean;
   readonly handlers: readonly string[];
   readonly version: string;
   readonly host: string;
-  /** Coordinator that holds its agent session. */
+  /** The coordinator that holds the worker's session. */
   readonly coordinatorId: string;
   readonly registeredAtMs: number;
   /**
-   * Milliseconds since the leader last heard of it, by the leader's own account, which is not part of the log:
-   * unset while the coordinator that is asked leads not and hears nothing from the one that does.
+   * The time since the leader last received a heartbeat from the worker. Only the leader tracks this value, so it
+   * is unset if the responding coordinator can't get it from the leader.
    */
   readonly heardAgoMs: number | undefined;
   readonly runsHttp: boolean;
   readonly scheduling: WorkerScheduling;
-  /** When what runs on a draining worker is evicted, in Unix milliseconds; unset means never. */
+  /**
+   * When the attempts on a draining worker will be evicted to run elsewhere, in Unix milliseconds. Unset means
+   * never.
+   */
   readonly evictAtMs: number | undefined;
-  /** Why it is not active; empty when it is. */
+  /** Why the worker is cordoned or draining. Empty if the worker is active. */
   readonly schedulingReason: string;
-  /** As of its last heartbeat, by the leader's account as above; unset also when it said none. */
+  /** The load in the worker's last heartbeat. Unset if the worker reported none, or if the leader is unreachable. */
   readonly load: WorkerLoad | undefined;
-  /** When it was lost; unset unless it is. */
+  /** When the worker was declared lost, in Unix milliseconds. Unset unless the worker is lost. */
   readonly lostAtMs: number | undefined;
-  /** Of a lost worker: how many of its jobs run again elsewhere. */
+  /** For a lost worker, the number of its jobs that run again elsewhere. */
   readonly movedJobs: number;
-  /** What it offers, and what its attempts hold of that; in the units of JobSpec.resources. */
+  /** The resources that the worker offers, in the same units as a job's `resources`. */
   readonly resources?: Resources;
+  /** The resources that the worker's attempts have reserved. */
   readonly heldResources?: Resources;
 }
 
+/** The workers that the planner considered when it placed a job. */
 export interface WorkerChoice {
   readonly policy: PlacementPolicy | 'unknown';
-  /** Workers that fitted and had room. */
+  /** The number of workers that met the job's requirements and had room. */
   readonly candidates: number;
-  /** The chosen one, then up to three others, least loaded first. */
+  /** The chosen worker, followed by up to three other candidates, least loaded first. */
   readonly scores: readonly {
     readonly workerId: string;
-    /** Of its capacity, with the job; a slow worker counts as a smaller one. */
+    /** The share of the worker's capacity in use, including this job. A slow worker counts as having less capacity. */
     readonly loadPercent: number;
   }[];
 }
 
-/** What the change would do to one worker. */
+/** The effect of a simulated change on one worker. */
 export interface WorkerEffect {
   readonly workerId: string;
   readonly change: 'stays' | 'joins' | 'leaves' | 'unknown';
   readonly activeAttempts: number;
   readonly capacity: number;
-  /** Part of all possible keys. */
+  /** The fraction of all possible keys that the worker owns before the change. */
   readonly shareBefore: number;
   readonly shareAfter: number;
-  /** Of the queue's ready jobs, those that the next plan would give it. */
+  /** How many of the queue's ready jobs the next plan would give the worker without the change. */
   readonly jobsBefore: number;
   readonly jobsAfter: number;
 }
 
-/** What a worker says of its host with each heartbeat; not kept in the log. */
+/** The load that a worker reports with each heartbeat. It is not stored in the replicated log. */
 export interface WorkerLoad {
-  /** Attempts that run, by the worker's own count. */
+  /** The number of running attempts, as counted by the worker. */
   readonly running: number;
-  /** Load average of the last minute, by processor. */
+  /** The host's one-minute load average, divided by its number of processors. */
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
 }
 
-/** Which online workers could hold a job. */
+/** How many online workers could run a job, and why the others can't. */
 export interface WorkerSearch {
   readonly online: number;
+  /** The number of online workers that meet the job's requirements. */
   readonly fitting: number;
-  /** Attempts of it that they have room for now. */
+  /** How many attempts of the job the fitting workers have room for now. */
   readonly room: number;
-  /** A worker counts for each need that it doesn't meet. */
+  /** The requirements that some workers don't meet. A worker is counted once for each requirement that it fails. */
   readonly rejections: readonly {
-    /** Such as `os != windows` or `gpu=2`. */
+    /** The unmet requirement, such as `os != windows` or `gpu=2`. */
     readonly need: string;
     readonly workers: number;
-    /** The first five. */
+    /** The ids of the first five workers that don't meet the requirement. */
     readonly workerIds: readonly string[];
   }[];
 }

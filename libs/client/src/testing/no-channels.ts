@@ -1,7 +1,7 @@
 import { Channels, type Coordinator } from '../channels.js';
 import { clientError } from '../errors.js';
 
-/** In the place of connections: every call that needs a cluster is refused. */
+/** A stand-in for the connections that rejects every call that needs a cluster. */
 export class NoChannels extends Channels {
   constructor() {
     super(['no cluster'], {});

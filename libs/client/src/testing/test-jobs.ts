@@ -21,12 +21,12 @@ import { unlessGivenUp, type WaitOptions } from '../wait.js';
 import { AttemptRunner } from '../worker/runner.js';
 import { handlersByName, type WorkerHandlers } from '../worker/handlers.js';
 
-/** What a retry policy allows that says nothing of it. */
+/** The default for a retry policy that doesn't set `maxAttempts`. */
 const DEFAULT_MAX_ATTEMPTS = 3;
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
 
-/** How messages are written and read; looked up when needed, as it takes a while to load. */
+/** The job service's serializers. They are loaded lazily, because loading is slow. */
 const methods = () => services.JobService.service;
 
 interface TestJob {
@@ -36,7 +36,7 @@ interface TestJob {
   readonly end: () => void;
 }
 
-/** Jobs in memory, and the handlers that run them. Everything goes through the same bytes as with a cluster. */
+/** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
   private readonly jobs = new Map<string, TestJob>();
   private readonly keys = new Map<string, readonly string[]>();
@@ -115,7 +115,7 @@ export class TestJobs {
         else if (mayGrow) await changed(reading);
         else break;
       }
-      // The next attempt begins in the same turn in which one ends.
+      // A retry starts synchronously when an attempt fails, so any next attempt is already in the list.
       if (attempt !== undefined || number >= job.attempts.length) return;
     }
   }
@@ -192,7 +192,7 @@ async function changed(reading: LogReading): Promise<void> {
   leave();
 }
 
-/** As the wire would bring it. */
+/** Serializes and parses a chunk, so that it looks like a chunk from a coordinator. */
 function chunkOf(attempt: number, chunk: WireGetJobLogsResponseInput): LogChunk {
   const { GetJobLogs } = methods();
   return readGetJobLogsResponse(GetJobLogs.responseDeserialize(GetJobLogs.responseSerialize({ ...chunk, attempt })));

@@ -1,17 +1,17 @@
 import type { LogReading } from '@synod/rpc';
 
-/** What is kept of an attempt's log; what is older goes first. */
+/** How much of an attempt's log is kept in memory. The oldest lines are dropped first. */
 const MAX_KEPT_BYTES = 256 * 1024;
-/** Of its end, in the record of the job. */
+/** How much of the end of the log is stored in the job's record. */
 const TAIL_BYTES = 4_096;
 
 const encoder = new TextEncoder();
 
 export interface LogPiece {
-  /** Of the first byte of `data`; above what was asked for where older bytes are gone. */
+  /** The offset of the first byte of `data`. Higher than the requested position if older bytes were dropped. */
   readonly position: number;
   readonly data: Uint8Array;
-  /** When its parts were written, by position. */
+  /** When each line was written, in order of position. */
   readonly times: readonly { readonly position: number; readonly timeMs: number }[];
 }
 
@@ -21,7 +21,7 @@ interface Line {
   readonly timeMs: number;
 }
 
-/** The lines that a handler writes, bounded, for those who read the log while it runs and shortly after. */
+/** A bounded buffer of a handler's log lines, which can be read while the attempt runs and shortly afterwards. */
 export class AttemptLog {
   private lines: Line[] = [];
   private head = 0;
@@ -31,7 +31,7 @@ export class AttemptLog {
   private error: Uint8Array = new Uint8Array(0);
   private readonly readers = new Set<() => void>();
 
-  /** No more lines will come. */
+  /** True once the log is closed, so no more lines will be added. */
   get isOver(): boolean {
     return this.over;
   }
@@ -40,7 +40,7 @@ export class AttemptLog {
     return this.keptBytes + this.error.length;
   }
 
-  /** Adds a line; one that is larger than all that is kept is cut. */
+  /** Appends a line. A line larger than the whole buffer is truncated. */
   append(text: string, timeMs: number): void {
     if (this.over) return;
     const data = encoder.encode(`${text}\n`).subarray(0, MAX_KEPT_BYTES);
@@ -58,14 +58,14 @@ export class AttemptLog {
     this.wake();
   }
 
-  /** `error`: what the attempt failed with, for readers of stderr. */
+  /** Closes the log. `error` describes the attempt's failure, and is served to readers as stderr. */
   close(error = this.error): void {
     this.over = true;
     this.error = error;
     this.wake();
   }
 
-  /** From this position on, up to `maxBytes` (one line at the least); undefined when there is nothing yet. */
+  /** Reads up to `maxBytes` from `position`, but at least one line. Returns undefined if there is no new data. */
   read(position: number, maxBytes: number): LogPiece | undefined {
     if (position >= this.end) return undefined;
     const wanted: Line[] = [];
@@ -88,7 +88,7 @@ export class AttemptLog {
     };
   }
 
-  /** For one reader, who begins at these positions of stdout, where the lines are, and stderr. */
+  /** Creates a reader that starts at `position` in stdout (the log lines) and at `errorPosition` in stderr. */
   readingFrom(position: number, errorPosition = 0): LogReading {
     return {
       isActive: () => !this.over,
@@ -108,13 +108,13 @@ export class AttemptLog {
     };
   }
 
-  /** The last bytes, as the record of the job keeps them. */
+  /** The end of the log, for the job's record. */
   tail(): Uint8Array {
     const kept = Buffer.concat(this.lines.slice(this.head).map((line) => line.data));
     return kept.subarray(Math.max(0, kept.length - TAIL_BYTES));
   }
 
-  /** Calls back at the next change; the result takes the reader away. */
+  /** Calls `wake` whenever the log changes. Returns a function that unsubscribes. */
   onChange(wake: () => void): () => void {
     this.readers.add(wake);
     return () => this.readers.delete(wake);

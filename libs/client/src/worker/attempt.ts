@@ -7,7 +7,7 @@ import { progressLine } from '../progress-line.js';
 import type { JobSpec } from '../types.js';
 import { AttemptLog } from './attempt-log.js';
 
-/** Why an attempt is told to end before its handler is through. */
+/** Why an attempt is asked to stop before its handler has returned. */
 export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'stopped';
 
 const REASONS: Readonly<Record<EndCause, string>> = {
@@ -18,50 +18,62 @@ const REASONS: Readonly<Record<EndCause, string>> = {
   stopped: 'the worker stopped',
 };
 
-/** What a handler is given. */
+/** The argument that a handler receives for each attempt. */
 export interface HandlerContext {
   readonly jobId: string;
-  /** From 1. */
+  /** The attempt's number, starting at 1. */
   readonly attempt: number;
-  /** 64-bit decimal number: give it to whatever the handler writes to, so that an older holder can be refused there. */
+  /**
+   * A 64-bit number in decimal that increases with each assignment. Pass it to the systems that the handler writes to,
+   * so that they can reject writes from older attempts.
+   */
   readonly fencingToken: string;
   readonly payload: Uint8Array;
   readonly spec: JobSpec;
-  /** In a workflow: results of earlier steps that succeeded, by name; JSON as its value, other text as it is. */
+  /** In a workflow, the results of earlier successful steps, by name. JSON is parsed, and other text stays a string. */
   readonly results: Readonly<Record<string, unknown>>;
-  /** In an array, a `forEach` or a broadcast: which one it is, from 0, and of how many. */
+  /** In an array, a `forEach` or a broadcast, this task's zero-based index. `arraySize` is the number of tasks. */
   readonly arrayIndex: number | undefined;
   readonly arraySize: number | undefined;
-  /** In a `forEach`: a text as it is, anything else as JSON. */
+  /** In a `forEach`, this task's item. A string is passed unchanged, and any other value is encoded as JSON. */
   readonly item: string | undefined;
-  /** Which of the worker's GPUs it has, from 0. */
+  /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
   readonly gpus: readonly number[];
-  /** Aborts when the job is cancelled, times out, may run elsewhere, or the worker stops. The result is then of no effect. */
+  /**
+   * Aborts when the job is cancelled, times out or may be running elsewhere, or when the worker stops. The handler's
+   * result is then ignored, except that a handler which still returns after a cancellation is reported as successful.
+   */
   readonly signal: AbortSignal;
   /**
-   * Adds a line to the attempt's log: `synod job logs`, `client.logs`. The worker keeps the last 256 KiB while the attempt runs and for
-   * a while after, the record of the job the last 4 KiB.
+   * Appends a line to the attempt's log, which `synod job logs` and `client.logs` show. The worker keeps the last 256
+   * KiB while the attempt runs and for a while afterwards. The job's record keeps the last 4 KiB.
    */
   readonly log: (text: string) => void;
-  /** Says how far the attempt is, from 0 to 1: a line of its log, which `client.progress` reads. */
+  /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
   readonly progress: (fraction: number, text?: string) => void;
 }
 
 const NO_PAYLOAD = new Uint8Array(0);
 
-/** An attempt that this worker holds: it runs, or its end is not yet acknowledged. Thousands a second: all that can be is lazy. */
+/**
+ * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
+ * per second, so properties are computed lazily where possible.
+ */
 export class HeldAttempt implements HandlerContext {
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
   readonly payload: Uint8Array;
-  /** From the sending of the last acknowledged heartbeat; Infinity for one that goes on although no coordinator is heard. */
+  /**
+   * The lease duration, counted from when the last acknowledged heartbeat was sent. Infinity for an at-least-once
+   * attempt, which keeps running without a coordinator.
+   */
   readonly leaseMs: number;
   readonly timeoutMs: number;
   readonly killGraceMs: number;
-  /** Why it was told to end; undefined while it may go on. */
+  /** Why the attempt was asked to stop. Undefined if it was not. */
   endCause: EndCause | undefined;
-  /** Monotonic; set with {@link endCause}. */
+  /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
   endAskedAtMs = 0;
   ended = false;
   readonly startedAtMs: number;
@@ -125,7 +137,7 @@ export class HeldAttempt implements HandlerContext {
     return this.controller.signal;
   }
 
-  // Handlers take these out of their context: they must not need `this`.
+  // Handlers destructure `log` and `progress` from their context, so the functions must not depend on `this`.
   get log(): HandlerContext['log'] {
     return (text) => this.readableLog().append(text, this.clock.wallMs());
   }
@@ -134,18 +146,18 @@ export class HeldAttempt implements HandlerContext {
     return (fraction, text) => this.log(progressLine(fraction, text));
   }
 
-  /** For readers: made for the first of them when nothing was written yet. */
+  /** Returns the attempt's log, and creates it on first use. */
   readableLog(): AttemptLog {
     this.lines ??= new AttemptLog();
     return this.lines;
   }
 
-  /** Undefined when nobody wrote and nobody read. */
+  /** The attempt's log, or undefined if it was never written or read. */
   get writtenLog(): AttemptLog | undefined {
     return this.lines;
   }
 
-  /** Tells the handler to end; only the first cause counts. */
+  /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
   askToEnd(cause: EndCause, nowMs: number): void {
     if (this.endCause !== undefined || this.ended) return;
     this.endCause = cause;

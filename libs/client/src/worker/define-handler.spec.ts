@@ -4,7 +4,7 @@ import { defineHandler } from './define-handler.js';
 import { HeldAttempt } from './attempt.js';
 import type { NamedHandler } from './runner.js';
 
-/** Runs a job as a worker does, its payload being what went over the wire. */
+/** Runs a handler as a worker does, with `json` encoded as its payload. */
 async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
   const payload = json === undefined ? Buffer.alloc(0) : Buffer.from(JSON.stringify(json));
   const spec = { handler: { handler: 'h', payload } };

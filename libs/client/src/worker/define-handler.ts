@@ -6,36 +6,40 @@ import { isPromiseLike, whenThere } from './promises.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
 
-/** What is the same for all jobs of a handler: any options of a job, and schemas. */
+/** The options of a handler definition: default options for its jobs, and schemas for its payload and result. */
 export interface HandlerOptions<Payload, Result, Input> extends JobOptions {
-  /** Checked where a job is made, and again by its worker. Default: any JSON. */
+  /** The payload's schema, checked when a job is created and again by the worker. By default, any JSON is accepted. */
   readonly payload?: PayloadSchema<Payload, Input>;
-  /** Checked by the worker: a result that it refuses fails the attempt. Default: any JSON. */
+  /**
+   * The result's schema, checked by the worker. An invalid result fails the attempt. By default, any JSON is accepted.
+   */
   readonly result?: PayloadSchema<Result>;
 }
 
-/** What those who submit jobs of a handler share with its workers. */
+/** A handler's name and types, shared by the programs that submit its jobs and the workers that run them. */
 export interface HandlerDefinition<Payload, Result, Input = Payload> {
   readonly name: string;
   /**
-   * A job for `client.run`, `submit`, a submitter, a schedule or `onFailure`; `options` go before those of the definition.
-   * @throws SynodClientError `invalidArgument` for a payload that the schema refuses
+   * Creates a job spec for `client.run`, `client.submit`, a submitter, a schedule or `onFailure`. `options` override
+   * the definition's options.
+   * @throws SynodClientError `invalidArgument` if the payload doesn't match the schema
    */
   job(
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
   ): HandlerJob<Result>;
-  /** The function that runs its jobs, for `handlers` of a {@link SynodWorker}. */
+  /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
   handler(run: (context: TypedContext<Payload>) => Result | PromiseLike<Result>): NamedHandler;
 }
 
-/** Takes everything. */
+/** A schema that accepts any value. */
 const ANY: PayloadSchema<never, never> = {
   '~standard': { version: 1, vendor: 'synod', validate: (value) => ({ value: value as never }) },
 };
 
 /**
- * Defines a handler once for producers and workers, in a module that both import. Payload and result travel as JSON; their types come from
- * schemas, or are said: `defineHandler<{ to: string }, { sentTo: string }>('welcome')`.
+ * Defines a handler for both producers and workers. Put the definition in a module that both import. The payload and
+ * the result are sent as JSON. Their types are inferred from schemas, or can be given explicitly:
+ * `defineHandler<{ to: string }, { sentTo: string }>('welcome')`.
  */
 export function defineHandler<Payload = unknown, Result = unknown, Input = Payload>(
   name: string,
@@ -56,7 +60,7 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
   };
 }
 
-/** Looks at a payload as the worker will see it. A schema that takes its time is left to the worker. */
+/** Validates a payload after a JSON round trip, as the worker will see it. Async schemas are left to the worker. */
 function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): void {
   const seen: unknown = payload === undefined ? undefined : JSON.parse(JSON.stringify(payload));
   const verdict = schema['~standard'].validate(seen);
@@ -64,7 +68,7 @@ function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): 
     throw invalid('payload', `is not what ${name} takes: ${issuesText(verdict.issues)}`);
 }
 
-/** Text, too, as JSON: what comes out is what was returned. */
+/** Encodes a validated result as JSON. Strings are encoded too, so that the caller gets back exactly the same value. */
 function writeResult(verdict: PayloadVerdict<unknown>): Uint8Array | undefined {
   if (verdict.issues !== undefined) {
     const error = new Error(`the handler returned what its definition refuses: ${issuesText(verdict.issues)}`);

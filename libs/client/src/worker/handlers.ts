@@ -1,10 +1,10 @@
 import { clientError, type SynodClientError } from '../errors.js';
 import type { Handler, NamedHandler } from './runner.js';
 
-/** What a worker runs, by the name that jobs ask for; or a list of what {@link defineHandler} makes. */
+/** A worker's handlers: an object that maps names to functions, or a list of handlers from {@link defineHandler}. */
 export type WorkerHandlers = Readonly<Record<string, Handler>> | readonly NamedHandler[];
 
-/** @throws SynodClientError `invalidArgument` when two have the same name */
+/** @throws SynodClientError `invalidArgument` if two handlers have the same name */
 export function handlersByName(handlers: WorkerHandlers): ReadonlyMap<string, Handler> {
   if (!isList(handlers)) return new Map(Object.entries(handlers));
   const named = new Map(handlers.map(({ name, run }) => [name, run]));

@@ -2,7 +2,7 @@ import { LogPusher, type PushStream } from '@synod/rpc';
 import type { WirePushLogsRequestInput } from '@synod/wire';
 import { AttemptLog } from './attempt-log.js';
 
-/** A stream whose writes are done when the test says so, or at once. */
+/** A fake stream whose writes complete either immediately or when the test releases them. */
 class FakeStream implements PushStream {
   readonly sent: WirePushLogsRequestInput[] = [];
   readonly ended: Promise<'ended' | 'cancelled'>;

@@ -5,7 +5,7 @@ import type { EndCause, HeldAttempt } from './attempt.js';
 
 const encoder = new TextEncoder();
 
-/** What a handler may return, or a promise of it: bytes and text go as they are, anything else as JSON. */
+/** A handler's return value, or a promise of it. Bytes and strings are stored unchanged, and other values as JSON. */
 export type HandlerResult = unknown;
 
 function encodeResult(result: HandlerResult): Uint8Array | undefined {
@@ -18,9 +18,9 @@ function failed(message: string): WireAttemptEndInput {
   return { outcome: 'ATTEMPT_STATE_FAILED', message: message.slice(0, MESSAGE_MAX_CHARACTERS) };
 }
 
-/** The end of an attempt whose handler returned. */
+/** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
-  // What a handler returns after a time-out or after its lease lapsed is of no effect: the job may have gone on without it.
+  // A result is ignored after a timeout or an expired lease, because the job may have continued without it.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
   try {
     const bytes = encodeResult(result);
@@ -35,36 +35,39 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
   }
 }
 
-/** The end of an attempt whose handler threw. */
+/** Builds the outcome of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   if (!isError(error)) return failed(String(error));
   return {
     ...failed(error.message || error.name),
-    // What a retry policy may name: a class of its own for what is not worth another try.
+    // Retry policies match on this name, so a handler can use its own error class for permanent failures.
     errorType: error.name.slice(0, ERROR_TYPE_MAX_CHARACTERS),
-    // As a process leaves it when it dies of an error.
+    // The stack goes to stderr, as it would for a process that dies of an uncaught error.
     stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
   };
 }
 
-/** Also one of another context, as Node's own are under jest. */
+/** Also recognizes errors from another realm, such as Node's own errors under jest. */
 function isError(value: unknown): value is Error {
   return value instanceof Error || types.isNativeError(value);
 }
 
-/** Below 4 KiB, at which readers take the end of an output for cut. */
+/** Kept below 4 KiB, because readers assume that an output tail of that length was truncated. */
 const STACK_MAX_BYTES = 4_000;
 const MAX_CAUSES = 3;
 
-/** Where it was thrown, and what caused it. Other properties are left out: they may hold secrets, such as the headers of a request. */
+/**
+ * Formats an error's stack and its causes. Other properties are omitted, because they may contain secrets such as
+ * request headers.
+ */
 function stackOf(error: Error, causes = MAX_CAUSES): string {
   const frames = error.stack?.match(/^ +at .*$/gm) ?? [];
   const stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
   return causes > 0 && isError(error.cause) ? `${stack}\ncaused by ${stackOf(error.cause, causes - 1)}` : stack;
 }
 
-/** The end of an attempt that was told to end. */
+/** Builds the outcome of an attempt that was asked to stop. */
 export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
   switch (cause) {
     case 'cancelled':
@@ -79,19 +82,21 @@ export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
   }
 }
 
-/** That an attempt runs. */
+/** Builds the report that an attempt has started. */
 export function startReport(attempt: HeldAttempt): WireAttemptReportInput {
   const { jobId, attempt: number, fencingToken, startedAtMs } = attempt;
   return { jobId, attempt: number, fencingToken, startedAtMs };
 }
 
-/** Start and end in one: the coordinators take a start that they know already as no news. */
+/**
+ * Builds an attempt's final report, which includes its start time. Coordinators ignore a start that they already know.
+ */
 export function endReport(
   attempt: HeldAttempt,
   finishedAtMs: number,
   end: WireAttemptEndInput,
 ): WireAttemptReportInput {
-  // Written out: copying properties is what costs most here.
+  // The fields are listed explicitly, because spreading an object would dominate the cost of this hot path.
   const { jobId, attempt: number, fencingToken, startedAtMs, writtenLog } = attempt;
   if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
   return { jobId, attempt: number, fencingToken, startedAtMs, finishedAtMs, end };

@@ -1,10 +1,12 @@
 import type { AttemptLog } from './attempt-log.js';
 
-/** The oldest go when one of these is reached. */
+/** The oldest logs are evicted when either of these limits is exceeded. */
 const MAX_LOGS = 1_000;
 const MAX_BYTES = 4 * 1024 * 1024;
 
-/** Logs of attempts that have ended, for those who read them just then. The record of a job has the end of each for good. */
+/**
+ * Keeps the logs of recently finished attempts for late readers. The job's record keeps each log's tail permanently.
+ */
 export class RecentLogs {
   private readonly logs = new Map<string, AttemptLog>();
   private bytes = 0;

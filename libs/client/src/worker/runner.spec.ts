@@ -15,7 +15,7 @@ function assignment(token: number, spec: Partial<WireAssignment['spec']> = {}): 
   } as WireAssignment;
 }
 
-/** A runner by a virtual clock whose handlers end when the test says so. */
+/** A runner on a virtual clock, whose handlers finish when the test decides. */
 class Bench {
   readonly clock = new VirtualClock();
   readonly lease = new WorkerLease();
@@ -48,7 +48,7 @@ class Bench {
     this.welcome();
   }
 
-  /** A session begins. */
+  /** Simulates the start of a session. */
   welcome(): void {
     const nowMs = this.clock.monotonicMs();
     this.lease.helloSent(nowMs);
@@ -62,13 +62,13 @@ class Bench {
     this.runner.sweep();
   }
 
-  /** A heartbeat goes out now and is answered. */
+  /** Simulates a heartbeat that is sent now and acknowledged. */
   beat(): void {
     const nowMs = this.clock.monotonicMs();
     this.lease.heard(nowMs, nowMs);
   }
 
-  /** A coordinator takes all that is reported. */
+  /** Simulates a coordinator that acknowledges all reports. */
   acknowledge(): void {
     this.outbox.acknowledged(this.outbox.next()?.sequence ?? 0);
   }
@@ -141,7 +141,7 @@ describe('attempts of a worker', () => {
     expect(signal.aborted).toBe(false);
     bench.pass(1);
     expect(signal.aborted).toBe(true);
-    // It may run elsewhere by now: nothing is said before the handler has really ended.
+    // Reporting the attempt as lost would let it run elsewhere, so nothing is reported until the handler returns.
     bench.pass(60_000);
     expect(bench.ends()).toEqual([]);
     running?.finish('too late');
@@ -207,7 +207,7 @@ describe('attempts of a worker', () => {
     bench.runner.assign(assignment(1));
     bench.runner.assign(assignment(2, { lostAfterMs: 60_000 }));
     expect([bench.running.size, bench.doubts]).toEqual([0, 1]);
-    // The cluster repeats what it still wants of this worker, and no more.
+    // In the new session, the cluster resends only the assignments that are still current.
     bench.welcome();
     bench.runner.assign(assignment(2, { lostAfterMs: 60_000 }));
     expect([...bench.running.keys()]).toEqual(['j2']);

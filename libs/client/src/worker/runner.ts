@@ -9,10 +9,10 @@ import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
 import { isPromiseLike } from './promises.js';
 
-/** Runs one attempt of a job. What it throws fails the attempt. It must heed `context.signal`. */
+/** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
 export type Handler = (context: HandlerContext) => HandlerResult;
 
-/** A handler with the name that jobs ask for. */
+/** A handler, with the name by which jobs refer to it. */
 export interface NamedHandler {
   readonly name: string;
   readonly run: Handler;
@@ -21,18 +21,24 @@ export interface NamedHandler {
 export interface RunnerModules {
   readonly clock: Clock;
   readonly lease: Pick<WorkerLease, 'isSure' | 'hasLapsed'>;
-  /** Takes a report; sending it is the session's business. An end is {@link AttemptRunner.acknowledged} later, by its fencing token. */
+  /**
+   * Queues a report for the session to send. A final report is later confirmed through {@link
+   * AttemptRunner.acknowledged}, by its fencing token.
+   */
   report(fencingToken: string, report: WireAttemptReportInput): void;
-  /** What is assigned may be outdated: only the Welcome of another session can tell. */
+  /** Called when an assignment may be outdated. Only a new session can show which assignments are still current. */
   onDoubt(): void;
 }
 
-/** The attempts that this worker holds, from assignment to the acknowledgement of their end. */
+/** Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. */
 export class AttemptRunner {
   private readonly held = new Map<string, HeldAttempt>();
-  /** Started since the last sweep: those that end before it never report their start apart. */
+  /**
+   * The attempts started since the last sweep. An attempt that finishes before the sweep needs no separate start
+   * report.
+   */
   private recent: HeldAttempt[] = [];
-  /** Tokens rise: an assignment at or below this one is a repetition. */
+  /** Fencing tokens only increase, so an assignment at or below this token is a duplicate. */
   private highestToken = '0';
   private inDoubt = false;
   private readonly recentLogs = new RecentLogs();
@@ -46,7 +52,7 @@ export class AttemptRunner {
     return this.held.size === 0;
   }
 
-  /** Of what runs: 0 when something has no lease, Infinity when nothing does. */
+  /** The shortest lease of any running attempt. 0 if an attempt has no lease, and Infinity if nothing is running. */
   get shortestLeaseMs(): number {
     let shortestMs = Infinity;
     for (const { ended, leaseMs } of this.held.values()) {
@@ -55,7 +61,9 @@ export class AttemptRunner {
     return shortestMs;
   }
 
-  /** A session stands: it names anew what is assigned and not held. */
+  /**
+   * Called when a session is established. The coordinator then resends the assignments that this worker doesn't hold.
+   */
   welcomed(): void {
     this.inDoubt = false;
   }
@@ -64,8 +72,9 @@ export class AttemptRunner {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease } = this.modules;
     const attempt = new HeldAttempt(assignment, clock);
-    // It lay in a stalled connection while the lease lapsed: the job may run elsewhere. Nothing that follows is taken either, for
-    // tokens rise, and this one comes again if it still stands.
+    // The assignment was delayed in a stalled connection while the lease expired, so the job may be running elsewhere.
+    // Later assignments are ignored too: accepting a higher token would make this assignment look like a duplicate when
+    // the next session resends it.
     if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) {
       this.inDoubt = true;
       return this.modules.onDoubt();
@@ -107,17 +116,17 @@ export class AttemptRunner {
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
   }
 
-  /** A cancellation of an attempt that isn't held here is no news: its end is on its way. */
+  /** Asks an attempt to stop because its job was cancelled. An unknown attempt has already finished, and is ignored. */
   cancel(ref: WireAttemptRefInput): void {
     this.held.get(String(ref.fencingToken))?.askToEnd('cancelled', this.modules.clock.monotonicMs());
   }
 
-  /** The worker is drained, and this has had its time: reported as lost once its handler has heeded its signal. */
+  /** Evicts an attempt from a draining worker. The attempt is reported as lost once its handler has stopped. */
   evict(ref: WireAttemptRefInput): void {
     this.held.get(String(ref.fencingToken))?.askToEnd('stopped', this.modules.clock.monotonicMs());
   }
 
-  /** The coordinators know better: this attempt is not the current one of its job. */
+  /** Stops and forgets an attempt that the coordinators report is no longer its job's current attempt. */
   dropOutdated(ref: WireAttemptRefInput): void {
     const attempt = this.held.get(String(ref.fencingToken));
     if (attempt === undefined) return;
@@ -125,31 +134,31 @@ export class AttemptRunner {
     if (attempt.ended) this.drop(attempt);
   }
 
-  /** The cluster knows how it ended. */
+  /** Forgets an attempt whose final report the cluster has acknowledged. */
   acknowledged(fencingToken: string): void {
     const attempt = this.held.get(fencingToken);
     if (attempt !== undefined) this.drop(attempt);
   }
 
-  /** Its log may be read for a while. */
+  /** Forgets an attempt, but keeps its log readable for a while. */
   private drop(attempt: HeldAttempt): void {
     this.held.delete(attempt.fencingToken);
     if (attempt.writtenLog !== undefined) this.recentLogs.add(attempt.jobId, attempt.attempt, attempt.writtenLog);
   }
 
-  /** The log of an attempt that runs here, or ran here lately. */
+  /** The log of an attempt that is running on this worker or finished recently. */
   logOf(jobId: string, attempt: number): AttemptLog | undefined {
     for (const held of this.held.values())
       if (held.jobId === jobId && held.attempt === attempt) return held.ended ? held.writtenLog : held.readableLog();
     return this.recentLogs.find(jobId, attempt);
   }
 
-  /** What Hello says is held, in order of assignment. */
+  /** The held attempts, for the Hello message, in order of assignment. */
   refs(): WireAttemptRefInput[] {
     return [...this.held.values()].map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
   }
 
-  /** One timer for all attempts: tells starts, ends what ran out of time, of its grace or of the lease. */
+  /** Runs periodically for all attempts: reports starts, and enforces timeouts, grace periods and leases. */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
     const recent = this.recent;
@@ -164,14 +173,14 @@ export class AttemptRunner {
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) attempt.askToEnd('leaseLapsed', nowMs);
       return;
     }
-    // A job that is not run again may be reported as ended although the handler ignores its signal; a lost one may not,
-    // for another worker would start it beside this handler.
+    // A cancelled or timed-out attempt may be reported as finished even if its handler ignores the signal. A lost
+    // attempt must not be, because another worker would then run the job while this handler is still running.
     const mayRunAgain = attempt.endCause !== 'cancelled' && attempt.endCause !== 'timedOut';
     if (mayRunAgain || nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
     this.end(attempt, endOfCause(attempt.endCause, 'the handler did not heed its signal within the grace time'));
   }
 
-  /** Tells every handler to end. */
+  /** Asks every handler to stop. */
   endAll(cause: 'stopped'): void {
     for (const attempt of this.held.values()) attempt.askToEnd(cause, this.modules.clock.monotonicMs());
   }

@@ -1,6 +1,6 @@
 /**
- * A schema of any library that follows Standard Schema, version 1 (zod, valibot, ArkType and others do): the part of that
- * interface that is used here. `Input` is what it takes, `Payload` what it makes of that.
+ * A schema from any library that implements Standard Schema version 1, such as zod, valibot or ArkType. Only the
+ * members that Synod uses are declared. `Input` is the schema's input type, and `Payload` is its output type.
  */
 export interface PayloadSchema<Payload, Input = unknown> {
   readonly '~standard': {
@@ -11,7 +11,7 @@ export interface PayloadSchema<Payload, Input = unknown> {
   };
 }
 
-/** What a schema says of a value. */
+/** The result of validating a value against a schema. */
 export type PayloadVerdict<Payload> =
   | { readonly value: Payload; readonly issues?: undefined }
   | { readonly issues: readonly PayloadIssue[] };
@@ -23,7 +23,7 @@ export interface PayloadIssue {
 
 const MAX_TOLD_ISSUES = 5;
 
-/** What is wrong where, in a line for people. */
+/** Formats validation issues and their paths as one human-readable line. */
 export function issuesText(issues: readonly PayloadIssue[]): string {
   const told = issues.slice(0, MAX_TOLD_ISSUES).map(({ message, path = [] }) => {
     const place = path.map((step) => String(typeof step === 'object' ? step.key : step)).join('.');

@@ -4,20 +4,20 @@ import { whenThere } from './promises.js';
 import type { Handler } from './runner.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 
-/** What a typed handler is given: a {@link HandlerContext} whose payload was read as JSON and checked. */
+/** The argument of a typed handler: a {@link HandlerContext} whose payload was parsed as JSON and validated. */
 export interface TypedContext<Payload> extends Omit<HandlerContext, 'payload'> {
   readonly payload: Payload;
 }
 
-/** Name of the error of an attempt whose payload its schema refused: for `notRetriedErrors` of a retry policy. */
+/** The error name of an attempt whose payload failed validation. Use it in a retry policy's `notRetriedErrors`. */
 export const INVALID_PAYLOAD = 'InvalidPayload';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * A handler whose payload is JSON and has a type: `run` is called with what `schema` made of it. A payload that is no JSON, or that
- * the schema refuses, fails the attempt with an error of the name {@link INVALID_PAYLOAD} and what was wrong where; an empty payload
- * is given to the schema as `undefined`.
+ * Creates a handler with a typed JSON payload. `run` receives the output of `schema` as its payload. If the payload is
+ * not JSON or fails validation, the attempt fails with an error named {@link INVALID_PAYLOAD} that describes the
+ * problem. An empty payload is passed to the schema as `undefined`.
  */
 export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
@@ -44,7 +44,7 @@ function payloadOf<Payload>(verdict: PayloadVerdict<Payload>, context: HandlerCo
   throw invalidPayload(context, 'is not what the handler takes', issuesText(verdict.issues));
 }
 
-/** Parsers and schemas quote what they refuse, so of a secret payload there are no details. */
+/** Omits the details for a secret payload, because parsers and schemas quote the input that they reject. */
 function invalidPayload({ spec }: HandlerContext, what: string, details: string): Error {
   const error = new Error(
     spec.handler?.secretPayload ? `the secret payload ${what}` : `the payload ${what}: ${details}`,
@@ -53,7 +53,7 @@ function invalidPayload({ spec }: HandlerContext, what: string, details: string)
   return error;
 }
 
-/** What an attempt makes on demand (its spec, its signal) stays on demand. */
+/** Delegates through getters, so that the attempt's lazy properties, such as `spec` and `signal`, stay lazy. */
 class CheckedContext<Payload> implements TypedContext<Payload> {
   constructor(
     private readonly context: HandlerContext,

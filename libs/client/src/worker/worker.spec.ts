@@ -38,7 +38,10 @@ function assignment(token: number, more: WireAssignmentInput['spec'] = {}): Wire
   return { jobId: `j${token}`, attempt: 1, fencingToken: String(token), spec };
 }
 
-/** A coordinator that welcomes, acknowledges what `acknowledges` lets it, and hands sessions and reports to the test. */
+/**
+ * A fake coordinator that accepts sessions and exposes them and their reports to the test. `acknowledges` controls
+ * whether it acknowledges reports.
+ */
 class Bench {
   readonly sessions: Seen[] = [];
   readonly reports: WireAttemptReport[] = [];

@@ -24,37 +24,41 @@ import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.j
 import { AttemptRunner, type Handler } from './runner.js';
 
 const SWEEP_INTERVAL_MS = 100;
-/** For handlers that heed their signal, when the grace of `stop` is over. */
+/** How long handlers have to react to their aborted signal after the grace period of `stop` has ended. */
 const LAST_WORDS_MS = 1_000;
 const DEFAULT_CAPACITY = 10;
 
 export interface SynodWorkerOptions {
-  /** Coordinators as host:port; any of them will do. Default: as of a {@link SynodClient}. */
+  /** The coordinators' addresses, as host:port. One is enough. The default is the same as for {@link SynodClient}. */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
-  /** One of the role `worker`, for a cluster that needs tokens. Default: as of a {@link SynodClient}. */
+  /** A token with the role `worker`, if the cluster requires tokens. Defaults to the variable `SYNOD_TOKEN`. */
   readonly token?: string | undefined;
-  /** Unique in the cluster; two processes with one id end the older one. Default: host name and a random part. */
+  /**
+   * The worker's id, which must be unique in the cluster. If two processes use the same id, the older worker stops.
+   * Defaults to the host name with a random suffix.
+   */
   readonly workerId?: string;
-  /** Attempts at the same time, 1 to 10,000; default 10. */
+  /** How many attempts the worker runs concurrently, from 1 to 10,000. Defaults to 10. */
   readonly capacity?: number;
   readonly labels?: Readonly<Record<string, string>>;
-  /** What jobs can reserve here; default: nothing. */
+  /** The resources that jobs can reserve on this worker. Defaults to none. */
   readonly resources?: Resources;
   readonly handlers: WorkerHandlers;
-  /** Told when a session breaks; the worker reconnects by itself. */
+  /** Called when the session with a coordinator breaks. The worker reconnects automatically. */
   readonly onDisconnected?: (error: SynodClientError) => void;
 }
 
 type Phase = 'idle' | 'running' | 'draining' | 'stopped';
 
 /**
- * Runs handlers for jobs. It reconnects by itself, for ever, with what it holds; only a newer worker of the same id, refused
- * credentials or `stop` end it.
+ * A worker that runs handlers for jobs. It reconnects indefinitely, and keeps its attempts across reconnections. It
+ * stops only when `stop` is called, a newer worker registers with the same id, or the cluster rejects its credentials
+ * or options.
  */
 export class SynodWorker {
   readonly workerId: string;
-  /** Resolves when the worker has stopped; rejects when something other than `stop` ended it. */
+  /** Resolves when the worker has stopped. Rejects if the worker stopped for any reason other than `stop`. */
   readonly stopped: Promise<void>;
   private readonly incarnation = Date.now();
   private readonly capacity: number;
@@ -103,7 +107,7 @@ export class SynodWorker {
       open: (address, over) => callOnOwnConnection(service, address, security, (client) => client.pushLogs(over)),
     });
     const modules = { clock: systemTime, timers: systemTime, coordinators: this.coordinators };
-    // Session and heartbeats have a connection each: these must never queue behind payloads.
+    // The session and the heartbeats use separate connections, so that heartbeats never queue behind payloads.
     this.heartbeats = new Heartbeats(
       { workerId: this.workerId, incarnation: this.incarnation },
       {
@@ -132,7 +136,7 @@ export class SynodWorker {
     );
   }
 
-  /** Resolves when a coordinator has taken the worker in; keeps trying until then. */
+  /** Starts the worker. Keeps trying to connect, and resolves when a coordinator has accepted the worker. */
   start(): Promise<void> {
     this.started ??= new Promise<void>((resolve, reject) => {
       this.firstWelcome = { resolve, reject };
@@ -147,14 +151,15 @@ export class SynodWorker {
   }
 
   /**
-   * Drains: takes nothing new, lets what runs end, hands its results over and says goodbye. After `graceMs` (default: no
-   * limit) what still runs is told to end by its signal and left: the cluster runs it again.
+   * Stops the worker gracefully: it accepts no new attempts, waits for running attempts, reports their results and
+   * disconnects. After `graceMs`, the remaining handlers' signals are aborted and the cluster runs their jobs again. By
+   * default, there is no time limit.
    */
   async stop({ graceMs }: { readonly graceMs?: number } = {}): Promise<void> {
     if (this.phase === 'idle') this.finish(undefined);
     if (this.phase === 'running') {
       this.phase = 'draining';
-      // A session that serves no handler is given no work; what is on its way still comes and is run.
+      // The new session offers no handlers, so it receives no work. Assignments already in transit are still run.
       this.session.renew();
       if (graceMs !== undefined) systemTime.after(graceMs, () => this.giveUp());
     }
@@ -164,7 +169,8 @@ export class SynodWorker {
   private giveUp(): void {
     if (this.phase !== 'draining') return;
     this.runner.endAll('stopped');
-    // What heeds its signal is handed back at once; the rest is run elsewhere when its worker counts as lost.
+    // Attempts whose handlers stop in time are reported immediately. The others run elsewhere once this worker is
+    // declared lost.
     systemTime.after(LAST_WORDS_MS, () => this.finish(undefined));
   }
 
@@ -187,7 +193,7 @@ export class SynodWorker {
   }
 
   private welcomed(welcome: WireWelcome, address: string): void {
-    // The first contact: it was opened by a log entry that a quorum chose after this moment.
+    // The first Welcome starts the lease, because a quorum chose the session's log entry after Hello was sent.
     if (this.firstWelcome !== undefined) this.lease.heard(this.helloSentAtMs, systemTime.monotonicMs());
     this.lease.welcomed();
     this.runner.welcomed();
@@ -264,7 +270,7 @@ function checkOptions({ addresses, capacity, handlers }: CheckedOptions): void {
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
 }
 
-/** Errors that no other coordinator would answer differently. */
+/** Whether the error is permanent, so that trying another coordinator would not help. */
 function isFatal(error: SynodClientError): boolean {
   return ['incarnationOutdated', 'invalidArgument', 'unauthenticated', 'permissionDenied', 'unimplemented'].includes(
     error.code,

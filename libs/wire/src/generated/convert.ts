@@ -130,7 +130,7 @@ import { WORDS } from './words.js';
 type Word<Enum extends keyof typeof WORDS> = keyof (typeof WORDS)[Enum];
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
-/** By the name on the wire. A value that a newer program sent is not among them. */
+/** Inverts an enum's table, to look up words by wire name. Values from a newer version are not found. */
 function wordsByName<Name extends string>(names: Readonly<Record<Name, string>>): Readonly<Record<string, Name>> {
   return Object.fromEntries(Object.entries(names).map(([word, name]) => [name as string, word as Name]));
 }
@@ -160,7 +160,7 @@ const TOKEN_ROLE = /* @__PURE__ */ wordsByName(WORDS.TokenRole);
 const TOKEN_STATE = /* @__PURE__ */ wordsByName(WORDS.TokenState);
 const AUDIT_SUBJECT = /* @__PURE__ */ wordsByName(WORDS.AuditSubject);
 
-/** Also from base64 text. None are as good as unset. */
+/** Accepts bytes or base64 text. An empty value is treated as unset. */
 function bytes(given: Uint8Array | string | undefined): Uint8Array | undefined {
   if (given === undefined || given.length === 0) return undefined;
   return typeof given === 'string' ? Buffer.from(given, 'base64') : given;
@@ -1762,7 +1762,7 @@ export function readAuditRecord(wire: WireAuditRecord): ReadAuditRecord {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenJobFilter {
   readonly states?: readonly (Word<'JobState'>)[] | undefined;
   readonly queue?: string | undefined;
@@ -1787,7 +1787,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenCountJobsRequest {
   readonly filter?: GivenJobFilter | null | undefined;
   readonly groupBy?: Word<'JobGrouping'> | undefined;
@@ -1800,7 +1800,7 @@ export function writeCountJobsRequest(given: GivenCountJobsRequest): WireCountJo
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenGetJobLinesRequest {
   readonly jobId?: string | undefined;
   readonly attempt?: number | undefined;
@@ -1825,7 +1825,7 @@ export function writeGetJobLinesRequest(given: GivenGetJobLinesRequest): WireGet
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenJobSpec {
   readonly exec?: GivenExecTask | null | undefined;
   readonly handler?: GivenHandlerTask | null | undefined;
@@ -1890,7 +1890,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenExecTask {
   readonly command?: string | undefined;
   readonly args?: readonly (string)[] | undefined;
@@ -1919,7 +1919,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenExecLimits {
   readonly umask?: number | undefined;
   readonly ulimits?: readonly (GivenUlimit)[] | undefined;
@@ -1940,7 +1940,7 @@ export function writeExecLimits(given: GivenExecLimits): WireExecLimitsInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenUlimit {
   readonly name?: string | undefined;
   readonly soft?: number | string | undefined;
@@ -1955,7 +1955,7 @@ export function writeUlimit(given: GivenUlimit): WireUlimitInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenHandlerTask {
   readonly handler?: string | undefined;
   readonly payload?: Uint8Array | string | undefined;
@@ -1970,7 +1970,7 @@ export function writeHandlerTask(given: GivenHandlerTask): WireHandlerTaskInput 
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenHttpTask {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
@@ -1999,7 +1999,7 @@ export function writeHttpTask(given: GivenHttpTask): WireHttpTaskInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenStatusRange {
   readonly from?: number | undefined;
   readonly to?: number | undefined;
@@ -2012,7 +2012,7 @@ export function writeStatusRange(given: GivenStatusRange): WireStatusRangeInput 
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenWorkflowTask {
   readonly steps?: readonly (GivenStep)[] | undefined;
 }
@@ -2023,7 +2023,7 @@ export function writeWorkflowTask(given: GivenWorkflowTask): WireWorkflowTaskInp
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenStep {
   readonly name?: string | undefined;
   readonly job?: GivenJobSpec | null | undefined;
@@ -2044,7 +2044,7 @@ export function writeStep(given: GivenStep): WireStepInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenPlacementOptions {
   readonly choices?: number | undefined;
   readonly loadFactorPercent?: number | undefined;
@@ -2059,7 +2059,7 @@ export function writePlacementOptions(given: GivenPlacementOptions): WirePlaceme
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenRetryPolicy {
   readonly maxAttempts?: number | undefined;
   readonly backoff?: Word<'Backoff'> | undefined;
@@ -2082,7 +2082,7 @@ export function writeRetryPolicy(given: GivenRetryPolicy): WireRetryPolicyInput 
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenArraySpec {
   readonly size?: number | undefined;
   readonly maxRunning?: number | undefined;
@@ -2097,7 +2097,7 @@ export function writeArraySpec(given: GivenArraySpec): WireArraySpecInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenListJobsRequest {
   readonly pageSize?: number | undefined;
   readonly pageToken?: string | undefined;
@@ -2130,7 +2130,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenShowPlacementRequest {
   readonly key?: string | undefined;
   readonly queue?: string | undefined;
@@ -2155,7 +2155,7 @@ export function writeShowPlacementRequest(given: GivenShowPlacementRequest): Wir
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSimulatePlacementRequest {
   readonly queue?: string | undefined;
   readonly add?: number | undefined;
@@ -2178,7 +2178,7 @@ export function writeSimulatePlacementRequest(given: GivenSimulatePlacementReque
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSetWorkerSchedulingRequest {
   readonly workerId?: string | undefined;
   readonly scheduling?: Word<'WorkerScheduling'> | undefined;
@@ -2195,7 +2195,7 @@ export function writeSetWorkerSchedulingRequest(given: GivenSetWorkerSchedulingR
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSetScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly spec?: GivenScheduleSpec | null | undefined;
@@ -2216,7 +2216,7 @@ export function writeSetScheduleRequest(given: GivenSetScheduleRequest): WireSet
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenScheduleSpec {
   readonly timing?: GivenTiming | null | undefined;
   readonly job?: GivenJobSpec | null | undefined;
@@ -2253,7 +2253,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenTiming {
   readonly cron?: GivenCronTiming | null | undefined;
   readonly interval?: GivenIntervalTiming | null | undefined;
@@ -2266,7 +2266,7 @@ export function writeTiming(given: GivenTiming): WireTimingInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenCronTiming {
   readonly expression?: string | undefined;
   readonly timeZone?: string | undefined;
@@ -2281,7 +2281,7 @@ export function writeCronTiming(given: GivenCronTiming): WireCronTimingInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenIntervalTiming {
   readonly everyMs?: number | string | undefined;
   readonly offsetMs?: number | string | undefined;
@@ -2294,7 +2294,7 @@ export function writeIntervalTiming(given: GivenIntervalTiming): WireIntervalTim
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenTriggerScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly overlap?: Word<'OverlapPolicy'> | undefined;
@@ -2307,7 +2307,7 @@ export function writeTriggerScheduleRequest(given: GivenTriggerScheduleRequest):
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenBackfillScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly fromMs?: number | string | undefined;
@@ -2324,7 +2324,7 @@ export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenPreviewScheduleRequest {
   readonly scheduleId?: string | undefined;
   readonly timing?: GivenTiming | null | undefined;
@@ -2351,7 +2351,7 @@ export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest):
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSetQueueRequest {
   readonly queue?: string | undefined;
   readonly settings?: GivenQueueSettings | null | undefined;
@@ -2366,7 +2366,7 @@ export function writeSetQueueRequest(given: GivenSetQueueRequest): WireSetQueueR
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenQueueSettings {
   readonly maxRunning?: number | undefined;
   readonly maxRunningPerKey?: number | undefined;
@@ -2387,7 +2387,7 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenRateLimit {
   readonly tokens?: number | undefined;
   readonly perMs?: number | undefined;
@@ -2402,7 +2402,7 @@ export function writeRateLimit(given: GivenRateLimit): WireRateLimitInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenJob {
   readonly jobId?: string | undefined;
   readonly spec?: GivenJobSpec | null | undefined;
@@ -2459,7 +2459,7 @@ export function writeJob(given: GivenJob): WireJobInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenAttempt {
   readonly attempt?: number | undefined;
   readonly fencingToken?: number | string | undefined;
@@ -2498,7 +2498,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenParts {
   readonly size?: number | undefined;
   readonly waiting?: number | undefined;
@@ -2529,7 +2529,7 @@ export function writeParts(given: GivenParts): WirePartsInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenStepStatus {
   readonly name?: string | undefined;
   readonly state?: Word<'PartState'> | undefined;
@@ -2550,7 +2550,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenAttemptReport {
   readonly jobId?: string | undefined;
   readonly attempt?: number | undefined;
@@ -2571,7 +2571,7 @@ export function writeAttemptReport(given: GivenAttemptReport): WireAttemptReport
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenAttemptEnd {
   readonly outcome?: Word<'AttemptState'> | undefined;
   readonly exitCode?: number | undefined;
@@ -2596,7 +2596,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenWorker {
   readonly workerId?: string | undefined;
   readonly incarnation?: number | string | undefined;
@@ -2649,7 +2649,7 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenWorkerLoad {
   readonly running?: number | undefined;
   readonly loadPerProcessor?: number | undefined;
@@ -2664,7 +2664,7 @@ export function writeWorkerLoad(given: GivenWorkerLoad): WireWorkerLoadInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenQueue {
   readonly queue?: string | undefined;
   readonly settings?: GivenQueueSettings | null | undefined;
@@ -2699,7 +2699,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSchedule {
   readonly scheduleId?: string | undefined;
   readonly spec?: GivenScheduleSpec | null | undefined;
@@ -2752,7 +2752,7 @@ export function writeSchedule(given: GivenSchedule): WireScheduleInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenFiringDecision {
   readonly origin?: Word<'FiringOrigin'> | undefined;
   readonly outcome?: Word<'FiringOutcome'> | undefined;
@@ -2777,7 +2777,7 @@ export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecis
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenScheduleResult {
   readonly jobId?: string | undefined;
   readonly state?: Word<'JobState'> | undefined;
@@ -2792,7 +2792,7 @@ export function writeScheduleResult(given: GivenScheduleResult): WireScheduleRes
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenNode {
   readonly nodeId?: string | undefined;
   readonly kind?: Word<'NodeKind'> | undefined;
@@ -2815,7 +2815,7 @@ export function writeNode(given: GivenNode): WireNodeInput {
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenCreateTokenRequest {
   readonly role?: Word<'TokenRole'> | undefined;
   readonly name?: string | undefined;
@@ -2832,7 +2832,7 @@ export function writeCreateTokenRequest(given: GivenCreateTokenRequest): WireCre
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenListAuditRequest {
   readonly sinceMs?: number | string | undefined;
   readonly subject?: Word<'AuditSubject'> | undefined;
@@ -2853,7 +2853,7 @@ export function writeListAuditRequest(given: GivenListAuditRequest): WireListAud
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenSetAccessRequest {
   readonly access?: Word<'AccessMode'> | undefined;
 }
@@ -2864,7 +2864,7 @@ export function writeSetAccessRequest(given: GivenSetAccessRequest): WireSetAcce
   };
 }
 
-/** What may be given for a message of this kind. */
+/** The input from which this message is written. */
 export interface GivenAccessToken {
   readonly id?: string | undefined;
   readonly name?: string | undefined;
