@@ -47,7 +47,7 @@ Getting started:
   synod dev                          run a cluster on this machine, until Ctrl-C
   synod run -- sh -c 'echo hello'    run a command on that cluster`;
 
-/** All commands, and what they share. */
+/** Builds the tree of all commands, and the session that they share. */
 export function buildCommands(
   io: CliIo,
   dev: DevCommandModules = REAL_MODULES,
@@ -89,7 +89,10 @@ export function buildCommands(
   return { root, session };
 }
 
-/** Runs one command line and resolves with its exit status. Never throws, never ends the process. `dev` is for tests. */
+/**
+ * Runs one command line and resolves with its exit status. Never throws and never exits the process. Tests pass `dev`
+ * to replace the modules of `synod dev`.
+ */
 export async function runCli(argv: readonly string[], io: CliIo, dev?: DevCommandModules): Promise<number> {
   const { root, session } = buildCommands(io, dev);
   let words = argv;
@@ -118,7 +121,10 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
   }
 }
 
-/** What all commands have in common: their help lists the flags of all, flags have letters, and ids may be pasted with blanks around. */
+/**
+ * Applies the common settings to a command and its subcommands: global flags in the help, short flags, trimmed ids and
+ * case-insensitive choices.
+ */
 function configureCommandTree(command: UsageCommand, io: CliIo): void {
   const helpWidth = Math.min(120, io.stdout.columns ?? 100);
   command.configureHelp({ showGlobalOptions: true, sortSubcommands: false, helpWidth });

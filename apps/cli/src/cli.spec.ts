@@ -69,12 +69,12 @@ describe('no coordinator', () => {
   });
 });
 
-describe('a file of options', () => {
+describe('a configuration file', () => {
   let file: string;
   beforeEach(() => (file = join(mkdtempSync(join(tmpdir(), 'synod-cli-')), 'synod.yaml')));
   afterEach(() => rmSync(join(file, '..'), { recursive: true }));
 
-  it('has what flags and variables leave open', async () => {
+  it('provides the options that flags and variables don’t set', async () => {
     writeFileSync(file, `address: [${cli.cluster.address}]\noutput: json\n`);
     cli.freshIo({ SYNOD_ADDRESS: '', SYNOD_CONFIG: file });
     await expect(run('worker', 'list')).resolves.toBe(0);
@@ -94,7 +94,7 @@ describe('a file of options', () => {
     expect(cli.io.stderr.text).toMatch(message);
   });
 
-  it('that is not there is wrong usage', async () => {
+  it('that is missing is a usage error', async () => {
     await expect(run('jobs', '--config', '/nowhere/synod.yaml')).resolves.toBe(2);
     expect(cli.io.stderr.text).toContain('/nowhere/synod.yaml cannot be read');
   });

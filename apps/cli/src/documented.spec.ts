@@ -14,7 +14,10 @@ const PAGES = [
     .map((name) => `docs/${name}`),
 ];
 
-/** What is not for this check: it starts processes, writes files, reads a pipe, or is a form rather than a command (or a broken line of docs/cli.md). */
+/**
+ * Command lines that this test skips: they start processes, write files, read a pipe, are syntax templates, or are
+ * wrapped lines in docs/cli.md.
+ */
 const NOT_RUN = [
   /^dev\b/,
   /^tls (init|join)/,
@@ -29,7 +32,10 @@ const NOT_RUN = [
   /^import$/,
 ];
 
-/** The words of a line up to where the shell takes over again: quotes are honoured, substitutions stand for a word. */
+/**
+ * Splits a shell line into words, up to the first shell operator or comment. Quotes are honoured, and a substitution
+ * counts as a word.
+ */
 function wordsOf(line: string): string[] {
   const words: string[] = [];
   const token = /"([^"]*)"|'([^']*)'|\$\([^)]*\)|([^\s"';&|<>#)]+)|(\s+)|([;&|<>#)])/g;
@@ -44,7 +50,7 @@ function wordsOf(line: string): string[] {
   return word === undefined ? words : [...words, word];
 }
 
-/** Every command line of the page that calls synod, with the place where it stands. */
+/** Returns every synod command line in a page's code blocks, with its location. */
 function commandLines(page: string): [where: string, words: string[]][] {
   let inside = false;
   return readFileSync(join(ROOT, page), 'utf8')
@@ -78,7 +84,7 @@ describe('the documentation', () => {
     ]);
   });
 
-  it('names commands and flags that there are: none is wrong usage', async () => {
+  it('names only commands and flags that exist', async () => {
     const wrong = await Promise.all(
       lines.map(async ([where, words]) => {
         const io = new FakeIo({ SYNOD_ADDRESS: '127.0.0.1:1' });

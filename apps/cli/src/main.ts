@@ -1,10 +1,10 @@
 import { runCli } from './bootstrap.js';
 import { processIo } from './io/process-io.js';
 
-// grpc-js has Node warn, on stderr, whenever TLS goes to an address that is a number: that is not for the user.
+// Silence the deprecation warning that Node prints when grpc-js opens a TLS connection to an IP address.
 Object.assign(process, { noDeprecation: true });
 
 void runCli(process.argv.slice(2), processIo()).then((status) => {
-  // What is still in a pipe goes out first; nothing else may keep the process.
+  // Flush stdout and stderr, then exit explicitly so that no open handle keeps the process alive.
   process.stdout.write('', () => process.stderr.write('', () => process.exit(status)));
 });

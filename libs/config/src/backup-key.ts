@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { option } from './option.js';
 import { UsageError } from './usage-error.js';
 
-/** The passphrase of backups, the same for whoever makes or restores one. */
+/** The options for the backup passphrase, shared by everything that writes or restores a backup. */
 export const BACKUP_KEY_OPTIONS = {
   backupKey: option.string({
     summary:
@@ -19,7 +19,10 @@ export const BACKUP_KEY_OPTIONS = {
   }),
 };
 
-/** The passphrase itself; empty when there is none. Line breaks at the end of the file don't belong to it. Throws UsageError. */
+/**
+ * Returns the passphrase from the option or its file, or an empty string if there is none. Trailing newlines in the
+ * file are stripped. Throws UsageError.
+ */
 export function backupPassphrase(values: {
   readonly backupKey: string | undefined;
   readonly backupKeyFile: string | undefined;

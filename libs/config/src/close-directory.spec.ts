@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { closeDirectory } from './close-directory.js';
 
-describe('closing a directory', () => {
+describe('restricting a directory to its owner', () => {
   let root: string;
   beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'synod-close-'))));
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it('closes one that is there, and one that it makes', () => {
+  it('restricts an existing directory, and one that it creates', () => {
     chmodSync(root, 0o775);
     for (const path of [root, join(root, 'a', 'b')]) {
       expect(closeDirectory(path)).toBeUndefined();

@@ -2,12 +2,12 @@ import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 const GROUP_AND_OTHER_BITS = 0o077;
-/** Of directories that are meant for everybody, such as /tmp. */
+/** The sticky bit, which marks shared directories such as /tmp. */
 const STICKY = 0o1000;
 
 /**
- * Makes a directory if it is missing, and closes it to all but its owner. Where it stays open, as on a volume that belongs to somebody else,
- * this gives a warning for people. Throws when it can't be made.
+ * Creates a directory if it is missing, and restricts access to its owner. Returns a warning if access can't be
+ * restricted, for example on a volume owned by another user. Throws if the directory can't be created.
  */
 export function closeDirectory(directory: string): string | undefined {
   const path = resolve(directory);

@@ -36,7 +36,7 @@ describe('a program of commands', () => {
     await expect(program([]).run(argv)).rejects.toMatchObject({ facts, exitStatus: 2 });
   });
 
-  it('a command without one of its own commands is told those, not the ones of the program', async () => {
+  it('a command group without a subcommand lists its own subcommands, not the program’s', async () => {
     await expect(program([]).run(['job'])).rejects.toMatchObject({
       message: 'a command is missing: one of show; see synod job --help',
     });
@@ -64,7 +64,7 @@ it.each([40, 60, 80])('help fits a terminal of %d columns', async (helpWidth) =>
 });
 
 describe('nearest name', () => {
-  it('takes swapped neighbours for one edit and gives nothing when all are far', () => {
+  it('counts swapped neighbours as one edit, and suggests nothing when all names are too different', () => {
     expect(nearestName('wiat', ['cancel', 'wait'])).toBe('wait');
     expect(nearestName('frobnicate', ['cancel', 'wait'])).toBeUndefined();
   });

@@ -14,10 +14,13 @@ const CODES: Readonly<Record<string, UsageErrorCode>> = {
   'commander.invalidArgument': 'invalidValue',
 };
 
-/** The least room for a description beside its flag. */
+/** The minimum width, in columns, for a description next to its flag. */
 const LEAST_WIDTH = 30;
 
-/** Wraps on narrow terminals, too, where commander gives up: a description without room beside its flag goes below it. */
+/**
+ * Help formatting that also wraps on narrow terminals, where commander doesn't. A description that doesn't fit next to
+ * its flag goes below it.
+ */
 class UsageHelp extends Help {
   override formatItem(term: string, termWidth: number, description: string, helper: Help): string {
     const width = this.helpWidth ?? 80;
@@ -26,7 +29,7 @@ class UsageHelp extends Help {
     return `  ${term}\n${helper.boxWrap(description, width - 6).replaceAll(/^/gm, ' '.repeat(6))}`;
   }
 
-  /** Commands stand before flags: they are what a newcomer looks for. Commander puts them last. */
+  /** Lists commands before flags, because newcomers look for commands first. Commander lists them last. */
   override formatHelp(command: Command, helper: Help): string {
     const text = super.formatHelp(command, helper);
     const commandsAt = text.indexOf('\nCommands:\n');
@@ -36,7 +39,10 @@ class UsageHelp extends Help {
   }
 }
 
-/** A commander command, and so are its subcommands, that throws {@link UsageError} and never prints or exits by itself. */
+/**
+ * A commander command that throws {@link UsageError} instead of printing or exiting. Its subcommands behave the same
+ * way.
+ */
 export class UsageCommand extends Command {
   #output = '';
 
@@ -55,7 +61,10 @@ export class UsageCommand extends Command {
     return Object.assign(new UsageHelp(), super.createHelp(), { minWidthToWrap: LEAST_WIDTH });
   }
 
-  /** Replaces commander's own texts by one line with a code, the nearest name and the way to the help. */
+  /**
+   * Replaces commander's error messages with a one-line {@link UsageError} that suggests the nearest name or points to
+   * `--help`.
+   */
   override error(message: string, options?: { readonly code?: string }): never {
     const code = CODES[options?.code ?? ''] ?? 'invalidCombination';
     const named = /'([^']*)'/.exec(message)?.[1] ?? '';
@@ -72,18 +81,21 @@ export class UsageCommand extends Command {
     throw new UsageError({ code, option: named }, `${message.replace(/^error: /, '')}; see ${this.path()} --help`);
   }
 
-  /** Commander calls this, too, on the command that is given without one of its own commands. */
+  /** Commander also calls this, with `error` set, when a command group is run without a subcommand. */
   override help(context?: { error?: boolean } | ((text: string) => string)): never {
     if (typeof context === 'object' && context.error === true) throw this.commandMissing();
     return super.help(context as { error: boolean });
   }
 
-  /** Its name with those of the commands above it: `synod job show`. */
+  /** Returns the command's full name, such as `synod job show`. */
   path(): string {
     return this.parent instanceof UsageCommand ? `${this.parent.path()} ${this.name()}` : this.name();
   }
 
-  /** Parses and runs the actions. `argv` is without node and script. Throws {@link UsageError}, {@link InformationRequested}. */
+  /**
+   * Parses `argv`, which excludes node and the script, and runs the action. Throws {@link UsageError} or {@link
+   * InformationRequested}.
+   */
   async run(argv: readonly string[]): Promise<void> {
     this.#output = '';
     try {
@@ -93,7 +105,7 @@ export class UsageCommand extends Command {
     }
   }
 
-  /** As {@link run}, for commands without asynchronous actions. */
+  /** Like {@link run}, for commands without asynchronous actions. */
   runSync(argv: readonly string[]): void {
     this.#output = '';
     try {

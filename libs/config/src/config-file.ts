@@ -3,14 +3,14 @@ import { decodeText, readBytes } from './text.js';
 import { UsageError } from './usage-error.js';
 import { Literal, readYaml } from './yaml-text.js';
 
-/** A value of the configuration file, and where it stands: `synod.yaml:3`. */
+/** A value from the configuration file, with its location, such as `synod.yaml:3`. */
 export interface FileValue {
-  /** A text, a {@link Literal}, or a list or mapping of texts. */
+  /** A string, a {@link Literal}, or a list or mapping of strings. */
   readonly value: unknown;
   readonly place: string;
 }
 
-/** Largest configuration file that is read. */
+/** The size limit for a configuration file. */
 const MAX_FILE_BYTES = 1_048_576;
 
 /**
@@ -53,7 +53,7 @@ function parseConfig(path: string, text: string, knownKeys: readonly string[]): 
   return values;
 }
 
-/** What stands in lists and mappings of options is text, however it looks. */
+/** Converts the items of lists and mappings to strings, even if they look like numbers or booleans. */
 function withTexts(value: unknown): unknown {
   if (value instanceof Literal) return value.text;
   if (Array.isArray(value)) return value.map(withTexts);

@@ -57,7 +57,7 @@ describe('options of an app', () => {
     });
   });
 
-  it('a flag is stronger than a variable, a variable than the file, the file than the default', () => {
+  it('a flag overrides a variable, a variable the file, and the file the default', () => {
     const config = file('capacity: 5\nlisten: 127.0.0.1:1\nttl: 1m\n');
     const env = { SYNOD_CAPACITY: '6', SYNOD_LISTEN: '127.0.0.1:2' };
     const resolved = parse(['--config', config, '--capacity=7'], env);
@@ -80,7 +80,7 @@ describe('options of an app', () => {
     expect(resolved.labels).toEqual({ release: '1.10', plz: '01069', '1.0': 'True' });
   });
 
-  it('in quotes, what is no text is taken as a variable has it', () => {
+  it('a quoted non-string value is decoded like an environment variable', () => {
     const resolved = parse(['--config', file('capacity: "5"\ninsecure: "true"\nttl: "90s"\n')]);
     expect([resolved.capacity, resolved.insecure, resolved.ttlMs]).toEqual([5, true, 90_000]);
   });

@@ -9,7 +9,7 @@ import { optionName } from './names.js';
 import { option } from './option.js';
 import type { OptionDefinitions, ResolvedOptions } from './option.js';
 
-/** `--config`, the same in every program. */
+/** The `--config` option, which every program has. */
 export const CONFIG_OPTIONS = {
   config: option.string({
     summary: 'YAML configuration file. Its keys are the flag names without the leading dashes',
@@ -28,21 +28,22 @@ export interface OptionsSettings<D extends OptionDefinitions> {
 /** The options of a program without subcommands. */
 export interface OptionsDefinition<D extends OptionDefinitions> {
   /**
-   * `argv` without node and script, `env` like `process.env`. Flags are stronger than `SYNOD_*` variables, these than the YAML
-   * file of `--config`, this than defaults. Throws UsageError, or InformationRequested for `--help` and `--version`.
+   * Resolves the options from `argv` (without node and the script) and `env`. Flags override `SYNOD_*` variables, which
+   * override the `--config` file, which overrides the defaults. Throws UsageError, or InformationRequested for `--help`
+   * and `--version`.
    */
   parse(argv: readonly string[], env: Environment): ResolvedOptions<D>;
-  /** The resolved options as facts for a log: secrets are left out. */
+  /** Returns the resolved options for logging, without secrets. */
   describe(resolved: ResolvedOptions<D>): Readonly<Record<string, unknown>>;
-  /** What `--help` prints. */
+  /** Returns the text of `--help`. */
   help(): string;
   readonly name: string;
   readonly summary: string;
-  /** All of them, for a reference. */
+  /** Lists all options, for the generated reference documentation. */
   list(): readonly ListedOption[];
 }
 
-/** Defines the options of a program: flags, variables, keys of a YAML file and their `--help`, all of one definition. */
+/** Defines a program's options. One definition provides the flags, environment variables, YAML keys and `--help`. */
 export function defineOptions<const D extends OptionDefinitions>(settings: OptionsSettings<D>): OptionsDefinition<D> {
   const names = Object.entries(settings.options).map(([key, definition]) => optionName(key, definition));
   const newCommand = (): UsageCommand => {

@@ -3,7 +3,7 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** From the longest on; the first name is the one that is shown. */
+/** The duration units, longest first. The first name of each is used for formatting. */
 const UNITS: readonly (readonly [unitMs: number, names: readonly string[]])[] = [
   [7 * DAY_MS, ['w', 'wk', 'week', 'weeks']],
   [DAY_MS, ['d', 'day', 'days']],
@@ -13,12 +13,13 @@ const UNITS: readonly (readonly [unitMs: number, names: readonly string[]])[] = 
   [1, ['ms', 'msec', 'millisecond', 'milliseconds']],
 ];
 
-/** A number and its unit; several follow one another. */
+/** Matches one number with its unit. A duration such as `1h30m` has several. */
 const PART = /(\d{1,15})(?:\.(\d{1,9}))?\s*([a-z]+)\s*/iy;
 
 /**
- * `500ms`, `10s`, `5min`, `1h30m`, `1.5h`, `7d` or `1w` in milliseconds. Anything else stays a text, and so does a number without a unit,
- * which is seconds to some and milliseconds to others; only 0 needs none.
+ * Converts `500ms`, `10s`, `5min`, `1h30m`, `1.5h`, `7d` or `1w` to milliseconds. Invalid input is returned as a
+ * string, for the schema to reject. A number without a unit is invalid, except 0, because it could mean seconds or
+ * milliseconds.
  */
 export function decodeDuration(written: unknown): unknown {
   const text = String(written).trim();
@@ -30,7 +31,7 @@ export function decodeDuration(written: unknown): unknown {
     const [, whole = '', fraction = '', name = ''] = PART.exec(text) ?? [];
     const unitMs = unitOf(name);
     const partMs = (Number(whole + fraction) * (unitMs ?? NaN)) / 10 ** fraction.length;
-    // `30m1h` is more likely a slip than 90 minutes.
+    // Units must descend: `30m1h` is more likely a typo than 90 minutes.
     if (unitMs === undefined || unitMs >= shorterThanMs || !Number.isInteger(partMs)) return text;
     totalMs += partMs;
     shorterThanMs = unitMs;
@@ -38,19 +39,21 @@ export function decodeDuration(written: unknown): unknown {
   return text === '' ? text : totalMs;
 }
 
-/** Milliseconds of a unit such as `min`. A capital M is a month to some programs. */
+/**
+ * Returns the milliseconds in a unit such as `min`. A capital `M` is refused, because some programs read it as months.
+ */
 export function unitOf(name: string): number | undefined {
   if (name === 'M') return undefined;
   return UNITS.find(([, names]) => names.includes(name.toLowerCase()))?.[0];
 }
 
-/** What a number without a unit must do. */
+/** Returns the error hint for a number without a unit, or undefined for any other input. */
 export function missingUnit(written: unknown): string | undefined {
   const number = String(written).trim();
   return /^[1-9]\d*$/.test(number) ? `say the unit: ${number}s or ${number}ms` : undefined;
 }
 
-/** A duration as people write it, in the largest unit up to days without a rest: `10s`. */
+/** Formats a duration such as `10s`, in the largest unit (up to days) that divides it evenly. */
 export function formatDuration(durationMs: number): string {
   const [unitMs, [name]] = UNITS.slice(1).find(([size]) => durationMs > 0 && durationMs % size === 0) ?? [1, ['ms']];
   return `${durationMs / unitMs}${name ?? ''}`;

@@ -6,15 +6,15 @@ import type { OptionDefinition, OptionDefinitions, ResolvedOptions } from './opt
 import { UsageError } from './usage-error.js';
 import { Literal } from './yaml-text.js';
 
-/** Environment variables, as `process.env` has them. */
+/** Environment variables, in the shape of `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What was written behind each flag, in order; `true` and `false` for switches. */
+/** The raw values given for each flag of a command, in order. Boolean flags record `true` or `false`. */
 const given = new WeakMap<Command, Map<string, (string | boolean)[]>>();
 
 /**
- * Adds a flag to `command` for each definition; {@link resolveFlags} reads them after parsing. The values that commander itself
- * holds (`command.opts()`) are raw texts and not for use.
+ * Adds a flag to `command` for each definition. After parsing, read the values with {@link resolveFlags};
+ * `command.opts()` holds only raw, unvalidated text.
  */
 export function addFlags(command: Command, definitions: OptionDefinitions): void {
   const values = given.get(command) ?? new Map<string, (string | boolean)[]>();
@@ -34,7 +34,7 @@ export function addFlags(command: Command, definitions: OptionDefinitions): void
   }
 }
 
-/** The text of `--help`: what it is, and in parentheses unit, default, range and variable. */
+/** Builds an option's help text: its summary, then its unit, default, range and environment variable in parentheses. */
 function describeOption(name: string, definition: OptionDefinition<unknown>): string {
   const facts = [
     definition.required ? 'required' : '',
@@ -47,8 +47,8 @@ function describeOption(name: string, definition: OptionDefinition<unknown>): st
 }
 
 /**
- * The value of each option: of its flag, else of its variable, else of the configuration file, else its default. An empty
- * variable counts as not set. Throws {@link UsageError}.
+ * Resolves each option from its flag, else its environment variable, else the configuration file, else its default. An
+ * empty variable counts as unset. Throws {@link UsageError}.
  */
 export function resolveFlags<D extends OptionDefinitions>(
   command: Command,
@@ -82,7 +82,10 @@ function resolveOne(
   return definition.defaultValue;
 }
 
-/** In quotes or without, a value is what a flag would make of it, unless it fits as it is. */
+/**
+ * Validates a value from the configuration file. If the YAML value doesn't fit the schema as it is, its text is decoded
+ * like a flag's, so quoting makes no difference.
+ */
 function fromFile(name: string, definition: OptionDefinition<unknown>, { value, place }: FileValue): unknown {
   const [plain, text] = value instanceof Literal ? [value.value, value.text] : [value, value];
   const isText = typeof text === 'string' && !definition.schema.safeParse(plain).success;
@@ -100,8 +103,8 @@ function fromFlags(name: string, definition: OptionDefinition<unknown>, flags: r
 }
 
 /**
- * A value as its definition wants it. `place` is the flag, the variable, or the file, line and key; `written` what stands there.
- * Throws {@link UsageError} `outOfRange` or `invalidValue`.
+ * Validates a value against its definition. For the error message, `place` names the flag, variable or file location,
+ * and `written` is the original input. Throws {@link UsageError} `outOfRange` or `invalidValue`.
  */
 export function checkedValue<Value>(
   definition: OptionDefinition<Value>,

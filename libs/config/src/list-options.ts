@@ -1,17 +1,17 @@
 import { optionName, variableName } from './names.js';
 import type { OptionDefinitions } from './option.js';
 
-/** An option as a reference shows it; what there is not is empty. */
+/** An option as shown in the reference documentation. Fields that don't apply are empty strings. */
 export interface ListedOption {
   readonly group: string;
-  /** Flag and YAML key, without dashes in front. */
+  /** The flag name without leading dashes, which is also the YAML key. */
   readonly name: string;
-  /** What its value is called; empty for a switch. */
+  /** The placeholder for the value, such as `file`. Empty for a boolean flag. */
   readonly valueName: string;
   readonly variable: string;
   readonly summary: string;
   readonly unit: string;
-  /** `required` where there is none and there has to be a value. */
+  /** The default value as text, or `required` for a mandatory option. */
   readonly defaultText: string;
   readonly range: string;
 }

@@ -5,7 +5,7 @@ export function kebabCase(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** Name of an option without dashes in front: its flag and its YAML key. */
+/** Returns an option's flag name without leading dashes, which is also its YAML key. */
 export function optionName(key: string, definition: OptionDefinition<unknown>): string {
   return definition.flag ?? kebabCase(key);
 }

@@ -1,9 +1,10 @@
-/** Most edits between what was written and a name that is suggested for it. */
+/** The largest edit distance at which a name is still suggested. */
 const MAX_EDITS = 3;
 
 /**
- * The candidate nearest to `name` by edits (insert, delete, replace, swap of neighbours), or undefined when none is near: more
- * than {@link MAX_EDITS} edits or more than half of the name. Of equals the first in the order given wins.
+ * Returns the candidate with the smallest edit distance to `name` (insertions, deletions, substitutions and adjacent
+ * swaps). Returns undefined if that takes more than {@link MAX_EDITS} edits or changes more than half of the name. On a
+ * tie, the first candidate wins.
  */
 export function nearestName(name: string, candidates: Iterable<string>): string | undefined {
   const wanted = name.toLowerCase();
@@ -19,7 +20,7 @@ export function nearestName(name: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** `"; did you mean X?"`, or nothing when there is no name to suggest. */
+/** Returns `"; did you mean X?"`, or an empty string if there is no suggestion. */
 export function suggestionText(suggestion: string | undefined): string {
   return suggestion === undefined ? '' : `; did you mean ${suggestion}?`;
 }

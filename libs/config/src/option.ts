@@ -1,4 +1,4 @@
-// As a namespace: a bundle has only what is used of it, which starts the command line a quarter faster.
+// A namespace import lets the bundler drop the unused parts of zod, which makes the CLI start a quarter faster.
 import * as z from 'zod';
 import { decodeDuration, formatDuration, missingUnit } from './duration.js';
 import { decodeSize, formatSize } from './size.js';
@@ -6,30 +6,30 @@ import { decodeSize, formatSize } from './size.js';
 /** One option of an app or command: a flag, an environment variable and a key of the YAML file. */
 export interface OptionDefinition<T> {
   readonly summary: string;
-  /** Flag and YAML key without dashes in front; undefined: the kebab-case of its key in the definitions. */
+  /** The flag name and YAML key, without leading dashes. If undefined, the option's key in kebab-case is used. */
   readonly flag: string | undefined;
-  /** Heading under which `--help` shows it. */
+  /** The heading under which `--help` lists the option. */
   readonly group: string;
-  /** What a value is called in `--help`, such as `host:port`; undefined: a switch that takes none. */
+  /** The placeholder for the value in `--help`, such as `host:port`. Undefined for a boolean flag. */
   readonly valueName: string | undefined;
   /** Unit of a number, such as `attempts`. */
   readonly unit: string | undefined;
-  /** What a value has to be, for `--help` and for errors: `an integer from 1 to 10000`. */
+  /** Describes a valid value for error messages, such as `an integer from 1 to 10000`. */
   readonly expectation: string;
-  /** What a value that was refused must do, where that tells more than `expectation`. */
+  /** Returns a more specific hint than `expectation` for a rejected value, if there is one. */
   readonly complaint: ((written: unknown) => string | undefined) | undefined;
-  /** The range or choice alone, for `--help`; empty when anything goes. */
+  /** The allowed range or choices, for `--help`. Empty if the value is unrestricted. */
   readonly range: string;
   readonly defaultValue: T | undefined;
   readonly defaultText: string | undefined;
   readonly required: boolean;
-  /** Given twice, values are joined; else a second one is an error. */
+  /** If true, the values of a repeated flag are joined. Otherwise, repeating the flag is an error. */
   readonly repeatable: boolean;
-  /** Never shown: tokens and passwords. */
+  /** If true, the value never appears in help, logs or errors. Used for tokens and passwords. */
   readonly secret: boolean;
-  /** Turns the text of a flag or variable into what the schema checks. */
+  /** Converts the text of a flag or environment variable to the value that `schema` validates. */
   readonly decode: (text: string) => unknown;
-  /** Checks what came from text or from YAML. */
+  /** Validates a decoded value or a value from the YAML file. */
   readonly schema: z.ZodType<unknown>;
 }
 
@@ -43,16 +43,19 @@ export type ResolvedOptions<D extends OptionDefinitions> = {
 export interface CommonSettings<T> {
   readonly summary: string;
   readonly default?: T;
-  /** How `--help` and the reference show the default, where the value is this machine's; undefined: the value itself. */
+  /**
+   * How `--help` and the reference describe a default that depends on the machine. If undefined, they show the default
+   * value itself.
+   */
   readonly defaultText?: string;
-  /** No default, and the program can't do without. */
+  /** If true, the option has no default and must be given. */
   readonly required?: boolean;
   readonly flag?: string;
   readonly group?: string;
   readonly valueName?: string;
 }
 
-/** With a default, or required, there always is a value. */
+/** An option's value type. It includes undefined unless the option has a default or is required. */
 type ValueOf<T, S> = S extends { readonly default: unknown } | { readonly required: true } ? T : T | undefined;
 
 interface Shape<T> {
@@ -99,11 +102,11 @@ const decodeList = (text: string): string[] =>
     .filter((item) => item !== '');
 
 export interface StringSettings extends CommonSettings<string> {
-  /** Not shown by `--help` nor in logs. */
+  /** If true, the value never appears in `--help` or logs. */
   readonly secret?: boolean;
   readonly maxLength?: number;
   readonly pattern?: RegExp;
-  /** What the pattern asks for, such as `letters, digits and dashes`. */
+  /** Describes `pattern` for users, such as `letters, digits and dashes`. */
   readonly patternText?: string;
 }
 
@@ -141,7 +144,7 @@ export interface BooleanSettings extends CommonSettings<boolean> {
   readonly default?: boolean;
 }
 
-/** A switch: `--name` is true, `--no-name` false; false unless told otherwise. */
+/** A boolean flag: `--name` sets it to true and `--no-name` to false. It defaults to false. */
 function boolean(settings: BooleanSettings): OptionDefinition<boolean> {
   return build<boolean, BooleanSettings & { default: boolean }>(
     { ...settings, default: settings.default ?? false },
@@ -171,7 +174,7 @@ function choice<const C extends string, const S extends ChoiceSettings<C>>(
   });
 }
 
-/** The choice that a word is in another letter case; else the word itself. */
+/** Returns the choice that matches the word case-insensitively, or the word itself if none does. */
 export function chosenValue(word: unknown, choices: readonly string[]): unknown {
   return choices.find((choice) => choice.toLowerCase() === String(word).toLowerCase()) ?? word;
 }
@@ -201,7 +204,7 @@ export interface SizeSettings extends CommonSettings<number> {
   readonly maxBytes: number;
 }
 
-/** A number of bytes, written as `64Mi`, `2g` or in full. */
+/** A size in bytes, written as `64Mi`, `2g` or a plain number. */
 function size<const S extends SizeSettings>(settings: S): OptionDefinition<ValueOf<number, S>> {
   const range = `${formatSize(settings.minBytes)} to ${formatSize(settings.maxBytes)}`;
   return build<number, S>(settings, {
@@ -222,7 +225,7 @@ export interface ListSettings extends CommonSettings<readonly string[]> {
 const listOf = (item: z.ZodType<string>, maxItems: number): z.ZodType<unknown> =>
   z.preprocess((value) => (typeof value === 'string' ? decodeList(value) : value), z.array(item).min(1).max(maxItems));
 
-/** Texts with commas between them; the flag may be repeated; in YAML a list. */
+/** A comma-separated list of strings. The flag may be repeated, and the YAML file may use a list. */
 function list<const S extends ListSettings>(settings: S): OptionDefinition<ValueOf<readonly string[], S>> {
   const maxItems = settings.maxItems ?? 256;
   return build<readonly string[], S>(settings, {
@@ -237,13 +240,13 @@ function list<const S extends ListSettings>(settings: S): OptionDefinition<Value
 
 const ADDRESS = z.string().refine(isAddress);
 
-/** Whether it is `host:port`, with brackets around an IPv6 address. */
+/** Whether the text is `host:port`. An IPv6 address must be in brackets. */
 export function isAddress(text: string): boolean {
   const port = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:/[\],]+):(\d{1,5})$/.exec(text)?.[1];
   return port !== undefined && Number(port) <= 65_535;
 }
 
-/** `host:port`. */
+/** A single `host:port` address. */
 function address<const S extends CommonSettings<string>>(settings: S): OptionDefinition<ValueOf<string, S>> {
   return build<string, S>(settings, {
     valueName: 'host:port',
@@ -253,7 +256,7 @@ function address<const S extends CommonSettings<string>>(settings: S): OptionDef
   });
 }
 
-/** Several `host:port` with commas between them; the flag may be repeated; in YAML a list. */
+/** A comma-separated list of `host:port` addresses. The flag may be repeated, and the YAML file may use a list. */
 function addresses<const S extends ListSettings>(settings: S): OptionDefinition<ValueOf<readonly string[], S>> {
   return build<readonly string[], S>(settings, {
     valueName: 'host:port,…',
@@ -265,7 +268,7 @@ function addresses<const S extends ListSettings>(settings: S): OptionDefinition<
   });
 }
 
-/** An `http:` or `https:` address. */
+/** An `http:` or `https:` URL. */
 function url<const S extends CommonSettings<string>>(settings: S): OptionDefinition<ValueOf<string, S>> {
   return build<string, S>(settings, {
     valueName: 'url',
@@ -286,7 +289,7 @@ function decodeKeyValues(text: string): unknown {
   return broken ? text : Object.fromEntries(pairs as [string, string][]);
 }
 
-/** `k=v` pairs with commas between them, each key once; the flag may be repeated; in YAML a mapping. */
+/** Comma-separated `k=v` pairs with unique keys. The flag may be repeated, and the YAML file may use a mapping. */
 function keyValues<const S extends KeyValuesSettings>(
   settings: S,
 ): OptionDefinition<ValueOf<Readonly<Record<string, string>>, S>> {
@@ -308,5 +311,8 @@ function keyValues<const S extends KeyValuesSettings>(
   });
 }
 
-/** Builders of option definitions. Each takes `summary`, and `default` or `required: true`; with neither it may be undefined. */
+/**
+ * Builders for option definitions. Each takes a `summary`. Unless it also has a `default` or `required: true`, the
+ * option's value may be undefined.
+ */
 export const option = { string, integer, boolean, choice, durationMs, size, list, address, addresses, url, keyValues };

@@ -1,7 +1,7 @@
 import { option } from './option.js';
 import { UsageError } from './usage-error.js';
 
-/** `--log-level`, the same in every app. */
+/** The `--log-level` option, which every app has. */
 export const LOG_OPTIONS = {
   logLevel: option.choice({
     summary: 'Minimum level to log (JSON lines on stderr)',
@@ -11,7 +11,10 @@ export const LOG_OPTIONS = {
   }),
 };
 
-/** TLS of all servers and channels of an app; {@link rpcSecurity} turns them into what `libs/rpc` takes. */
+/**
+ * The TLS options for all of an app's servers and connections. {@link rpcSecurity} converts their values for
+ * `libs/rpc`.
+ */
 export const SECURITY_OPTIONS = {
   tlsCert: option.string({ summary: 'TLS certificate of this process (PEM)', valueName: 'file', group: 'Security' }),
   tlsKey: option.string({ summary: 'Private key of --tls-cert (PEM)', valueName: 'file', group: 'Security' }),
@@ -22,7 +25,7 @@ export const SECURITY_OPTIONS = {
   }),
 };
 
-/** The same for processes that the cluster consists of: they also have to know each other. */
+/** The security options for the cluster's own processes, which also have to authenticate each other. */
 export const PEER_OPTIONS = {
   ...SECURITY_OPTIONS,
   clusterKeyFile: option.string({
@@ -49,7 +52,7 @@ interface SecurityValues {
   readonly allowUnidentified?: boolean;
 }
 
-/** The `RpcSecurity` of `libs/rpc`. */
+/** Converts the resolved security options to the `RpcSecurity` of `libs/rpc`. */
 export function rpcSecurity(values: SecurityValues): {
   readonly tlsCertFile?: string;
   readonly tlsKeyFile?: string;
@@ -68,7 +71,7 @@ export function rpcSecurity(values: SecurityValues): {
   };
 }
 
-/** How to reach Consul, as its users expect. */
+/** The options for connecting to Consul. */
 export const CONSUL_OPTIONS = {
   consul: option.url({ summary: "URL of this host's Consul agent, such as http://127.0.0.1:8500", group: 'Consul' }),
   consulToken: option.string({ summary: 'ACL token for Consul', secret: true, valueName: 'token', group: 'Consul' }),
@@ -103,8 +106,8 @@ export interface ConsulValues {
 }
 
 /**
- * The options of the Consul node store of `libs/discovery`. Throws UsageError when one of certificate and key is missing, and when
- * there are any for an address without https.
+ * Converts the Consul options to the settings of the Consul node store in `libs/discovery`. Throws UsageError if only
+ * one of certificate and key is given, or if TLS files are given for a URL that isn't https.
  */
 export function consulSettings(
   url: string,

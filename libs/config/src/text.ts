@@ -2,13 +2,13 @@ import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { UsageError } from './usage-error.js';
 
-/** Largest file of jobs, schedules or settings that is read. */
+/** The size limit for a job file, crontab or other text input. */
 export const MAX_TEXT_BYTES = 64 * 1024 * 1024;
 
 /**
- * The text of bytes that a person or a program wrote: UTF-8, or UTF-16 with its byte-order mark; marks are taken off, and lines end with \n.
- * Anything else is refused with its line, since a text that is read wrong would run as something else. `name` is what the bytes are called.
- * @throws UsageError `notText`
+ * Decodes UTF-8, or UTF-16 with a byte-order mark. Strips the mark and normalizes line endings to \n. Any other
+ * encoding is refused with a line number, because a misread job file could run the wrong command. `name` labels the
+ * input in errors. @throws UsageError `notText`
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
   const [first, second, third] = bytes;
@@ -36,7 +36,7 @@ function withLines(text: string, name: string): string {
 
 const LINE_FEED = 10;
 
-/** From 1. */
+/** Returns the number, starting at 1, of the first line that isn't valid UTF-8. */
 function lineOfFault(bytes: Uint8Array): number {
   for (let start = 0, line = 1; ; line += 1) {
     const end = bytes.indexOf(LINE_FEED, start);
@@ -49,7 +49,10 @@ function notText(name: string, line: number, what: string): UsageError {
   return new UsageError({ code: 'notText', option: name }, `${name}:${line} ${what}`);
 }
 
-/** The bytes of a file, or of a pipe such as /dev/stdin. @throws RangeError above `maxBytes`, or the error of the system */
+/**
+ * Reads a file, or a pipe such as /dev/stdin. @throws RangeError if it has more than `maxBytes`, or the system's error
+ * if reading fails
+ */
 export function readBytes(path: string, maxBytes: number): Buffer {
   const file = openSync(path, 'r');
   try {

@@ -18,18 +18,18 @@ export type UsageErrorCode =
 
 export interface UsageFacts {
   readonly code: UsageErrorCode;
-  /** Flag, variable or key that it is about, as the user wrote it. */
+  /** The flag, variable or key that caused the error, as the user wrote it. */
   readonly option?: string;
-  /** The nearest name that exists. */
+  /** The closest valid name, if the user seems to have made a typo. */
   readonly suggestion?: string;
 }
 
-/** What the user asked for cannot be understood. The message is one line that says what to do; no stack trace is shown. */
+/** An error in the user's input. The message is one line that says what to do, and no stack trace is shown. */
 export class UsageError extends TypedError<UsageFacts> {
   readonly exitStatus = 2;
 }
 
-/** `--help` or `--version` was asked for: `output` belongs on stdout, and the process ends with status 0. */
+/** Thrown for `--help` and `--version`. The caller prints `output` on stdout and exits with status 0. */
 export class InformationRequested extends Error {
   override readonly name = 'InformationRequested';
   readonly exitStatus = 0;

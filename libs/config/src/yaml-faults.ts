@@ -1,15 +1,18 @@
 import type { ErrorCode, YAMLError } from 'yaml';
 
-/** What is wrong with a text that is no YAML, and where. */
+/** A YAML syntax error: its position, and advice on how to fix it. */
 export interface YamlFault {
-  /** In the text, from 0. */
+  /** The zero-based character offset in the text. */
   readonly offset: number;
   readonly advice: string;
 }
 
 const QUOTES = 'put the text in quotes';
 
-/** What to write instead, where the parser would speak of its own grammar. */
+/**
+ * Advice for users, by parser error code. It replaces the parser's messages, which are phrased in terms of the YAML
+ * grammar.
+ */
 const ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
   BAD_ALIAS: `a text can't begin with * or &: ${QUOTES}`,
   BAD_DQ_ESCAPE: 'there is no such escape: double the backslash, or use single quotes',
@@ -24,10 +27,10 @@ const ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
 
 const BAD_INDENT = 'the line is indented otherwise than those that it belongs to, or a bracket is not closed';
 
-/** A comment of JavaScript; the two slashes of a URL have no blank in front. */
+/** Matches the start of a JavaScript comment. The `//` in a URL doesn't match, because it follows a colon. */
 const COMMENT = /(?<=^|[\s,[{])\/[/*]/;
 
-/** A no-break space, where only a plain blank makes a key or an item of the text before it. */
+/** Matches a no-break space after a colon or dash, where YAML requires a plain space. */
 const WRONG_BLANK = /(?<=[:-])[\u00a0\u2007\u202f]/;
 
 export function faultOf(text: string, { code, message, pos: [offset] }: YAMLError): YamlFault {

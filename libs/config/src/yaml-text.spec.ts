@@ -12,7 +12,7 @@ describe('readYaml', () => {
     expect(valueOf('{"a": "1.10", b: null, c: }')).toEqual({ a: '1.10', b: null, c: null });
   });
 
-  it('has bytes only for who asks for them', () => {
+  it('decodes !!binary only when the caller enables it', () => {
     expect(readYaml('a: !!binary /wCA', 'x.yaml', ['binary'])[0]?.value).toEqual({ a: Buffer.from([0xff, 0, 0x80]) });
     expect(() => valueOf('a: !!binary /wCA')).toThrow('x.yaml:1: this is no YAML or JSON');
   });

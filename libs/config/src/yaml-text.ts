@@ -5,7 +5,8 @@ import { faultOf } from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
 
 /**
- * A number, true or false that stands without quotes. Where a text is expected it is `text`, as it was typed: `1.10`, `01069`, `12e4567`.
+ * An unquoted number or boolean. `text` keeps the original spelling (`1.10`, `01069`, `12e4567`) for fields that expect
+ * a string.
  */
 export class Literal {
   constructor(
@@ -14,23 +15,32 @@ export class Literal {
   ) {}
 }
 
-/** Keys and places in lists, from the outermost. */
+/** The path to a value in a document: mapping keys and list indexes, outermost first. */
 export type YamlPath = readonly (string | number)[];
 
-/** One document of a YAML text; JSON is YAML. */
+/** One parsed YAML document. JSON is parsed as YAML too. */
 export interface YamlDocument {
-  /** Made of texts, {@link Literal}s, null, lists and mappings, and of bytes where those are allowed. */
+  /**
+   * The document's content: strings, {@link Literal}s, null, lists and mappings, and bytes if the `binary` tag is
+   * enabled.
+   */
   readonly value: unknown;
-  /** From 1; of what is nearest to the path, where there is nothing at it. */
+  /**
+   * Returns the line number, starting at 1, of the value at a path. If the path doesn't exist, uses its nearest
+   * ancestor.
+   */
   readonly lineAt: (path: YamlPath) => number;
 }
 
-/** Values that the aliases of a document may stand for, all together: some files repeat one job thousands of times. */
+/**
+ * The most values that a document's aliases may expand to in total. The limit is high because some files repeat one job
+ * thousands of times.
+ */
 const MAX_ALIASED = 10_000_000;
 
 /**
- * Reads all documents of a text. Keys are texts as they were typed. With the tag `binary`, base64 behind `!!binary` is a Uint8Array.
- * @throws UsageError `configInvalid`, with the line and what to write
+ * Parses all documents in a text. Keys are kept as the strings that were typed. With the tag `binary`, a `!!binary`
+ * value becomes a Uint8Array. @throws UsageError `configInvalid`, with the line number and advice
  */
 export function readYaml(text: string, name: string, tags: 'binary'[] = []): readonly YamlDocument[] {
   const lines = new LineCounter();
@@ -49,7 +59,7 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
     logLevel: 'error',
     lineCounter: lines,
   });
-  // An empty text is told so instead of a list.
+  // For an empty text, the parser may return a marker object instead of a list.
   const documents: Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
   return documents.map((document) => {
     const [broken = document.warnings[0]] = document.errors;
@@ -63,13 +73,16 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
 
 type Refuse = (fault: YamlFault) => UsageError;
 
-/** A value that was read, and how many values it is made of, with all that its aliases stand for. */
+/** A parsed value, and the number of values that it contains once its aliases are expanded. */
 interface Sized {
   readonly value: unknown;
   readonly size: number;
 }
 
-/** Makes the values of one document. The parser's own way takes a time that grows with the square of the number of aliases. */
+/**
+ * Converts a document's nodes to plain values. It replaces the parser's own conversion, whose time is quadratic in the
+ * number of aliases.
+ */
 class ValueReader {
   private readonly anchored = new Map<string, Sized>();
   private aliasedValues = 0;
@@ -110,7 +123,7 @@ class ValueReader {
       if (isMerge(key)) merged.push(...this.entriesOf(value, node));
       else own.push([isScalar(key) ? String(key.value) : '', value]);
     }
-    // What a mapping says itself is stronger than what is merged into it, and of that the first.
+    // A mapping's own keys override merged keys. Among merged mappings, the first one wins.
     return { value: Object.fromEntries([...merged.reverse(), ...own]), size: total };
   }
 
@@ -138,7 +151,7 @@ function isMerge(key: unknown): boolean {
   return isScalar(key) && key.value === '<<' && key.type === 'PLAIN';
 }
 
-/** A mapping may be merged into another more than once. */
+/** Detects duplicate keys. The merge key `<<` is exempt, because a mapping may merge several others. */
 function isSameKey(left: unknown, right: unknown): boolean {
   return isScalar(left) && isScalar(right) && left.value === right.value && !isMerge(left);
 }
@@ -147,7 +160,10 @@ function offsetOf(node: unknown): number {
   return isNode(node) ? (node.range?.[0] ?? 0) : 0;
 }
 
-/** Where the value at a path begins; what was merged, or stands for an alias, is where it was taken in. */
+/**
+ * Returns the offset of the value at a path. For a path that leads through a merge or an alias, returns the offset of
+ * the last node before it.
+ */
 function offsetAt(document: Document.Parsed, path: YamlPath): number {
   let node: unknown = document.contents;
   let offset = offsetOf(node);

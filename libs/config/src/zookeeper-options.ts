@@ -3,7 +3,7 @@ import type { HostAndPort } from '@synod/base';
 import { option } from './option.js';
 import { UsageError } from './usage-error.js';
 
-/** How to reach ZooKeeper, as its users expect. */
+/** The options for connecting to ZooKeeper. */
 export const ZOOKEEPER_OPTIONS = {
   zookeeper: option.string({
     summary: 'ZooKeeper servers and an optional chroot path, such as zk1:2181,zk2:2181,zk3:2181/prod',
@@ -31,7 +31,7 @@ export interface ZooKeeperValues {
 
 export interface ZooKeeperSettings {
   readonly servers: readonly HostAndPort[];
-  /** `/`, or a path without a slash at its end. */
+  /** The root path in ZooKeeper: `/`, or a path without a trailing slash. */
   readonly chroot: string;
   readonly auth:
     | { readonly scheme: 'digest' | 'sasl'; readonly username: string; readonly password: string }
@@ -40,7 +40,10 @@ export interface ZooKeeperSettings {
 
 const DEFAULT_PORT = 2181;
 
-/** The options of the ZooKeeper node store of `libs/discovery`; undefined when no address is given. Throws UsageError. */
+/**
+ * Converts the ZooKeeper options to the settings of the ZooKeeper node store in `libs/discovery`. Returns undefined if
+ * no address is given. Throws UsageError.
+ */
 export function zookeeperSettings({ zookeeper, zookeeperAuth }: ZooKeeperValues): ZooKeeperSettings | undefined {
   if (zookeeper === undefined) {
     if (zookeeperAuth === undefined) return undefined;

@@ -1,14 +1,17 @@
-/** One of the things that commands are about: a job, a queue. */
+/** The aliases for one kind of resource, such as jobs or queues. */
 export interface Resource {
-  /** What else it is called. */
+  /** Other names of the resource, separated by spaces. */
   readonly names: string;
-  /** By command: other words for what it does. Those with a question mark are only suggested, as they change something. */
+  /**
+   * Maps each synod command to other tools' verbs for it. A verb that ends in `?` would change something, so its
+   * command is only suggested.
+   */
   readonly commands: Readonly<Record<string, string>>;
 }
 
 /**
- * What people type who know other tools (docker, kubectl, nomad, systemctl), and the command that does it here. The first that fits
- * is taken. Without the name of a thing, as in `logs ID`, the things are asked in this order.
+ * Maps the words of other tools (docker, kubectl, nomad, systemctl) to synod commands. The first match wins. If no
+ * resource is named, as in `logs ID`, the resources are tried in this order.
  */
 export const RESOURCES: Readonly<Record<string, Resource>> = {
   '': {
@@ -86,7 +89,7 @@ export const RESOURCES: Readonly<Record<string, Resource>> = {
   events: { names: 'event', commands: { events: 'list ls get show watch' } },
 };
 
-/** Letters of flags, on every command that has the flag. */
+/** The short form of each flag. It is added to every command that has the flag. */
 export const SHORT_FLAGS: Readonly<Record<string, string>> = {
   '--output': '-o',
   '--follow': '-f',
@@ -98,7 +101,10 @@ export const SHORT_FLAGS: Readonly<Record<string, string>> = {
   '--all': '-a',
 };
 
-/** Other names of flags, which are suggested where a command has the flag. */
+/**
+ * Maps synod's flags to the names that other tools use. Typing such a name makes the CLI suggest the synod flag, if the
+ * command has it.
+ */
 export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   '--output json': '--json',
   '--output yaml': '--yaml',
@@ -123,13 +129,13 @@ export const FLAG_ALIASES: Readonly<Record<string, string>> = {
   '--deadline': '--timeout',
 };
 
-/** What to know instead of a flag that lists need elsewhere. */
+/** Hints for flags that other tools' list commands have and synod doesn't need. */
 export const LIST_ADVICE: Readonly<Record<string, string>> = {
   '-a --all -A': 'it is not needed: all are listed',
   '--no-trunc --wide': 'tables are not truncated when the output is piped',
 };
 
-/** The same of commands that run something. */
+/** Hints for flags of `docker run` and similar commands that synod doesn't have. */
 export const RUN_ADVICE: Readonly<Record<string, string>> = {
   '-d --detach': 'synod submit returns without waiting for the job',
   '-i -t -it -ti --interactive --tty': '--stdin passes the standard input on; there is no terminal',

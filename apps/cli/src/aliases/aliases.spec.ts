@@ -13,7 +13,7 @@ import { resolveAliases } from './resolve-aliases.js';
 const { root } = buildCommands(new FakeIo());
 const JOB = 'j003b5e12garb0000';
 
-/** What a command line is taken for; with a question mark in front, what is suggested for it. */
+/** Returns the command line after alias resolution. A leading `?` marks a command that is only suggested. */
 function taken(...argv: readonly string[]): string {
   try {
     return resolveAliases(root, argv).join(' ');
@@ -23,7 +23,7 @@ function taken(...argv: readonly string[]): string {
   }
 }
 
-/** As many arguments as the command needs. */
+/** Returns placeholders for the command's required arguments. */
 function argumentsOf(canonical: string): string[] {
   return commandOf(root, canonical.split(' '))
     .registeredArguments.filter(({ required, variadic }) => required || variadic)
@@ -38,7 +38,7 @@ const ROWS = Object.entries(RESOURCES).flatMap(([resource, { names, commands }])
 const isCommand = (word: string): boolean => commandOf(root, [word]) !== root;
 const isName = (word: string): boolean => ROWS.some(({ names }) => names.includes(word));
 
-describe('words of other tools', () => {
+describe('aliases from other tools', () => {
   it.each(ROWS)('$resource $word: $canonical', ({ names, canonical, word }) => {
     const plain = word.replace('?', '');
     const args = argumentsOf(canonical);
@@ -97,12 +97,12 @@ describe('words of other tools', () => {
     ['job ID', '?synod job show ID'],
     ['queue mail', '?synod queue show mail'],
     ['ID', '?synod job show ID'],
-    // What is wrong here is said by the command itself.
+    // The missing argument is reported later, by the command itself.
     ['logs', 'job logs'],
     ['job shwo ID', 'job shwo ID'],
     ['frobnicate', 'frobnicate'],
     ['jobs help', 'jobs help'],
-    // What runs on a worker is nobody else's business.
+    // Words in the user's own command are never treated as aliases.
     ['run ls', 'run ls'],
     ['run -- synod ps', 'run -- synod ps'],
     ['--timeout 3s run -- kill 1', 'run --timeout 3s -- kill 1'],
@@ -125,7 +125,7 @@ describe('flags', () => {
     expect(flags).toContain(canonical.split(' ')[0]);
   });
 
-  it('no letter stands for two flags of a command', () => {
+  it('no short flag stands for two flags of a command', () => {
     for (const command of commands(root)) {
       const letters = [...root.options, ...(command === root ? [] : command.options)].flatMap(
         ({ short }) => short ?? [],

@@ -3,19 +3,22 @@ import type { Command } from 'commander';
 import { RESOURCES } from './alias-tables.js';
 import { childOf, commandOf } from './command-path.js';
 
-/** What typed words may mean. */
+/** A synod command that the typed words may stand for. */
 export interface CommandMatch {
-  /** A command of ours, which may bring flags. */
+  /** The synod command, possibly with flags, such as `jobs --state running`. */
   readonly canonical: string;
-  /** How many of the typed words it stands for. */
+  /** How many of the typed words the command replaces. */
   readonly used: number;
-  /** Whether it is only to be suggested. */
+  /** If true, the command is only suggested to the user and never run. */
   readonly isSuggestion: boolean;
 }
 
 const JOB_ID = /^j[0-9a-z]{16}$/;
 
-/** Commands that are meant by words that name none of ours; those that take as many arguments as there are, if any does. */
+/**
+ * Finds the commands that the user may have meant by words that name no synod command. Prefers commands that accept the
+ * given number of arguments.
+ */
 export function matchCommands(root: Command, words: readonly string[]): readonly CommandMatch[] {
   const all = allMatches(root, words);
   const fitting = all.filter(({ canonical, used }) => {
@@ -27,7 +30,9 @@ export function matchCommands(root: Command, words: readonly string[]): readonly
   return fitting.length > 0 ? fitting : all;
 }
 
-/** The thing may stand before what is done to it, `queue pause`, or behind it, `pause queue`, or be left out. */
+/**
+ * Finds all matches. The resource may come before the verb (`queue pause`), after it (`pause queue`), or be omitted.
+ */
 function allMatches(root: Command, words: readonly string[]): readonly CommandMatch[] {
   const [first = '', second = ''] = words;
   const resource = resourceOf(first);
@@ -52,7 +57,10 @@ function resourceOf(word: string): string | undefined {
   );
 }
 
-/** Commands of a thing that the word means: its own, and those of the table. Of its own the name says too little without the thing. */
+/**
+ * Finds a resource's commands for a verb: its real subcommand, and the aliases in the table. A real subcommand typed
+ * without its resource is ambiguous, so it is only suggested.
+ */
 function commandsOf(root: Command, resource: string, word: string, used: 1 | 2): readonly CommandMatch[] {
   const group = childOf(root, resource);
   const isOwn = group !== undefined && childOf(group, word) !== undefined;
@@ -65,7 +73,10 @@ function commandsOf(root: Command, resource: string, word: string, used: 1 | 2):
   return [...own, ...listed];
 }
 
-/** `nodes` lists them; `queue mail` may mean to show one, if the word doesn't come near a command. */
+/**
+ * Matches a resource without a verb. `nodes` means list, and `queue mail` suggests show, unless `mail` looks like a
+ * mistyped subcommand.
+ */
 function matchBareResource(root: Command, resource: string, words: readonly string[]): readonly CommandMatch[] {
   const [first = '', second] = words;
   const group = childOf(root, first);
@@ -74,7 +85,7 @@ function matchBareResource(root: Command, resource: string, words: readonly stri
   return commandsOf(root, resource, 'show', 1).map((match) => ({ ...match, isSuggestion: true }));
 }
 
-/** Whether the word was to be one of these commands. */
+/** Whether the word looks like a misspelling of one of the commands. */
 function isTypo(word: string, commands: readonly Command[]): boolean {
   return nearestName(word, ['help', ...commands.map((command) => command.name())]) !== undefined;
 }

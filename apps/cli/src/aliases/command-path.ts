@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 
-/** As many of the first words as name a command: `['job', 'show']`. */
+/** Returns the leading words that name a command, such as `['job', 'show']`. */
 export function commandPath(root: Command, words: readonly string[]): readonly string[] {
   const [first = '', ...others] = words;
   const next = childOf(root, first);
   return next === undefined ? [] : [first, ...commandPath(next, others)];
 }
 
-/** The command that the first words name; `root` itself when they name none. */
+/** Returns the command that the leading words name, or `root` if they name none. */
 export function commandOf(root: Command, words: readonly string[]): Command {
   const [first = '', ...others] = words;
   const next = childOf(root, first);

@@ -5,7 +5,10 @@ import { FLAG_ALIASES, SHORT_FLAGS, LIST_ADVICE, RUN_ADVICE } from './alias-tabl
 import { commandOf, commandPath } from './command-path.js';
 import { positionalWords } from './positional-words.js';
 
-/** Gives flags their letters. Where a command of the user's may stand behind, letters are taken for its own. */
+/**
+ * Adds short forms such as `-o` to a command's flags. Commands that take a user's command are skipped, because a short
+ * flag there is likely meant for the user's command.
+ */
 export function addShortFlags(command: Command): void {
   if (takesCommand(command)) return;
   for (const option of command.options) {
@@ -22,7 +25,10 @@ const takesCommand = (command: Command): boolean => placeOfCommand(command) !== 
 const placeOfCommand = ({ registeredArguments }: Command): number =>
   registeredArguments.findIndex((argument) => argument.name() === 'command');
 
-/** The flags behind a command of the user's that stands there without `--`: they are rather its own than ours. */
+/**
+ * Returns the flags that follow a user's command given without `--`. They are probably meant for that command, not for
+ * synod.
+ */
 function foreignFlags(root: Command, argv: readonly string[]): readonly string[] {
   const command = commandOf(root, argv);
   if (!takesCommand(command) || argv.includes('--')) return [];
@@ -31,14 +37,20 @@ function foreignFlags(root: Command, argv: readonly string[]): readonly string[]
   return argv.slice(first.at).filter((word) => word.startsWith('-'));
 }
 
-/** Refuses `run kubectl get pods -o json`, where we have that letter, too. */
+/**
+ * Refuses a line like `run kubectl get pods -o json`, where synod would otherwise consume a short flag meant for the
+ * user's command.
+ */
 export function refuseAmbiguousShortFlags(root: Command, argv: readonly string[]): void {
   const letters = Object.values(SHORT_FLAGS);
   const foreign = foreignFlags(root, argv).find((word) => letters.includes(word.slice(0, 2)));
   if (foreign !== undefined) throw new UsageError({ code: 'unknownFlag', option: foreign }, `unknown flag ${foreign}`);
 }
 
-/** Says of an unknown flag what was meant: one of ours that other tools call so, or one of the user's own command. */
+/**
+ * Adds a hint to an unknown-flag error: either synod's name for another tool's flag, or a reminder to put the user's
+ * command after `--`.
+ */
 export function withFlagAdvice(error: unknown, root: Command, argv: readonly string[]): unknown {
   if (!(error instanceof UsageError) || error.code !== 'unknownFlag') return error;
   const { option: typed = '' } = error.facts;

@@ -1,14 +1,17 @@
 import type { Command, Option } from 'commander';
 import { FLAG_ALIASES } from './alias-tables.js';
 
-/** A word of the command line that is neither a flag nor the value of one. */
+/** A word of the command line that is neither a flag nor a flag's value. */
 export interface PositionalWord {
   readonly text: string;
-  /** Its place in the command line. */
+  /** The word's index in `argv`. */
   readonly at: number;
 }
 
-/** All such words before `--`, or before a flag that nobody knows: what follows may be its value. */
+/**
+ * Returns the positional words. Stops at `--`, and at an unknown long flag, because the next word could be that flag's
+ * value.
+ */
 export function positionalWords(root: Command, argv: readonly string[]): PositionalWord[] {
   const words: PositionalWord[] = [];
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
@@ -24,7 +27,9 @@ export function positionalWords(root: Command, argv: readonly string[]): Positio
   return words;
 }
 
-/** Of all commands, as the one that is meant may stand behind its flags. */
+/**
+ * Finds the options with this name in all commands, because a flag may be typed before the command that it belongs to.
+ */
 function optionsCalled(root: Command, flag: string): Option[] {
   const canonical = Object.keys(FLAG_ALIASES).find((name) => FLAG_ALIASES[name]?.split(' ').includes(flag));
   return commandsBelow(root)
@@ -32,7 +37,7 @@ function optionsCalled(root: Command, flag: string): Option[] {
     .filter(({ short, long }) => short === flag || long === flag || long === canonical);
 }
 
-/** Whether the next word is the value of the flag. Values that may be left out are durations. */
+/** Whether the next word is the option's value. Optional values are always durations, so they start with a digit. */
 function takes({ required, optional }: Option, next: string): boolean {
   return required || (optional && /^\d/.test(next));
 }

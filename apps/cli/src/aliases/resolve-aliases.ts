@@ -8,8 +8,8 @@ import { positionalWords } from './positional-words.js';
 const MOST_SUGGESTIONS = 3;
 
 /**
- * The command line as this program takes it, of one as people type it who know other tools: the command comes first, in our words. What
- * means nothing stays as it is. @throws UsageError with a suggestion, where the words only come near a command
+ * Rewrites a command line in the style of docker, kubectl and similar tools into synod's own, with the command first.
+ * Unrecognised words are left unchanged. @throws UsageError with a suggestion, if the words only resemble a command
  */
 export function resolveAliases(root: Command, argv: readonly string[]): readonly string[] {
   const all = positionalWords(root, argv);
@@ -21,14 +21,17 @@ export function resolveAliases(root: Command, argv: readonly string[]): readonly
   return [...canonical.split(' ').filter((word) => word !== ''), ...(asksHelp ? ['--help'] : []), ...rest];
 }
 
-/** A command that is called by its name. Words behind one that takes none may mean another one: `jobs show ID`. */
+/**
+ * Matches a command by its real name. Returns undefined if the command takes no arguments but some follow, because
+ * `jobs show ID` means a different command.
+ */
 function ownCommand(root: Command, words: readonly string[]): CommandMatch | undefined {
   const { commands, registeredArguments } = commandOf(root, words);
   const own = firstWords(root, words);
   return commands.length > 0 || (registeredArguments.length === 0 && words.length > own.used) ? undefined : own;
 }
 
-/** Of words that name a command, or only the beginning of one. */
+/** Builds a match from the leading words, which may name a command or only a command group. */
 function firstWords(root: Command, words: readonly string[]): CommandMatch {
   const path = commandPath(root, words);
   return { canonical: path.join(' '), used: path.length, isSuggestion: false };

@@ -6,7 +6,7 @@ import { CliError } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
 import { shellWord } from '../text/shell-word.js';
 
-/** Runs a coordinator in the foreground until it ends; gives its exit status. Ctrl-C stops it in order. */
+/** Runs a coordinator in the foreground and resolves with its exit status. Ctrl-C shuts it down gracefully. */
 export async function runCoordinator(io: CliIo, appsDir: string, args: readonly string[]): Promise<number> {
   const main = join(appsDir, 'coordinator', 'main.cjs');
   if (!existsSync(main)) {
@@ -16,7 +16,8 @@ export async function runCoordinator(io: CliIo, appsDir: string, args: readonly 
       `the coordinator is not installed beside this program; run it itself: ${itself}`,
     );
   }
-  // In a process group of its own it gets one signal for each Ctrl-C, not two.
+  // Detach the child into its own process group. Otherwise each Ctrl-C would reach it twice: from the terminal and
+  // from the CLI.
   const child = spawn(process.execPath, [main, ...args], {
     stdio: ['inherit', 'pipe', 'pipe'],
     detached: true,

@@ -7,7 +7,10 @@ const WELL: Change = { role: 'follower', learner: false, incarnation: 1, applied
 const DOWN: Change = { role: 'unreachable' };
 const BEHIND: Change = { role: 'follower', incarnation: 2, appliedSlot: 3 };
 
-/** c1 leads. After its restart a member goes through `course`, a step in each pause. Gives who was restarted, after how many pauses. */
+/**
+ * Runs a rolling restart with c1 as the leader. A restarted member goes through the states in `course`, one per pause.
+ * Returns which members were restarted, and after how many pauses.
+ */
 async function roll(course: readonly Change[], c3: Change = {}) {
   let members = [{ id: 'c1' }, { id: 'c2' }, { id: 'c3', ...c3 }].map((it) => Object.assign({}, WELL, it));
   const status = () => ({ leaderId: 'c1', members }) as unknown as ClusterStatus;
@@ -34,7 +37,7 @@ async function roll(course: readonly Change[], c3: Change = {}) {
 }
 
 describe('a rolling restart', () => {
-  it('takes the next when one is back and has caught up, the leader last', async () => {
+  it('restarts the next member once the previous one has caught up, the leader last', async () => {
     expect(await roll([DOWN, BEHIND, { appliedSlot: 9 }])).toEqual({ restarted: ['c2 at 0', 'c3 at 3', 'c1 at 6'] });
   });
 
@@ -42,7 +45,7 @@ describe('a rolling restart', () => {
     ['was not restarted by the command', []],
     ['does not come back', [DOWN]],
     ['does not catch up', [DOWN, BEHIND]],
-  ])('leaves the rest alone when one %s', async (_what, course) => {
+  ])('restarts no further member when one %s', async (_what, course) => {
     expect(await roll(course)).toEqual({ restarted: ['c2 at 0'], code: 'waitedTooLong' });
   });
 

@@ -2,18 +2,21 @@ import type { ClusterMember, ClusterStatus } from '@synod/client';
 import { CliError, EXIT } from '../errors/failure.js';
 
 export interface RestartModules {
-  /** Undefined when no coordinator answers. */
+  /** Fetches the cluster status. Resolves with undefined if no coordinator answers. */
   readonly status: () => Promise<ClusterStatus | undefined>;
   readonly restart: (member: ClusterMember) => Promise<void>;
-  /** Between two looks at the status. */
+  /** Sleeps between two polls of the status. */
   readonly pause: () => Promise<void>;
   readonly monotonicMs: () => number;
 }
 
-/** What is still waited for; empty when nothing is. */
+/** Describes what is still being waited for, or returns an empty string once the condition is met. */
 type PendingCondition = (status: ClusterStatus) => string;
 
-/** The leader last, so that the lead moves once. Throws when a majority would not be left. */
+/**
+ * Orders the members with the leader last, so that leadership moves only once. Throws if restarting a member would lose
+ * the quorum.
+ */
 export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
   const { members, leaderId } = status;
   if (members.filter(({ learner }) => !learner).length < 3)
@@ -21,7 +24,10 @@ export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
   return [...members.filter(({ id }) => id !== leaderId), ...members.filter(({ id }) => id === leaderId)];
 }
 
-/** Each only while all can vote, and the next when it is back and has caught up. `timeoutMs`: for each wait. */
+/**
+ * Restarts the members one at a time. Each restart waits until all members can vote, and then until the restarted
+ * member has caught up. `timeoutMs` applies to each wait.
+ */
 export async function restartInTurn(
   members: readonly ClusterMember[],
   timeoutMs: number,
@@ -48,7 +54,7 @@ export async function restartInTurn(
   }
 }
 
-/** Why the cluster can't spare a member now; empty when it can. */
+/** Returns the reason why no member can be restarted safely now, or an empty string if one can. */
 export function restartBlocker({ members, leaderId }: ClusterStatus): string {
   const weak = members.find(
     (it) => it.role === 'unreachable' || it.needsSnapshot || it.damagedSlots > 0 || it.diskState === 'full',

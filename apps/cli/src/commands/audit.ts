@@ -13,7 +13,7 @@ import { printable } from '../text/printable.js';
 
 const SUBJECTS = Object.keys(WORDS.AuditSubject) as [AuditSubject, ...AuditSubject[]];
 const number = option.integer({ summary: '', min: 1, max: 2 ** 48, unit: 'records' });
-/** Below a job or schedule. */
+/** How many audit events `job show` and `schedule show` print below the job or schedule. */
 const SHOWN_CHANGES = 5;
 
 interface AuditFlags {
@@ -67,7 +67,9 @@ export function addAuditCommand(root: UsageCommand, session: CliSession): void {
   });
 }
 
-/** Lines on who changed a job or schedule, for people. */
+/**
+ * Formats the latest audit events of a job or schedule, one per line. Returns an empty string for JSON or YAML output.
+ */
 export async function changesText(session: CliSession, subject: 'job' | 'schedule', target: string): Promise<string> {
   if (session.structured) return '';
   try {
@@ -80,7 +82,7 @@ export async function changesText(session: CliSession, subject: 'job' | 'schedul
       );
     return lines.length === 0 ? '' : `\n${lines.join('')}`;
   } catch (error) {
-    // Coordinators of earlier versions keep no audit.
+    // Older coordinators have no audit log.
     if (error instanceof SynodClientError && error.code === 'unimplemented') return '';
     throw error;
   }

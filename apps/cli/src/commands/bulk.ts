@@ -71,7 +71,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
 }
 
 function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): JobSelection {
-  // An empty variable of a script must not widen the filter.
+  // Refuse empty flag values: an unset shell variable must not silently widen the filter.
   const [empty] = Object.entries(flags).find(([name, value]) => name !== 'reason' && String(value) === '') ?? [];
   if (empty !== undefined)
     throw new UsageError(

@@ -34,7 +34,7 @@ describe('cluster backup', () => {
     expect(cli.io.stdout.text).toBe('a backup');
   });
 
-  it('that breaks off leaves the last one as it was, and nothing half beside it', async () => {
+  it('that is aborted leaves the previous backup intact, and no partial file', async () => {
     const file = join(directory, 'b');
     writeFileSync(file, 'yesterday');
     cli.cluster.backup = function* () {
@@ -68,7 +68,7 @@ describe('cluster release', () => {
     expect(cli.cluster.releases).toBe(1);
   });
 
-  it('gives programs one document, of what was done', async () => {
+  it('prints a single JSON document, with the result', async () => {
     await expect(cli.run('cluster', 'release', '--output', 'json')).resolves.toBe(0);
     expect(cli.printed()).toMatchObject({ wasHeld: true, readyJobs: 7, failedJobs: 2, schedules: 3 });
   });

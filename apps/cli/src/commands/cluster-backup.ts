@@ -11,7 +11,10 @@ import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
-/** For the day on which a majority of the coordinators is gone. `appsDir` is where the program of the coordinator is. */
+/**
+ * Adds the disaster recovery commands: backup, restore, release and recover. `appsDir` is the directory that holds the
+ * coordinator's bundle.
+ */
 export function addBackupCommands(cluster: UsageCommand, session: CliSession, appsDir: string): void {
   addBackupCommand(cluster, session);
   addRestoreCommand(cluster, session, appsDir);
@@ -110,7 +113,10 @@ function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: 
   });
 }
 
-/** As they were typed: options that the coordinator and this program share are the coordinator's here. */
+/**
+ * Returns the raw arguments after the subcommand `name`. Flags that both the CLI and the coordinator know are thereby
+ * passed to the coordinator.
+ */
 function argumentsAfter({ argv }: CliSession, name: string): readonly string[] {
   return argv.slice(argv.indexOf(name) + 1);
 }
@@ -133,7 +139,7 @@ function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
   command.action(async ({ dryRun }: { readonly dryRun?: boolean }) => {
     const plan = await session.client.releaseCluster({ dryRun: true });
     if (dryRun === true || !plan.wasHeld) return session.show(plan, planText);
-    // Programs get one document, of what was done.
+    // JSON and YAML output is a single document with the result, so only table output gets the preview.
     if (!session.structured) await session.print(planText(plan));
     await waitUntil(session, plan.notBeforeMs);
     return session.show(await session.client.releaseCluster(), releaseText);
@@ -146,7 +152,7 @@ async function waitUntil(session: CliSession, wallMs: number): Promise<void> {
   session.note(
     `workers may still run jobs of the cluster before: waiting until ${localTime(wallMs)}, Ctrl-C leaves all as it is`,
   );
-  // Somewhat longer: the clock of the coordinator decides.
+  // Wait slightly longer, because the coordinator checks the time against its own clock.
   await new Promise((resolve) => setTimeout(resolve, waitMs + 200));
 }
 
@@ -160,7 +166,7 @@ function planText({ wasHeld, backupMs, readyJobs, failedJobs, schedules }: Clust
   ].join('\n');
 }
 
-/** Another one may have released it meanwhile. */
+/** Formats the result of a release. `wasHeld` is false if another caller released the cluster first. */
 function releaseText({ wasHeld, failedJobs }: ClusterRelease): string {
   return wasHeld ? `released: the cluster goes on, and ${failedJobs} failed\n` : 'the cluster was released meanwhile\n';
 }

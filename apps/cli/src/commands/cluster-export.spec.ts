@@ -12,7 +12,7 @@ const scheduleOf = (scheduleId: string, job: object) => ({
 });
 
 describe('cluster export', () => {
-  it('prints queues and schedules, and says beside them what the file can’t', async () => {
+  it('prints queues and schedules, and reports what the file can’t hold', async () => {
     cli.cluster.schedules = [scheduleOf('later', { exec: { command: 'true' } })];
     cli.cluster.status = { members: [{ id: 'c1', version: '99.0.0' }], jobsByState: { ready: '3', failed: '1' } };
     await expect(cli.run('cluster', 'export')).resolves.toBe(0);
@@ -43,7 +43,7 @@ describe('cluster export', () => {
     }
   });
 
-  it('leaves out a schedule that only a newer program understands, and doesn’t count as whole then', async () => {
+  it('omits a schedule that only a newer CLI understands, and exits with 1', async () => {
     cli.cluster.schedules = [scheduleOf('new', {}), scheduleOf('old', { http: { url: 'http://h/' } })];
     await expect(cli.run('cluster', 'export')).resolves.toBe(1);
     expect(cli.io.stdout.text).not.toContain('new');

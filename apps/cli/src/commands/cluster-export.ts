@@ -62,7 +62,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
     }
     for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
-    // An older cluster has none, and a token for some queues sees none.
+    // Ignore a failure to list: older clusters have no notifications, and a queue-scoped token may not see them.
     for (const { name } of await client.notifications.list().catch(() => []))
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
@@ -73,7 +73,7 @@ function noteReason(session: CliSession, what: string, reason: string): void {
   if (reason !== '') session.note(`${what} is paused, and the file doesn't say why: ${reason}`);
 }
 
-/** What there is beside the file. */
+/** Returns notes on what the export omits: unfinished jobs, and settings that this CLI version may not know. */
 function leftOut({ jobsByState, members }: ClusterStatus): string[] {
   const unfinished = Object.entries(jobsByState).filter(([state]) => !FINAL_STATES.includes(state));
   const jobs = unfinished.reduce((sum, [, count]) => sum + count, 0);

@@ -8,10 +8,10 @@ import type { CliSession } from '../session/session.js';
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: 7 * 24 * 3_600_000 });
 const roles = option.choice({ summary: '', choices: PROCESS_ROLES });
 const count = option.integer({ summary: '', unit: 'certificates', min: 1, max: MAX_JOIN_TOKEN_USES });
-/** The others may have to catch up first. */
+/** Deadline for removing a member. It is long because the remaining members may have to catch up first. */
 const REMOVAL_DEADLINE_MS = 30_000;
 
-/** Who is a coordinator of this cluster. */
+/** Adds the commands that change the cluster's membership: `cluster invite` and `cluster remove`. */
 export function addMemberCommands(cluster: UsageCommand, session: CliSession): void {
   addInviteCommand(cluster, session);
   addRemoveCommand(cluster, session);

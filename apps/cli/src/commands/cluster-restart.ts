@@ -55,7 +55,10 @@ export function addRestartCommand(cluster: UsageCommand, session: CliSession): v
   });
 }
 
-/** What the cluster says of a member goes into a command line, and often into a shell behind it: it has to be a plain name. */
+/**
+ * Replaces `{host}` and `{id}` in the restart command. The values come from the cluster and often end up in a shell, so
+ * anything but a plain name is refused.
+ */
 function filled(words: readonly string[], { id, address }: ClusterMember): string[] {
   const host = address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
   if (![id, host].every((name) => /^[\w:][\w.:-]*$/.test(name)))
@@ -75,7 +78,7 @@ function unlessUnanswered(error: unknown): undefined {
 async function run(session: CliSession, words: readonly string[]): Promise<void> {
   const [program = '', ...args] = words;
   session.note(lineOf(words));
-  // What it prints goes to stderr: stdout is for the result.
+  // Send the command's output to stderr, because stdout is reserved for the CLI's result.
   const child = spawn(program, args, { stdio: ['inherit', 2, 2], env: { ...session.io.env } });
   const fault = await new Promise<string>((resolve) => {
     child.once('error', ({ message }) => resolve(message));

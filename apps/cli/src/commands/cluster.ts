@@ -46,7 +46,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addAccessCommand(cluster, session);
 }
 
-/** Whether enough of those with a vote answer to decide anything. */
+/** Whether a majority of the voting members is reachable. */
 function isMajorityThere({ members }: ClusterStatus): boolean {
   const voters = members.filter(({ learner }) => !learner);
   return voters.filter(({ role }) => role !== 'unreachable').length * 2 > voters.length;
@@ -73,12 +73,12 @@ function transferText({ leaderId, outcome }: LeadershipTransfer): string {
   return outcome === 'alreadyLeader' ? `${leaderId} leads already\n` : `${leaderId} leads\n`;
 }
 
-/** One that has joined, and catches up. */
+/** The role to display. A reachable learner, which is still catching up, is shown as `joining`. */
 function roleOf({ learner, role }: ClusterMember): string {
   return learner && role !== 'unreachable' ? 'joining' : role;
 }
 
-/** The last one that succeeded, and whether one has failed since. */
+/** Formats the last successful backup, followed by the latest failure or the time of the next backup. */
 function backupText({ madeAtMs, sizeBytes, nextAtMs, problem }: BackupStatus, paint: CliSession['paint']): string {
   const last = madeAtMs === undefined ? 'none yet' : `${localTime(madeAtMs)}, ${size(sizeBytes)}`;
   if (problem !== '') return `${last}; ${paint('red', `failed: ${problem}`)}`;
@@ -87,7 +87,8 @@ function backupText({ madeAtMs, sizeBytes, nextAtMs, problem }: BackupStatus, pa
 
 function statusText(session: CliSession, status: ClusterStatus): string {
   const { paint } = session;
-  // A cluster doesn't count from zero, so that nobody takes it for the one before it; people see how far it has come.
+  // A cluster's slots start at `base` instead of zero, so that it can't be confused with a predecessor. Show slots
+  // relative to that base.
   const since = (slot: number) => String(Math.max(0, slot - status.base));
   const columns = [
     { title: 'member', value: (member: ClusterMember) => member.id },

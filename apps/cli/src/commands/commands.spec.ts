@@ -6,7 +6,7 @@ import { output } from '../testing/fake-cluster.spec-support.js';
 
 const cli = useCli();
 
-/** A job that has ended, for commands that look at one. */
+/** Submits a job that finishes, for the commands that need an existing job. */
 const withJob = async () => {
   cli.cluster.fate = {
     attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0 },
@@ -23,15 +23,15 @@ const withQueue = { queue: 'mail', revision: 3 };
 
 interface Row {
   readonly before?: () => Promise<unknown>;
-  /** Of what it prints for people, on stdout or stderr. */
+  /** Expected in the table output, on stdout or stderr. */
   readonly text: string | RegExp;
-  /** Of what it prints with --output json; undefined: it prints the same text. */
+  /** Expected in the output with `--output json`. Undefined if the command prints the same text as for tables. */
   readonly json?: unknown;
-  /** Default: 0. */
+  /** The expected exit status. Default: 0. */
   readonly status?: number;
 }
 
-/** Every command that talks to a cluster, as a person would call it, with what comes of it. */
+/** The expected result of every command that calls a cluster. */
 const ROWS: Readonly<Record<string, Row>> = {
   run: { text: '', json: { jobId: 'j1', state: 'succeeded' } },
   submit: { text: /^j1\n$/, json: { jobId: 'j1' } },
@@ -204,7 +204,7 @@ describe('--watch', () => {
     expect(second).toBe(first);
   });
 
-  it('on a terminal each look takes the place of the last', async () => {
+  it('on a terminal each refresh replaces the previous one', async () => {
     cli.io.stdout.isTTY = true;
     const watching = cli.run('worker', 'list', '--watch', '200ms');
     await cli.io.stdout.untilLines(4);
@@ -213,7 +213,7 @@ describe('--watch', () => {
     expect(cli.io.stdout.text.split('\u001b[H\u001b[2J').length).toBeGreaterThan(2);
   });
 
-  it('a fault ends it as it would end a single look', async () => {
+  it('an error ends it just as it ends the command without --watch', async () => {
     await expect(cli.run('job', 'show', 'j9', '--watch')).resolves.toBe(3);
   });
 });

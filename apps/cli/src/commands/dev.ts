@@ -37,14 +37,14 @@ interface DevFlags {
   readonly restart?: boolean;
 }
 
-/** Replaced in tests. */
+/** The dependencies of `synod dev` that tests replace. */
 export interface DevCommandModules {
   readonly appsDir: string;
   readonly probe: ClusterProbe;
   readonly leftoversMs?: number;
 }
 
-/** In `dist/apps/cli/main.cjs` the other apps are its neighbours. */
+/** The CLI's bundle is `dist/apps/cli/main.cjs`, so the other apps are in sibling folders. */
 export const REAL_MODULES: DevCommandModules = { appsDir: resolve(__dirname, '..'), probe: awaitServing };
 
 export function addDevCommand(root: UsageCommand, session: CliSession, modules: DevCommandModules): void {
@@ -121,7 +121,8 @@ async function runDev(
     consoleUrl,
     otlpEndpoint,
   });
-  // Said even where it is the default: the cluster key of --access tokens would have root run jobs as nobody.
+  // Pass root explicitly as the job user: an agent that runs as root with a cluster key would otherwise run jobs as
+  // `nobody`.
   const jobUser =
     flags.jobUser ??
     session.io.env['SYNOD_JOB_USER'] ??

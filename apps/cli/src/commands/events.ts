@@ -80,7 +80,9 @@ function eventLine({ paint }: CliSession, event: JobEvent): string {
   return `${parts.join('  ')}\n`;
 }
 
-/** What is about the schedule itself names it in its message. */
+/**
+ * Lists where the event's job came from. Schedule events omit the schedule id, because their message already names it.
+ */
 function originParts({ type, scheduleId, submitter, file }: JobEvent): string[] {
   const schedule = scheduleId === '' || type.startsWith('schedule') ? '' : `schedule ${scheduleId}`;
   return [schedule, submitter && `from ${submitter}`, file].filter((part) => part !== '');

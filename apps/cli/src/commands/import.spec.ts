@@ -35,7 +35,7 @@ interface Line {
 
 const printed = (): readonly Line[] => JSON.parse(io.stdout.text) as Line[];
 
-/** Imports a file of this name for all workers, and tells what became of its lines. */
+/** Imports a crontab with this file name using `--pin any`, and returns the result for each line. */
 async function imported(name: string, text: string, ...flags: string[]): Promise<readonly string[]> {
   await run('import', 'crontab', file(name, text), '--pin', 'any', '--output', 'json', ...flags);
   return printed().map(({ line, scheduleId, change }) => `${line ?? '-'} ${scheduleId ?? '-'} ${change}`);
@@ -134,10 +134,10 @@ describe('import crontab', () => {
     expect(cluster.known.get('web.php-2')?.spec?.job?.labels).toEqual({ source: 'crontab', file: 'web' });
   });
 
-  it('keeps what was changed since, and says so; flags are stronger', async () => {
+  it('keeps and reports later changes to a schedule; flags take precedence', async () => {
     await imported('web', 'MAILTO=a@example.org\n@daily backup');
     const set = cluster.known.get('web.backup');
-    // The cluster fills in what a job doesn't say.
+    // The defaults that the cluster fills in for every job.
     const filledIn = {
       queue: 'default',
       lostAfterMs: 10_000,
@@ -162,7 +162,7 @@ describe('import crontab', () => {
     });
   });
 
-  it('leaves alone what was made anew under the id of a line, and takes no id from something else', async () => {
+  it('leaves a schedule unchanged that was recreated by hand, and never takes an unrelated schedule’s id', async () => {
     await imported('web', '@daily backup --all');
     await run('schedule', 'create', 'web.backup', '--cron', '@weekly', '--', 'sh', '-c', 'backup --all');
     expect(await imported('web', '@daily backup --all')).toEqual(['1 web.backup kept']);
@@ -170,7 +170,7 @@ describe('import crontab', () => {
     expect(cluster.known.get('web.backup')?.spec?.timing).toMatchObject({ cron: { expression: '@weekly' } });
   });
 
-  it('two names that are cut stay two', async () => {
+  it('two truncated names stay distinct', async () => {
     const long = 'x'.repeat(80);
     const ids = [`${long}a`, `${long}b`].map((name) => `@daily /srv/${name}`);
     await imported('web', ids.join('\n'));
@@ -210,7 +210,7 @@ describe('import crontab', () => {
     expect(printed()[1]?.detail).toContain(why);
   });
 
-  it('says whose CRON_TZ it heeds, and what a mail needs', async () => {
+  it('reports which cron honours CRON_TZ, and what sending email requires', async () => {
     await imported('web', 'CRON_TZ=Asia/Kolkata\nMAILTO=a@example.org\n@daily a');
     expect(io.stderr.text).toContain(
       "line 3 runs by the clock of Asia/Kolkata, as CRON_TZ says: cronie heeds that, Debian's",
@@ -218,7 +218,7 @@ describe('import crontab', () => {
     expect(io.stderr.text).toContain('MAILTO: no mail server is set');
   });
 
-  it('replaces the mail of an earlier import with one notification that can mail, which a line leaves with its MAILTO', async () => {
+  it('replaces an earlier import’s mail job with one working notification, which a line leaves when its MAILTO goes', async () => {
     await imported('web', '@daily a');
     const set = cluster.known.get('web.a');
     const onFailure = { exec: { command: '/bin/sh', env: { MAILTO: 'a@example.org' } } };

@@ -19,14 +19,14 @@ import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
 interface ImportFlags {
-  /** False: --no-system. */
+  /** False when `--no-system` is given. */
   readonly system?: boolean;
   readonly pin?: 'host' | 'any';
   readonly host?: string;
   readonly prefix?: string;
   readonly timeZone?: string;
   readonly queue?: string;
-  /** False: --no-user. */
+  /** False when `--no-user` is given. */
   readonly user?: string | false;
   readonly overlap?: OverlapPolicy;
   readonly timeout?: number;
@@ -35,11 +35,11 @@ interface ImportFlags {
   readonly dryRun?: boolean;
 }
 
-/** What became of a line of the file, or of a schedule that no line stands for any more. */
+/** One row of the import report: the result for a crontab line, or for a schedule whose line was removed. */
 interface ImportedLine {
   readonly line: number | null;
   readonly scheduleId: string | null;
-  /** created, updated, unchanged, planned, kept, refused, left or deleted. */
+  /** One of: created, updated, unchanged, planned, kept, refused, left, deleted. */
   readonly change: string;
   readonly detail: string;
   readonly spec?: ScheduleSpec;
@@ -142,7 +142,10 @@ async function importCrontab(session: CliSession, file: string, text: string, fl
   for (const note of [...mailed.notes, ...notesOf(crontab, result, host, flags)]) session.note(note);
 }
 
-/** The lines of the file; whether they have a user column is asked for where it can't be told. */
+/**
+ * Parses the crontab. If the file seems to have a user column and neither `--system` nor `--no-system` is given, throws
+ * a usage error that asks for one.
+ */
 function crontabOf(file: string, text: string, { system }: ImportFlags): Crontab {
   const { isUser, isProgram } = hostNames();
   const crontab = parseCrontab(text, { system: system === true, isProgram });
@@ -152,7 +155,10 @@ function crontabOf(file: string, text: string, { system }: ImportFlags): Crontab
   throw new UsageError({ code: 'missingValue', option: '--system' }, advice);
 }
 
-/** A dry run needs no cluster: then nothing is known to be there. */
+/**
+ * Lists the cluster's schedules. A dry run also works without a reachable cluster, and then assumes that there are
+ * none.
+ */
 async function knownSchedules(session: CliSession, dryRun: boolean): Promise<Schedule[]> {
   const known: Schedule[] = [];
   try {
@@ -179,7 +185,9 @@ async function importSchedule(
   return { ...about, change };
 }
 
-/** A schedule whose line has gone from the file. */
+/**
+ * Handles a schedule whose line was removed from the crontab: deletes it with `--prune`, and otherwise only reports it.
+ */
 async function handleRemovedLine(
   session: CliSession,
   scheduleId: string,
@@ -195,7 +203,7 @@ async function handleRemovedLine(
   return { ...about, change: 'deleted', detail: 'not in the file any more' };
 }
 
-/** What has to be known besides. */
+/** Returns the notes to print after the import. */
 function notesOf(
   crontab: Crontab,
   { schedules, problems }: CrontabImport,
@@ -242,7 +250,10 @@ function userOf({ system, user }: ImportFlags): string | undefined {
 
 const MAX_PREFIX = 60;
 
-/** Two hosts have each their own /etc/crontab. */
+/**
+ * Derives the id prefix and labels that identify this crontab. They include the pinned host, because two hosts can have
+ * files with the same name.
+ */
 function sourceOf(
   file: string,
   host: string | undefined,

@@ -109,7 +109,7 @@ describe('looking at jobs', () => {
     ['worker', 'show', 'w1'],
     ['events', '--limit', '1'],
     ['job', 'wait', 'j1'],
-  ])('%s %s %s: what others wrote reaches no terminal as control characters', async (...words) => {
+  ])('%s %s %s: control characters from other users never reach the terminal', async (...words) => {
     const evil = 'a\u001b[2J\u001b]0;title\u0007\u009b1mb\u007f\r\nforged';
     const state = 'JOB_STATE_CANCELLED' as const;
     fated({ state });
@@ -297,7 +297,7 @@ describe('looking at the cluster', () => {
     expect(printed()).toMatchObject({ backup: { name: 'b', sizeBytes: 2_048, durationMs: 0, problem: '' } });
   });
 
-  it('cluster status begins with the verdict; without a majority its status is 4, and an election alone is no fault', async () => {
+  it('cluster status begins with the health summary; it exits with 4 without a majority, but not during an election', async () => {
     const follower = { address: 'a:1', role: 'MEMBER_ROLE_FOLLOWER' as const };
     const verdict = "no leader: c2, c3 can't be reached";
     const members = [{ id: 'c1', ...follower }, { id: 'c2' }, { id: 'c3' }];

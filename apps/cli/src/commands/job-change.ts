@@ -12,7 +12,7 @@ const IF_REVISION = [
   checked('--if-revision', revision),
 ] as const;
 
-/** `job retry`, `job resubmit`, `job change` and `job explain`. */
+/** Adds `job retry`, `job resubmit`, `job change` and `job explain`. */
 export function addJobChangeCommands(job: UsageCommand, session: CliSession): void {
   addRetry(job, session);
   addResubmit(job, session);

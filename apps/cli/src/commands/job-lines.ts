@@ -51,7 +51,9 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   });
 }
 
-/** One answer may end before it has as many lines as were asked for. */
+/**
+ * Fetches pages until it has the requested number of lines or the output ends. A single response may hold fewer lines.
+ */
 async function gather({ client }: CliSession, jobId: string, query: LinesQuery): Promise<JobLines> {
   const wanted = query.tail ?? query.limit ?? DEFAULT_LINES;
   const backwards = query.tail !== undefined;
@@ -59,7 +61,7 @@ async function gather({ client }: CliSession, jobId: string, query: LinesQuery):
   while (found.more && found.lines.length < wanted) {
     const edge = backwards ? 'from' : 'to';
     const place = { attempt: found.attempt, stdoutPosition: found.stdout[edge], stderrPosition: found.stderr[edge] };
-    // A line that may still grow comes again.
+    // Drop an unfinished last line: the next page returns it again.
     const settled = backwards ? found.lines : found.lines.filter((line) => line.position < found[line.stream].to);
     const next = await client.lines(jobId, {
       ...query,

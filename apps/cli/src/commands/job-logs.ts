@@ -49,7 +49,7 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
   command.action(async (jobId: string, flags: LogsFlags) => printLogs(session, jobId, flags));
 }
 
-/** `about` stands in front of each object, where the output is for programs. */
+/** Prints a job's output. With JSON or YAML output, the fields of `about` are added to each printed object. */
 export async function printLogs(
   session: CliSession,
   jobId: string,
@@ -94,7 +94,10 @@ async function printChunk(
   await writeOut(chunk.stream === 'stdout' ? session.io.stdout : session.io.stderr, data);
 }
 
-/** What is missing before a chunk. Where only a job's record is left, nobody knows how much that is. */
+/**
+ * Describes the output that is missing before a truncated chunk. Position 0 means that only the tail in the job's
+ * record is left, so the missing amount is unknown.
+ */
 export function goneText({ position, stream }: LogChunk): string {
   return position === 0
     ? `only the last part of ${stream} is left`

@@ -16,7 +16,7 @@ describe('contexts', () => {
     return `${status} ${cli.io.stdout.text}${cli.io.stderr.text}`;
   }
 
-  it('are made by login, chosen for good or for one command, and forgotten by logout', async () => {
+  it('are created by login, selected permanently or for one command, and removed by logout', async () => {
     await said('login guest');
     await said('login prod --token synod_secret');
     expect(await said('whoami')).toMatch(/^0 token ann/);

@@ -11,7 +11,7 @@ import { KEYS_OF_FILE, type CliSession } from '../session/session.js';
 const contextName = checked('the name', option.string({ summary: '', ...CONTEXT_NAME }));
 const MAX_TOKEN_BYTES = 4_096;
 
-/** Which cluster the commands go to, and as whom. */
+/** Adds the commands that select a cluster and an identity: login, logout, whoami and context. */
 export function addLoginCommands(root: UsageCommand, session: CliSession): void {
   const login = root
     .command('login')

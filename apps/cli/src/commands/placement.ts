@@ -9,7 +9,7 @@ import type { CliSession } from '../session/session.js';
 
 const howMany = option.integer({ summary: '', min: 1, max: 1_000, unit: 'workers' });
 const capacity = option.integer({ summary: '', min: 1, max: CAPACITY_MAX, unit: 'attempts' });
-/** Moved keys that a table shows; JSON has up to 1,000. */
+/** How many moved keys the table output shows. JSON output has up to 1,000. */
 const SHOWN_MOVES = 10;
 
 interface PolicyFlags extends PlacementOptionFlags {

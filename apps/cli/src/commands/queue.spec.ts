@@ -29,7 +29,7 @@ describe('queue', () => {
     expect(io.stdout.text).toMatch(/tokens: +0, next at 2023-11-1/);
   });
 
-  it('set changes what its flags say, leaves the rest, and only what it saw', async () => {
+  it('set changes only the given settings, conditional on the revision that it read', async () => {
     await expect(run('queue', 'set', 'mail', '--max-running', '0', '--max-running-per-key', '2')).resolves.toBe(0);
     expect(cluster.changes).toMatchObject([
       {
@@ -40,7 +40,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('set takes rates with a burst and none, and begins queues that nobody knows', async () => {
+  it('set accepts a rate with a burst and the rate none, and creates unknown queues', async () => {
     await run('queue', 'set', 'mail', '--rate', 'none');
     await run('queue', 'set', 'new', '--rate', '5/min/9', '--placement', 'consistentHash', '--lost-after', '30s');
     expect(cluster.changes).toMatchObject([
@@ -109,7 +109,7 @@ describe('job retry, change and explain', () => {
     await expect(run('job', 'change', 'j1', '--if-revision', '4')).resolves.toBe(2);
   });
 
-  it('explain says what holds a job and what would take that away', async () => {
+  it('explain prints a job’s pending reasons and their remedies', async () => {
     await run('job', 'explain', 'j1');
     expect(io.stdout.text).toContain('ready, 5 before it in its queue');
     expect(io.stdout.text).toContain('queue mail is paused: server moves\n    -> synod queue resume mail');

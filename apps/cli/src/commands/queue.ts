@@ -76,7 +76,7 @@ function limitsText({ maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs
   return parts.join('; ') || '-';
 }
 
-/** As `queue set --rate` takes it. */
+/** Formats a rate limit in the syntax of `queue set --rate`. */
 function rateText({ tokens, perMs, burst = tokens }: RateLimit): string {
   return `${tokens}/${formatDuration(perMs)}${burst === tokens ? '' : `/${burst}`}`;
 }
@@ -166,7 +166,7 @@ function addSet(queue: UsageCommand, session: CliSession): void {
   });
 }
 
-/** A queue of which nothing is known has revision 0. */
+/** Returns a queue's current settings and revision. An unknown queue has no settings and revision 0. */
 async function current(session: CliSession, name: string): Promise<Pick<Queue, 'settings' | 'revision'>> {
   const all = await session.client.queues.list();
   return all.find(({ queue }) => queue === name) ?? { settings: {}, revision: 0 };
@@ -179,7 +179,7 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(most === undefined ? {} : { maxRunning: most }),
     ...(perKey === undefined ? {} : { maxRunningPerKey: perKey }),
     ...(rate === undefined ? {} : { rate: rate === 'none' ? undefined : rate }),
-    // Options go with a policy: those of another would be refused.
+    // Changing the policy clears the placement options, because the cluster refuses options of a different policy.
     ...(placement === undefined
       ? {}
       : { placement: placement === 'none' ? undefined : placement, placementOptions: undefined }),

@@ -41,7 +41,7 @@ describe('run', () => {
     expect(cli.io.stderr.text.includes('synod: job j1')).toBe(status !== 0);
   });
 
-  it('asks the job to wait for it; where output was dropped all the same it says so, and a success is none', async () => {
+  it('asks for lossless output; if output was dropped anyway, it says so and does not exit with 0', async () => {
     fated({ output: [{ ...output('STDOUT', 1_000, 'the end'), truncated: true }] });
     await expect(run('run', '--', 'true')).resolves.toBe(1);
     expect(cli.io.stdout.text).toBe('the end');
@@ -52,7 +52,7 @@ describe('run', () => {
     await expect(run('run', '--', 'false')).resolves.toBe(7);
   });
 
-  it('a success is none either when only the record knows that output is lost, and the cause is said', async () => {
+  it('does not exit with 0 when only the job’s record shows lost output, and prints the cause', async () => {
     const message = 'a part of its stdout is lost (EROFS: read-only file system)';
     fated({ attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0, errorType: 'outputLost', message } });
     await expect(run('run', '--', 'true')).resolves.toBe(1);
@@ -86,7 +86,7 @@ describe('run', () => {
     expect(cli.io.stderr.text).toContain('synod job show j1');
   });
 
-  it('a reader that goes away ends the job as SIGPIPE would', async () => {
+  it('a reader that exits cancels the job, as SIGPIPE would', async () => {
     fated({ runsOn: true, output: [output('STDOUT', 0, 'begun')] });
     const ended = run('run', '--', 'yes');
     await cli.io.stdout.until('begun');
@@ -195,7 +195,7 @@ describe('run', () => {
     });
   });
 
-  it('--http with an answer that is kept in part is no success', async () => {
+  it('--http with a truncated response does not exit with 0', async () => {
     const answer = { status: 200, url: 'http://h/', headers: {}, body: 'half', truncated: true };
     const result = Buffer.from(JSON.stringify(answer));
     fated({ attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', result } });

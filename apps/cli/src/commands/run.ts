@@ -16,9 +16,12 @@ import { reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 import { goneText } from './job-logs.js';
 
-/** After the job's end, how long nothing may come of output that is still on its way: longer than it takes to notice a dead host. */
+/**
+ * After the job has finished, stop waiting for its remaining output if none arrives for this long. This exceeds the
+ * time needed to detect a dead host.
+ */
 const OUTPUT_IDLE_TIMEOUT_MS = 15_000;
-/** After Ctrl-C or SIGTERM: for the cluster to take the cancellation. */
+/** After Ctrl-C or SIGTERM, how long to wait for the cluster to accept the cancellation. */
 const CANCEL_TIMEOUT_MS = 3_000;
 const NOTHING = new Uint8Array(0);
 
@@ -53,15 +56,15 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
   });
 }
 
-/** One `synod run`, from submission to the exit status. */
+/** One invocation of `synod run`, from submission to exit status. */
 class JobRun {
   private readonly leaving = new AbortController();
   private jobId = '';
   private interrupts = 0;
   private cancelTimer: NodeJS.Timeout | undefined;
-  /** To exit with, once output can't be written any more. */
+  /** The exit status to use because stdout or stderr can no longer be written. Undefined while both work. */
   private lossStatus: number | undefined;
-  /** Whether a part of the output was not to be had. */
+  /** Whether some of the job's output could not be retrieved. */
   private isIncomplete = false;
   private hasOutput = false;
 
@@ -105,7 +108,7 @@ class JobRun {
     return this.statusOf(job);
   }
 
-  /** Of a request: the body of its answer, as curl would. */
+  /** For an HTTP job, prints the response body, as curl would. */
   private async printAnswer(job: Job): Promise<void> {
     const answer = job.spec.http === undefined ? undefined : readHttpResult(job.attempts.at(-1)?.result ?? NOTHING);
     if (answer === undefined || this.lossStatus !== undefined) return;
@@ -169,7 +172,10 @@ class JobRun {
     }
   }
 
-  /** No coordinator answers: whoever ends this process doesn't want to wait for one. */
+  /**
+   * Exits without confirmation of the cancellation. No coordinator has answered, and a user who interrupts doesn't want
+   * to keep waiting.
+   */
   private leaveWithoutAnswer(): void {
     const what =
       this.jobId === ''
@@ -179,7 +185,7 @@ class JobRun {
     this.leaving.abort();
   }
 
-  /** As a local command would be ended by SIGPIPE. */
+  /** Cancels the job when its output can't be written, just as SIGPIPE would end a local command. */
   private outputLost(status: number): void {
     if (this.lossStatus !== undefined) return;
     this.lossStatus = status;

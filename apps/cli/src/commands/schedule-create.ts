@@ -70,7 +70,7 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
 }
 
-/** Undefined: there is none. */
+/** Returns the schedule, or undefined if it doesn't exist. */
 async function findSchedule(session: CliSession, id: string): Promise<Schedule | undefined> {
   try {
     return await session.client.schedules.get(id);

@@ -15,7 +15,7 @@ export interface RevisionFlags {
 
 const revision = option.integer({ summary: '', min: 0, max: Number.MAX_SAFE_INTEGER, unit: 'count' });
 
-/** What `schedule create` and `schedule edit` take. */
+/** Adds the arguments and flags that `schedule create` and `schedule edit` share. */
 export function addDefinitionFlags(command: UsageCommand, ifRevision: string): void {
   command
     .argument('<id>', 'id of the schedule')
@@ -28,7 +28,10 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
   addJobFlags(addHttpFlags(command));
 }
 
-/** What became of it, and what it had before without anybody speaking of it now. `advice` goes on from there. */
+/**
+ * Prints the result of setting a schedule, and warns about settings that the update dropped implicitly. `advice` is
+ * appended to that warning.
+ */
 export async function reportScheduleChange(
   session: CliSession,
   id: string,

@@ -98,7 +98,7 @@ describe('edit', () => {
     expect(same(before?.job, specOf()?.job, job)).toEqual([]);
   });
 
-  it('takes away several at once', async () => {
+  it('unsets several settings at once', async () => {
     await run('edit', 'x', '--unset', 'until,time-zone,label');
     expect(specOf()?.endAtMs).toBeUndefined();
     expect(specOf()).toMatchObject({
@@ -107,7 +107,7 @@ describe('edit', () => {
     });
   });
 
-  it('by another kind of task says what went with the old one, without secrets', async () => {
+  it('to another kind of task lists the settings that were removed, without secrets', async () => {
     await expect(run('edit', 'x', '--http', 'http://h/', '--body', 'hi')).resolves.toBe(0);
     expect(specOf()?.job).toMatchObject({ http: { url: 'http://h/', method: 'POST' }, queue: 'reports' });
     expect(io.stderr.text).toBe('synod: x no longer has env, memory\n');
@@ -115,7 +115,7 @@ describe('edit', () => {
     expect(specOf()?.job).toMatchObject({ http: { url: 'http://other/', method: 'POST', body: Buffer.from('hi') } });
   });
 
-  it('goes for what somebody else has made of it meanwhile, unless a revision is asked for', async () => {
+  it('applies to a concurrently changed schedule, unless --if-revision is given', async () => {
     const meanwhile = () => {
       cluster.beforeSet = () => {
         cluster.beforeSet = undefined;
@@ -148,14 +148,14 @@ describe('edit', () => {
     expect(cluster.revisions.get('x')).toBe(1);
   });
 
-  it('of a schedule that is not there makes none', async () => {
+  it('of a missing schedule does not create it', async () => {
     await expect(run('edit', 'y', '--timeout', '1h')).resolves.toBe(3);
     expect(cluster.known.size).toBe(1);
   });
 });
 
-describe('create once more', () => {
-  it('replaces what flags can say, names what is gone, and keeps what follows a failure', async () => {
+describe('create with an existing id', () => {
+  it('replaces the settings, lists the removed ones, and keeps the on-failure job', async () => {
     await run('create', 'x', ...NIGHTLY, ...RICH, '--', 'tar', '-c');
     await expect(run('create', 'x', ...NIGHTLY, '--label', 'zone=1', '--', 'zip')).resolves.toBe(0);
     expect(io.stdout.text).toBe('x is updated (revision 2)\n');
@@ -185,7 +185,7 @@ describe('create once more', () => {
 });
 
 describe('secrets of a schedule', () => {
-  it('join those that are there, and go with their values', async () => {
+  it('are merged with the existing ones, and are unset together with their values', async () => {
     await run('create', 'x', ...NIGHTLY, '--env', 'A=1', '--secret-env', 'B=2', '--secret', 'C=c', '--', 'true');
     await run('edit', 'x', '--secret-env', 'SYNOD_ADDRESS', '--secret', 'D=d');
     expect(specOf()?.job?.exec).toMatchObject({

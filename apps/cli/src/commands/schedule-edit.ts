@@ -47,7 +47,8 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
           });
           return await reportScheduleChange(session, id, set, left, spec);
         } catch (error) {
-          // Somebody else has changed it meanwhile: what the flags say goes for that, too.
+          // `aborted` means that the schedule was changed concurrently. Retry, applying the edits to the new
+          // revision.
           const isLate = error instanceof SynodClientError && error.code === 'aborted';
           if (!isLate || ifRevision !== undefined || triesLeft === 0) throw error;
         }

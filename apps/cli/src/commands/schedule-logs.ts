@@ -31,7 +31,7 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
   ]);
   command.action(async (scheduleId: string, flags: ScheduleLogsFlags) => {
     const runs = await newestRuns(session, scheduleId, flags.limit);
-    // Jobs outlive their schedule: only without any does it matter whether there is one.
+    // Jobs outlive their schedule, so check that the schedule exists only if there are no runs.
     if (runs.length === 0) {
       await session.client.schedules.get(scheduleId);
       session.note(`${scheduleId} has not run yet; when it is due: synod schedule show ${scheduleId}`);
@@ -43,7 +43,7 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
   });
 }
 
-/** Newest first. Those that no worker ever had put nothing out. */
+/** Returns the schedule's latest jobs, newest first. Jobs without attempts are skipped, because they have no output. */
 async function newestRuns(session: CliSession, schedule: string, atMost: number): Promise<Job[]> {
   const runs: Job[] = [];
   for await (const job of session.client.list({ schedule, view: 'summary', pageSize: atMost })) {

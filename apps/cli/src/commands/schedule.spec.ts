@@ -123,7 +123,7 @@ describe('schedule', () => {
     await expect(run('schedule', 'preview', 'x', ...zone)).resolves.toBe(2);
   });
 
-  it('pause, resume, trigger, backfill and delete ask for what they are called', async () => {
+  it('pause, resume, trigger, backfill and delete send the matching requests', async () => {
     await run('schedule', 'create', 'x', '--every', '1m', '--', 'true');
     await expect(run('schedule', 'pause', 'x', '--reason', 'holiday', '--if-revision', '7')).resolves.toBe(0);
     await expect(run('schedule', 'resume', 'x')).resolves.toBe(0);

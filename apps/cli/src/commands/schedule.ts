@@ -22,7 +22,7 @@ interface RevisionFlags {
   readonly ifRevision?: number;
 }
 
-/** `synod schedule …`. */
+/** Adds `synod schedule` and its subcommands. */
 export function addScheduleCommand(root: UsageCommand, session: CliSession): void {
   const schedule = root
     .command('schedule')

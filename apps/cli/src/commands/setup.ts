@@ -8,7 +8,9 @@ import { NAME_HELP } from '../tls/tls-subject.js';
 
 const LOGIN = `synod token bootstrap --config ${ADMIN_CONFIG} --data /var/lib/synod-coordinator | synod login --config ${ADMIN_CONFIG}`;
 
-/** Certificate, options and start of a service, in one command for each host. */
+/**
+ * Adds `synod setup`, which gets a certificate, writes the configuration and starts a service in one command per host.
+ */
 export function addSetupCommand(root: UsageCommand, session: CliSession): void {
   const setup = root
     .command('setup')

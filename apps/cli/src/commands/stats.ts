@@ -41,7 +41,7 @@ const STATS_COLUMNS: readonly Column<StatsPoint>[] = [
   numberColumn('took p95', (point) => duration(0, point.duration?.p95Ms)),
 ];
 
-/** `synod count` and `synod stats`. */
+/** Adds `synod count` and `synod stats`. */
 export function addStatsCommands(root: UsageCommand, session: CliSession): void {
   const table = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string =>
     renderTable(columns, rows, session.io.stdout, session.paint);

@@ -17,12 +17,15 @@ export interface FilesFlags {
   readonly wait?: boolean;
 }
 
-/** Jobs waited for at the same time. */
+/** How many jobs `--wait` waits for concurrently. */
 const WAITS_AT_ONCE = 32;
-/** Failed jobs of which it is shown what they said last. */
+/** The tail of the output is printed for at most this many failed jobs. */
 const MOST_QUOTED = 3;
 
-/** Sets the queues, schedules and notifications of all files, then submits their jobs: all of them or none. `-` is the standard input. */
+/**
+ * Applies the queues, schedules and notifications of all files, then submits their jobs atomically. The name `-` means
+ * standard input.
+ */
 export async function submitFiles(session: CliSession, names: readonly string[], flags: FilesFlags): Promise<void> {
   const files: JobFile[] = [];
   for (const name of names) files.push(parseJobFile(await readText(session.io, name), nameOfFile(name)));
@@ -38,7 +41,10 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   if (flags.wait === true) session.exitStatus = await waitForAll(session, jobIds);
 }
 
-/** Where a field of a submission of these files stands. */
+/**
+ * Returns a function that maps a field of the submit request, such as `specs[2].queue`, to its location in the job
+ * files.
+ */
 export function placesOf(files: readonly JobFile[]): (field: string) => string {
   const jobs = files.flatMap((file) => file.jobs);
   const places = files.flatMap((file) => file.places);
@@ -48,7 +54,7 @@ export function placesOf(files: readonly JobFile[]): (field: string) => string {
   };
 }
 
-/** What the command line says goes before what the file says. */
+/** Picks the submission's idempotency key. A flag takes precedence over the file. */
 function keyOf(files: readonly JobFile[], names: readonly string[], flags: FilesFlags): ReturnType<typeof keyOptions> {
   const keyed = files.findIndex(({ idempotencyKey }) => idempotencyKey !== undefined);
   if (files.length > 1 && keyed !== -1 && flags.idempotencyKey === undefined) {
@@ -61,7 +67,10 @@ function keyOf(files: readonly JobFile[], names: readonly string[], flags: Files
   });
 }
 
-/** What is there already changes to what the file says; whether it is paused only where the file says that, too. */
+/**
+ * Creates or updates the file's queues, notifications and schedules. A paused state changes only if the file sets
+ * `paused`.
+ */
 async function setUp(
   session: CliSession,
   { queues, schedules: ofFile, notifications }: JobFile,
@@ -75,7 +84,7 @@ async function setUp(
     else if (paused === false) await allQueues.resume(queue);
     session.note(`queue ${queue} is set`);
   }
-  // Before the schedules, so that their first failure is told of.
+  // Set notifications before schedules, so that even a schedule's first failure is reported.
   for (const { place, name: notificationName, spec } of notifications) {
     const set = session.client.notifications.set(notificationName, spec);
     const { change, signingKey, warnings } = await placed(set, (field) => String(place.field(plainName(field))));
@@ -99,7 +108,7 @@ async function setUp(
   }
 }
 
-/** What the client or the cluster finds wrong with a part of a file is told with its place there. */
+/** Awaits a request, and rewrites its validation errors to point at the offending locations in the job file. */
 export async function placed<Result>(asked: Promise<Result>, placeOf: (field: string) => string): Promise<Result> {
   try {
     return await asked;
@@ -110,7 +119,7 @@ export async function placed<Result>(asked: Promise<Result>, placeOf: (field: st
   }
 }
 
-/** 0 when all have succeeded, else the status of the first that hasn't. */
+/** Waits for all jobs. Returns 0 if all succeeded, otherwise the exit status of the first job that didn't. */
 async function waitForAll(session: CliSession, jobIds: readonly string[]): Promise<number> {
   const statuses = new Map<string, number>();
   let failures = 0;

@@ -34,7 +34,7 @@ describe('submit', () => {
     expect(cluster.keys[1]).toBe('mine');
   });
 
-  it('a key, and for how long it is remembered, comes from flags or from the file, whose own say less', async () => {
+  it('the idempotency key and its lifetime come from flags or from the file; flags take precedence', async () => {
     const file = join(directory, 'keyed.yaml');
     writeFileSync(
       file,
@@ -158,7 +158,7 @@ describe('submit', () => {
     expect(cluster.submitted).toEqual([]);
   });
 
-  it('several files are submitted together, and what is wrong is told with file, line and job', async () => {
+  it('several files are submitted together, and errors name the file, line and job', async () => {
     const files = {
       'a.yaml': 'exec: a',
       'b.YML': '[{exec: b}, {exec: c}]',
@@ -195,7 +195,7 @@ describe('submit', () => {
     chmodSync(file, 0o755);
     await expect(run('submit', file)).resolves.toBe(0);
     expect(cluster.submitted).toMatchObject([{ exec: { command: 'sh' } }, { exec: { command: file } }]);
-    // The workers may have the same script with the right to execute it, or what nobody finds here.
+    // A local script or a missing file is accepted, because it may exist as an executable on the workers.
     const script = join(directory, 'nightly.sh');
     writeFileSync(script, '#!/bin/sh\ntrue\n');
     const unknown = `${'x'.repeat(300)}.sh`;

@@ -74,7 +74,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
   });
 }
 
-/** The files whose jobs are to be submitted; undefined when the words are a command. */
+/** Returns the job files named on the command line, or undefined if the arguments are a command to run. */
 export function filesOf(words: readonly string[], { file, handler }: SubmitFlags): readonly string[] | undefined {
   const [first = ''] = words;
   if (file === undefined && handler === undefined && !FILE_NAME.test(first)) refuseDataFile(words);

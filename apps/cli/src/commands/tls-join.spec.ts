@@ -23,7 +23,7 @@ describe('synod tls join', () => {
   let server: Server;
   let orders: CertificateOrder[];
 
-  /** Starts a server in the place of the coordinator, and gives a word for it. */
+  /** Starts a server that stands in for the coordinator, and returns a join token for it. */
   async function serve({
     role = 'coordinator',
     showsOther = false,
@@ -85,12 +85,12 @@ describe('synod tls join', () => {
     ['is of another authority', { showsOther: true, signedByOther: true }, 1],
     ['only shows the right authority', { signedByOther: true }, 4],
     ['is no coordinator', { role: 'registry' }, 4],
-  ])('tells nothing to a server that %s', async (_what, pose, status) => {
+  ])('sends no secret to a server that %s', async (_what, pose, status) => {
     expect(await tlsJoin(await serve(pose), '--name', 'r1', '--host', 'a')).toBe(status);
     expect(orders).toEqual([]);
   });
 
-  it('spends no use on half a word, or on a name that is wrong', async () => {
+  it('does not use up the join token when it is incomplete or the name is invalid', async () => {
     const word = await serve();
     expect([await tlsJoin(word.slice(0, -1)), await tlsJoin(word, '--name', 'ca')]).toEqual([2, 2]);
     expect(orders).toEqual([]);

@@ -39,7 +39,7 @@ export function addTlsJoinCommand(tls: UsageCommand, session: CliSession): void 
   withExamples(command, [['synod tls join TOKEN --name w1 --out tls', 'write tls/w1.pem, tls/w1.key and tls/ca.pem']]);
   command.action(async (text: string, { out, name, host }: JoinFlags) => {
     const joinToken = await readJoinToken(text, session.io);
-    // All that can fail here does so before a use of the word is spent.
+    // Run all local checks first, so that a failure doesn't waste a use of the join token.
     await ensureDirectory(out);
     const existing = (await subjectsIn(out)).filter(
       (it) => it.role === joinToken.role && it.name === (name ?? it.name),

@@ -20,7 +20,7 @@ import { addTlsJoinCommand } from './tls-join.js';
 const lifetime = option.durationMs({ summary: '', minMs: 60_000, maxMs: AUTHORITY_LIFETIME_MS });
 const role = option.choice({ summary: '', choices: PROCESS_ROLES });
 
-/** Certificates without another tool. */
+/** Adds `synod tls`, which creates certificates without an external tool. */
 export function addTlsCommand(root: UsageCommand, session: CliSession): void {
   const tls = root
     .command('tls')
@@ -47,7 +47,7 @@ function addInitCommand(tls: UsageCommand, session: CliSession): void {
     const key = join(out, 'ca.key');
     await refuseToReplace(cert);
     await refuseToReplace(key);
-    // Loaded when it is needed: it would slow down the start of every other command.
+    // Imported lazily, because loading this library would slow down the start of every other command.
     const { createAuthority } = await import('@synod/certificates');
     const authority = await createAuthority(AUTHORITY_LIFETIME_MS);
     await writeFiles(out, { 'ca.key': authority.key, 'ca.pem': authority.cert });

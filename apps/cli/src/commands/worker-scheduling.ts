@@ -11,7 +11,7 @@ import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 const deadline = option.durationMs({ summary: '', minMs: 0, maxMs: 30 * 86_400_000 });
 const wait = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 
-/** Between two looks at a worker that is waited for. */
+/** How often `drain --wait` polls the worker. */
 const POLL_INTERVAL_MS = 500;
 
 interface DrainFlags {
@@ -130,7 +130,7 @@ async function untilIdle(session: CliSession, workerId: string, timeoutMs: numbe
   }
 }
 
-/** How many attempts a worker has still, and how the job of one of them stands. */
+/** Describes a drain's progress: how many attempts are still active, and the status of one of their jobs. */
 async function drainStatus(session: CliSession, workerId: string): Promise<string | undefined> {
   const { activeAttempts, evictAtMs } = await session.client.worker(workerId);
   if (activeAttempts === 0) return undefined;
@@ -143,7 +143,7 @@ async function drainStatus(session: CliSession, workerId: string): Promise<strin
 async function statusOfOneJob(session: CliSession, workerId: string): Promise<string | undefined> {
   const filter = { worker: workerId, states: ['running', 'assigned'] } as const;
   for await (const { jobId, attempts } of session.client.list(filter))
-    // One that was lost here may run elsewhere.
+    // The list includes jobs that were lost on this worker and now run elsewhere. Skip those.
     if (attempts.at(-1)?.workerId === workerId) return jobStatusLine(session, jobId);
   return undefined;
 }

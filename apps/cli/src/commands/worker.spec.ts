@@ -47,7 +47,7 @@ describe('worker scheduling', () => {
     expect(cli.io.stdout.text).toContain('worker w1 is active; 2 attempts run there\n');
   });
 
-  it('a list shows it in the place of online', async () => {
+  it('worker list shows the scheduling state instead of online', async () => {
     await run('worker', 'list');
     expect(cli.io.stdout.text).not.toContain('REASON');
     cli.freshIo();
@@ -61,7 +61,7 @@ describe('worker scheduling', () => {
   });
 
   it('drain --wait returns when nothing runs there any more', async () => {
-    cli.cluster.looksUntilIdle = 3;
+    cli.cluster.pollsUntilIdle = 3;
     await expect(run('worker', 'drain', 'w1', '--wait', '--output', 'json')).resolves.toBe(0);
     expect(printed()).toMatchObject({ scheduling: 'draining', activeAttempts: 0 });
   });

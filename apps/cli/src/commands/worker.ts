@@ -32,7 +32,10 @@ export function addWorkerCommand(root: UsageCommand, session: CliSession): void 
   );
 }
 
-/** Those that are there. People also see who was lost lately; programs that count workers ask for `--all`. */
+/**
+ * Whether `worker list` shows a worker without `--all`: it is online or was lost recently. JSON and YAML output doesn't
+ * fetch lost workers without `--all`.
+ */
 function isShown({ state, lostAtMs = 0 }: Worker): boolean {
   return state === 'online' || (state === 'lost' && Date.now() - lostAtMs < LOSS_IS_NEWS_MS);
 }
@@ -50,7 +53,7 @@ function addShow(worker: UsageCommand, session: CliSession): void {
   );
 }
 
-/** Why a worker takes no work; there only while one of them says it. */
+/** The column with the reason for a drain or cordon. It is shown only if at least one worker has a reason. */
 const REASON = { title: 'reason', value: ({ schedulingReason }: Worker) => schedulingReason || '-', shrinks: true };
 
 function columns(session: CliSession) {
@@ -72,7 +75,7 @@ function columns(session: CliSession) {
   ];
 }
 
-/** What matters first: a worker that is there may have been told to take no work. */
+/** The state to display. For an online worker, `draining` or `cordoned` takes precedence over `online`. */
 function stateOf({ state, scheduling }: Worker): string {
   return state === 'online' && scheduling !== 'active' ? scheduling : state;
 }

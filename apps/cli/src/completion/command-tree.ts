@@ -1,21 +1,21 @@
 import type { Command } from 'commander';
 import { OUTPUT_FORMATS } from '../session/session.js';
 
-/** What can be typed at one place of the command line. */
+/** The completions that are available after one command or subcommand. */
 export interface CompletionNode {
-  /** Words of the command, such as `['job', 'show']`; empty for synod itself. */
+  /** The command's path, such as `['job', 'show']`. Empty for `synod` itself. */
   readonly path: readonly string[];
-  /** Names of its commands, then its flags and those of all. */
+  /** The command's subcommands, then its own flags, then the global flags. */
   readonly words: readonly string[];
 }
 
 export interface CommandTree {
   readonly nodes: readonly CompletionNode[];
-  /** Values of flags that have few. */
+  /** The allowed values of each flag that has a fixed set of choices. */
   readonly choices: ReadonlyMap<string, readonly string[]>;
 }
 
-/** All commands and flags below `root`, as the help knows them. */
+/** Collects all commands and visible flags below `root`. */
 export function commandTree(root: Command): CommandTree {
   const nodes: CompletionNode[] = [];
   const choices = new Map<string, readonly string[]>([

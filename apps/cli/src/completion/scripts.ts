@@ -3,7 +3,10 @@ import type { CommandTree } from './command-tree.js';
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** A script that makes the shell complete commands, flags and their values. It asks nobody: what it knows was written into it. */
+/**
+ * Generates a script that completes commands, flags and flag values. The script is static: it calls neither the CLI nor
+ * the cluster.
+ */
 export function completionScript(shell: Shell, tree: CommandTree): string {
   switch (shell) {
     case 'bash':
@@ -17,7 +20,10 @@ export function completionScript(shell: Shell, tree: CommandTree): string {
 
 const quoted = (path: readonly string[]): string => `'${path.map((word) => ` ${word}`).join('')}'`;
 
-/** Behind `--` stands a command of the system: that is completed by the shell's own means. */
+/**
+ * Generates the bash script. After `--` comes the user's own command, so the script completes program and file names
+ * there.
+ */
 function bashScript({ nodes, choices }: CommandTree): string {
   const commands = nodes.filter(({ path }) => path.length > 0).map(({ path }) => quoted(path));
   const values = [...choices].map(([flag, words]) => `    ${flag}) words='${words.join(' ')}' ;;`);

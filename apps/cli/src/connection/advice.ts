@@ -1,7 +1,10 @@
 import type { SynodClientError } from '@synod/client';
 import { probe, type Finding, type ProbeSecurity } from './probe.js';
 
-/** In the order in which the findings tell most: advice is given for the first. */
+/**
+ * The description and advice for each finding, most informative first. Only the advice for the first matching finding
+ * is printed.
+ */
 const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => string; readonly advice: string }>> = {
   webServer: {
     what: (where) => `a web server answers at ${where}, not the gRPC port of a coordinator`,
@@ -61,13 +64,13 @@ const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => str
   },
 };
 
-/** Whether what failed is the connection, so that a look at the addresses tells more than the error. */
+/** Whether the error is a connection failure, in which case probing the addresses gives a better message. */
 export function isUnreachable(error: unknown): error is SynodClientError {
   const { code, facts } = error as Partial<SynodClientError>;
   return code === 'unavailable' && facts?.reason === 'UNREACHABLE' && facts.addresses.length > 0;
 }
 
-/** One line: what is there instead of coordinators, and what to do about it. */
+/** Probes the addresses, and returns one line that says what was found instead of coordinators and how to fix it. */
 export async function unreachableLine(addresses: readonly string[], security: ProbeSecurity): Promise<string> {
   const found = await Promise.all(addresses.map((address) => probe(address, security)));
   const order = Object.keys(FINDINGS) as Finding[];

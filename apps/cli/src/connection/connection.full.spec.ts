@@ -17,7 +17,7 @@ const names = Object.keys(COMMAND_WORDS);
 const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
 if (!hasOpenssl) process.stderr.write('skipped: connections by TLS (there is no openssl command)\n');
 
-/** What listens in this test, ended after it. */
+/** Functions that close the servers started by a test. They run after the test. */
 const closing: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of closing.splice(0)) await close();
@@ -39,14 +39,17 @@ async function listening(server: Server): Promise<string> {
 
 const webServer = () => listening(createWebServer((_request, response) => response.end('hello')));
 
-/** A gRPC server that has no services of a coordinator, as a registry has not. */
+/** Starts a gRPC server without any coordinator services, like a registry. */
 async function nonCoordinator(security: RpcSecurity): Promise<string> {
   const server: RpcServer = createRpcServer({ security, reflection: false });
   closing.push(() => server.stop(0));
   return server.listen('127.0.0.1:0');
 }
 
-/** In front of a coordinator: ends the connection as soon as the caller's second message is there, that is, amid its first call. */
+/**
+ * Starts a proxy to a coordinator that closes the connection on the client's second message, in the middle of the first
+ * call.
+ */
 function breaksOff(address: string): Promise<string> {
   const port = Number(address.split(':')[1]);
   return listening(
@@ -65,12 +68,16 @@ function breaksOff(address: string): Promise<string> {
   );
 }
 
-/** The line on stderr; that there is one, status 4 and nothing on stdout is asserted here. */
+/**
+ * Runs a command and returns its error line. Asserts that there is exactly one line, that the status is 4, and that
+ * stdout is empty.
+ */
 async function errorLineOf(argv: readonly string[], env: Record<string, string>): Promise<string> {
   const io = new FakeIo(env);
   const status = await runCli(argv, io);
   expect({ argv, status, stdout: io.stdout.text }).toEqual({ argv, status: 4, stdout: '' });
-  // On a machine that is very busy the last try takes so long that this comes before.
+  // On a very busy machine, the last attempt is slow enough for the outage notice to be printed first. Strip the
+  // notice.
   const text = io.stderr.text.replace(/^synod: the cluster does not answer at [^\n]*; still trying, [^\n]*\n/, '');
   expect(text).toMatch(/^synod: [^\n]*\n$/);
   expect(text).not.toMatch(/Error:|ECONN|UNAVAILABLE|\bat .*:\d+:\d+/);
@@ -82,15 +89,15 @@ it('every command that talks to a cluster is tried here', () => {
 });
 
 interface Fault {
-  /** Opens what listens there. */
+  /** Starts the faulty server and returns its address. */
   readonly at: () => Promise<string> | string;
   readonly says: (address: string) => string;
-  /** Of the environment, besides the address. */
+  /** Environment variables to set in addition to the address. */
   readonly env?: () => Record<string, string>;
   readonly needsTls?: boolean;
 }
 
-/** Tried with every command. */
+/** Connection faults that are tested with every command. */
 const FAULTS: Readonly<Record<string, Fault>> = {
   'nobody listens': {
     at: () => '127.0.0.1:1,127.0.0.1:2',
@@ -103,7 +110,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     says: (address) => `a web server answers at ${address}, not the gRPC port of a coordinator; give that port`,
   },
   'a coordinator whose connections break amid calls': {
-    // No call gets through, so any gRPC server does behind it.
+    // No call gets through the proxy, so any gRPC server works as its backend.
     at: async () => breaksOff(await nonCoordinator({ insecure: false })),
     says: (address) => `no coordinator reachable: calls to ${address} break off; is that a coordinator`,
   },
@@ -118,7 +125,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** Tried with one command: all come by the same way. */
+/** Connection faults that are tested with only one command, because all commands share the same error path. */
 const RARER_FAULTS: Readonly<Record<string, Fault>> = {
   'takes connections and ends them': {
     at: () => listening(createServer((socket) => socket.destroy())),
@@ -168,13 +175,14 @@ const RARER_FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
-describe('where no coordinator is, one line says what is there instead and what to do, with status 4', () => {
+describe('when no coordinator is reachable, one line gives the cause and advice, with status 4', () => {
   const possible = (faults: typeof FAULTS) =>
     Object.entries(faults).filter(([, { needsTls }]) => needsTls !== true || hasOpenssl);
 
   /**
-   * Resolves with what was told otherwise. The commands run beside each other, as each tries for some seconds. Eight share a server:
-   * one for all, in this busy process, would take their connections too late.
+   * Returns the commands whose error message wasn't the expected one. The commands run concurrently, because each
+   * retries for a few seconds. Each server handles eight of them: a single server in this busy process would accept
+   * connections too late.
    */
   const unexpectedMessages = async ({ at, says, env }: Fault, commands: readonly string[]) => {
     const servers: (Promise<string> | string)[] = [];
@@ -202,14 +210,14 @@ it('a submission whose answer is lost says that the job may still run, and how t
   expect(await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
 });
 
-describe('what can be seen to be wrong without a connection', () => {
-  it('a file of TLS that is not there is wrong usage', async () => {
+describe('errors that are detected without a connection', () => {
+  it('a missing TLS file is a usage error', async () => {
     cli.freshIo();
     await expect(cli.run('jobs', '--tls-ca', '/nowhere/ca.pem')).resolves.toBe(2);
     expect(cli.io.stderr.text).toMatch(/^synod: [^\n]*\/nowhere\/ca\.pem[^\n]*--tls-ca can't be read[^\n]*\n$/);
   });
 
-  it('an expired certificate of one’s own is called that', async () => {
+  it('an expired client certificate is reported as expired', async () => {
     const { cert, key } = await expiredCertificate();
     writeFileSync(pem('expired'), cert + key);
     cli.freshIo();
@@ -228,7 +236,7 @@ describe('what can be seen to be wrong without a connection', () => {
   );
 });
 
-describe('a coordinator that dies while something is waited for', () => {
+describe('a coordinator that dies during a wait', () => {
   const runsOn = async () => {
     cli.cluster.fate = { runsOn: true };
     await cli.run('submit', '--', 'sleep', '60');
@@ -249,7 +257,7 @@ describe('a coordinator that dies while something is waited for', () => {
     return status === 124 && !cli.io.stderr.text.includes('still trying') ? undefined : status;
   }
 
-  it('is told in one line, and the wait goes on until its time is over', async () => {
+  it('is reported in one line, and the wait continues until its timeout', async () => {
     let timeoutSeconds = 3;
     let status = await waitThroughOutage(timeoutSeconds);
     while (status === undefined && timeoutSeconds < 48) {
@@ -265,7 +273,7 @@ describe('a coordinator that dies while something is waited for', () => {
     );
   });
 
-  it('`run` tells it, too, and Ctrl-C twice leaves with a word on where to look', async () => {
+  it('`run` reports it too, and a second Ctrl-C exits with a hint on how to find the job', async () => {
     cli.cluster.fate = { runsOn: true };
     cli.io.quietMs = 500;
     const running = cli.run('run', '--', 'sleep', '60');
@@ -284,7 +292,7 @@ describe('a coordinator that dies while something is waited for', () => {
 });
 
 describe('`run` ends at the first SIGTERM although no coordinator answers', () => {
-  /** Then three seconds pass. */
+  /** Presses Ctrl-C, then advances the fake clock by three seconds. */
   const terminate = () => {
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'performance', 'hrtime', 'Date'] });
     cli.io.pressCtrlC();
@@ -319,7 +327,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const pem = (name: string): string => join(folder, `${name}.pem`);
 
-/** That of a coordinator on this host; `expired-ca.pem` is its authority. */
+/** Creates an expired certificate for a local coordinator. Its CA is written to `expired-ca.pem`. */
 async function expiredCertificate(): Promise<{ readonly cert: string; readonly key: string }> {
   const { createAuthority, issueCertificate } = await import('@synod/certificates');
   const authority = await createAuthority(60_000);
@@ -328,7 +336,7 @@ async function expiredCertificate(): Promise<{ readonly cert: string; readonly k
   return issueCertificate(authority, request);
 }
 
-/** A certificate that is its own authority, by the openssl command, and its key; made once for each name. */
+/** Creates a self-signed certificate and its key with openssl, once per name. */
 function certificate(name: string, subjectAltName: string): { tlsCertFile: string; tlsKeyFile: string } {
   const files = { tlsCertFile: pem(name), tlsKeyFile: join(folder, `${name}.key`) };
   if (existsSync(files.tlsCertFile)) return files;

@@ -2,31 +2,34 @@ import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 
-/** What is found at an address where no coordinator answered. */
+/** What a probe found at an address where no coordinator answered. */
 export type Finding =
-  /** Nobody listens. */
+  /** Nothing listens on the port. */
   | 'refused'
-  /** The name is unknown. */
+  /** The host name doesn't resolve. */
   | 'noHost'
-  /** The host does not answer. */
+  /** The host is unreachable. */
   | 'away'
-  /** Takes connections and says nothing. */
+  /** The server accepts connections but sends nothing. */
   | 'silent'
-  /** Takes connections and ends them. */
+  /** The server accepts connections and then closes them. */
   | 'closes'
   | 'webServer'
   | 'wantsTls'
   | 'withoutTls'
   | 'untrusted'
   | 'wrongName'
-  /** Its certificate has, or ours has by its clock. */
+  /**
+   * The server's certificate has expired. `callsOursExpired` means that the server rejects the CLI's certificate as
+   * expired.
+   */
   | 'expired'
   | 'callsOursExpired'
   | 'wantsCertificate'
-  /** Speaks HTTP/2, as coordinators do, so it has come up meanwhile or breaks calls off. */
+  /** The server speaks HTTP/2, like a coordinator. It has either just started or is aborting calls. */
   | 'answers';
 
-/** TLS files, as the flags name them. */
+/** The paths given by `--tls-cert`, `--tls-key` and `--tls-ca`. */
 export interface ProbeSecurity {
   readonly tlsCertFile?: string;
   readonly tlsKeyFile?: string;
@@ -34,10 +37,13 @@ export interface ProbeSecurity {
 }
 
 const PROBE_TIMEOUT_MS = 1_000;
-/** TLS 1.3 refuses a caller's missing certificate only after the handshake has ended for the caller. */
+/**
+ * How long to wait for a rejection after the handshake. In TLS 1.3, a missing client certificate is rejected only after
+ * the client considers the handshake complete.
+ */
 const REFUSAL_TIMEOUT_MS = 300;
 const STEP_MS = 50;
-/** How HTTP/2 begins, with an empty SETTINGS frame. */
+/** The HTTP/2 connection preface, followed by an empty SETTINGS frame. */
 const PREFACE = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
@@ -54,7 +60,7 @@ const BY_CODE: Readonly<Record<string, Finding>> = {
   ETIMEDOUT: 'away',
 };
 
-/** Looks at what is there, within some seconds, by opening a connection or two of its own. Never throws. */
+/** Diagnoses an address by opening one or two connections to it. Finishes within a few seconds and never throws. */
 export async function probe(address: string, security: ProbeSecurity): Promise<Finding> {
   const colon = address.lastIndexOf(':');
   const place = { host: address.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(address.slice(colon + 1)) };
@@ -63,7 +69,7 @@ export async function probe(address: string, security: ProbeSecurity): Promise<F
   if (usesTls) return probeTls(place, security);
   const finding = await probePlain(place);
   if (finding !== 'closes' && finding !== 'silent') return finding;
-  // A server that waits for TLS says nothing to what it doesn't understand.
+  // A TLS server may ignore or drop a plaintext request, so try a TLS handshake too.
   const handshake = await probeTls(place, {});
   return ['refused', 'away', 'closes', 'silent', 'withoutTls'].includes(handshake) ? finding : 'wantsTls';
 }
@@ -105,7 +111,7 @@ function probeTls(place: Place, security: ProbeSecurity): Promise<Finding> {
       if (code === 'CERT_HAS_EXPIRED') found('expired');
       else found(code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? 'wrongName' : 'untrusted');
     });
-    // What a server sends after the handshake, a refusal included, is seen only by somebody who reads.
+    // Keep reading, or an alert that the server sends after the handshake would go unnoticed.
     socket.resume();
     socket.on('error', (error: NodeJS.ErrnoException) => found(findingOfTls(error)));
     socket.on('close', () => found('closes'));
@@ -130,7 +136,10 @@ function files({ tlsCertFile, tlsKeyFile, tlsCaFile }: ProbeSecurity): Connectio
   return { ...(cert && { cert }), ...(key && { key }), ...(ca && { ca }) };
 }
 
-/** The first finding that `watch` reports, or what it returns when time is over. The socket is gone afterwards. */
+/**
+ * Resolves with the first finding that `watch` reports. On timeout, resolves with the result of the function that
+ * `watch` returned. Destroys the socket either way.
+ */
 function settled(socket: Socket, watch: (found: (finding: Finding) => void) => () => Finding): Promise<Finding> {
   return new Promise((resolve) => {
     const found = (finding: Finding): void => {
@@ -142,7 +151,10 @@ function settled(socket: Socket, watch: (found: (finding: Finding) => void) => (
   });
 }
 
-/** Counts in steps, and a late one for no more than the others: time in which this process couldn't read is no silence of the server. */
+/**
+ * Calls `over` after the timeout. Time is counted in small fixed steps, so that a stall of this process isn't mistaken
+ * for a silent server.
+ */
 function afterWaiting(socket: Socket, timeoutMs: number, over: () => void): void {
   if (socket.destroyed) return;
   if (timeoutMs <= 0) return over();

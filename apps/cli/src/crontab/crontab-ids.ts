@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 
-// An id has 128 characters.
+// Leaves room for the prefix and a numeric suffix within the 128 characters of a schedule id.
 const MAX_NAME = 60;
 
-/** What stands before the program that a line is there for: directories, conditions, settings, brackets. */
+/**
+ * Shell constructs that can precede a line's main program: brackets, `cd`, conditions, variable assignments and
+ * wrappers.
+ */
 const BEFORE_PROGRAM = [
   /^[({!]\s*/,
   /^cd(\s+[^\s;&|]+)?\s*(&&|;)\s*/,
@@ -14,11 +17,11 @@ const BEFORE_PROGRAM = [
   /^(exec|nohup|env)\s+/,
 ];
 
-/** What a line is called: the name of its program. */
+/** Derives a schedule name from a crontab command: the name of the program that it runs. */
 export function nameOf(command: string): string {
   const words = programOf(command.trim()).split(/\s+/);
   const program = posix.basename(words[0] ?? '');
-  // run-parts says nothing; what it runs does.
+  // `run-parts` alone is not a useful name, so append the directory that it runs.
   const folder = program === 'run-parts' ? words.slice(1).find((word) => word.startsWith('/')) : undefined;
   return safeId(folder === undefined ? program : `${program}-${posix.basename(folder)}`, 'job');
 }
@@ -31,7 +34,7 @@ function programOf(command: string): string {
   }
 }
 
-/** An id that nobody has; the second line of a name gets `-2`. */
+/** Returns an unused schedule id. If the name is taken, appends `-2`, `-3` and so on. */
 export function freeId(prefix: string, name: string, isTaken: (id: string) => boolean): string {
   const first = `${prefix}${shortened(name, MAX_NAME)}`;
   for (let number = 1; ; number += 1) {
@@ -40,13 +43,16 @@ export function freeId(prefix: string, name: string, isTaken: (id: string) => bo
   }
 }
 
-/** Whether an id is one that a line of this name may have, by this version or by those that only cut long names. */
+/**
+ * Whether an import could have generated `id` for this name. Also accepts ids from older versions, which truncated long
+ * names without a hash.
+ */
 export function isIdOf(id: string, prefix: string, name: string): boolean {
   const names = [shortened(name, MAX_NAME), name.slice(0, MAX_NAME)].map((it) => `${prefix}${it}`);
   return names.some((it) => id.startsWith(it) && /^(?:-\d+)?$/.test(id.slice(it.length)));
 }
 
-/** What is cut gets a hash of the whole, so that two long texts with one beginning stay two. */
+/** Truncates a long text and appends a hash of the whole, so that two texts with the same beginning stay distinct. */
 export function shortened(text: string, maxCharacters: number): string {
   if (text.length <= maxCharacters) return text;
   const hash = createHash('sha256').update(text).digest('hex').slice(0, HASH_CHARACTERS);
@@ -55,7 +61,7 @@ export function shortened(text: string, maxCharacters: number): string {
 
 const HASH_CHARACTERS = 8;
 
-/** With the characters that an id may have. */
+/** Replaces the characters that an id may not contain. Returns `otherwise` if nothing is left. */
 export function safeId(text: string, otherwise: string): string {
   return text.replaceAll(/[^A-Za-z0-9._-]+/g, '-').replace(/^[^A-Za-z0-9]+|-+$/g, '') || otherwise;
 }

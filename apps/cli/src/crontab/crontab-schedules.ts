@@ -7,39 +7,39 @@ import { commandOf, isImported, isOfFile, schedulesOfLines } from './known-sched
 import { mailToOf, type MailTo } from './mail-to.js';
 import type { Crontab, CrontabEntry, CrontabProblem } from './parse-crontab.js';
 
-/** A schedule that stands for a line of a crontab. */
+/** The schedule for one line of a crontab. */
 export interface ImportedSchedule {
   readonly line: number;
   readonly scheduleId: string;
   readonly spec: ScheduleSpec;
-  /** As the line has it, for people. */
+  /** The command as written in the crontab, for display. */
   readonly command: string;
-  /** The next time at which it fires. */
+  /** The schedule's next firing time. */
   readonly nextMs: number | undefined;
-  /** Who is told when it fails. */
+  /** The notification that sends email when the job fails. */
   readonly mailTo?: MailTo | undefined;
-  /** The job that mailed for an earlier import. */
+  /** The on-failure job that an earlier import created to send email. */
   readonly oldMail?: JobSpec | undefined;
-  /** What was changed since the last import, and stays. */
+  /** Descriptions of the settings that were changed since the last import and are preserved. */
   readonly kept: readonly string[];
-  /** It runs this command, and somebody made it anew since: it is left as it is. */
+  /** True if a user has recreated the schedule by hand with the same command. The import then leaves it unchanged. */
   readonly isForeign: boolean;
 }
 
 export interface CrontabImport {
   readonly schedules: readonly ImportedSchedule[];
   readonly problems: readonly CrontabProblem[];
-  /** Ids of those that an import of this file made, and for which no line stands any more. */
+  /** Ids of schedules that an earlier import of this file created, and whose lines have since been removed. */
   readonly left: readonly string[];
 }
 
-/** What cron itself sets, unless the file does. */
+/** Cron's defaults for SHELL and PATH, used unless the crontab sets them. */
 const DEFAULT_SHELL = '/bin/sh';
 const DEFAULT_PATH = '/usr/bin:/bin';
 
 /**
- * Schedules that do what cron did: jobs start whatever else runs, and what was missed isn't made up for. A line finds the schedule that was made
- * of it before; what was changed of that since stays.
+ * Converts a crontab to schedules that behave like cron: runs may overlap, and missed runs are not caught up. Each line
+ * is matched to the schedule from an earlier import, whose later changes are preserved.
  */
 export function crontabSchedules(crontab: Crontab, options: ImportOptions): CrontabImport {
   const schedules: ImportedSchedule[] = [];
@@ -64,7 +64,7 @@ export function crontabSchedules(crontab: Crontab, options: ImportOptions): Cron
     }
   }
   const standing = new Set(found.values());
-  // A line that is refused has not gone.
+  // A line that failed to parse is still in the file, so its schedule must not count as removed.
   const isRefused = ({ spec }: Schedule) => crontab.problems.some(({ text }) => text?.endsWith(commandOf(spec)));
   return {
     schedules,
@@ -73,7 +73,7 @@ export function crontabSchedules(crontab: Crontab, options: ImportOptions): Cron
   };
 }
 
-/** @throws CronError */
+/** Builds the schedule for one line. `before` is the schedule from an earlier import, if any. @throws CronError */
 function scheduleOf(
   entry: CrontabEntry,
   before: Schedule | undefined,
@@ -96,14 +96,20 @@ function scheduleOf(
   return { ...about, scheduleId, spec, kept, oldMail, mailTo: mailToOf(entry.settings['MAILTO']), isForeign: false };
 }
 
-/** The id that a line would have, where somebody else gave it to something else: both would run, or one be lost. */
+/**
+ * Returns the line's default id if a hand-made schedule with a different command already uses it. Importing the line
+ * would then overwrite that schedule or run beside it.
+ */
 function takenId({ command }: CrontabEntry, { known, prefix }: ImportOptions): string | undefined {
   const id = freeId(prefix, nameOf(command), () => false);
   const holder = known.find(({ scheduleId }) => scheduleId === id);
   return holder === undefined || isImported(holder) || commandOf(holder.spec) === command ? undefined : id;
 }
 
-/** `schedule create` with the id of an imported one makes it anew, for the same command. */
+/**
+ * Finds a schedule with this import's prefix and the same command, but without the import's labels. This happens when a
+ * user replaces an imported schedule with `schedule create`.
+ */
 function foreignOf(command: string, { known, prefix, olderPrefix }: ImportOptions): Schedule | undefined {
   return known.find(
     (schedule) =>
@@ -119,12 +125,12 @@ function timingOf({ expression, settings }: CrontabEntry, { timeZone }: ImportOp
 }
 
 /**
- * The command as cron runs it: by the crontab's shell, in the home directory, with the crontab's settings. `$HOME` is known where it
- * runs, so that the way there is part of the command.
+ * Builds a job that runs the command as cron does: with the crontab's shell and variables, in the home directory.
+ * `$HOME` is only known on the worker, so the `cd` is part of the command.
  */
 function jobOf(entry: CrontabEntry, options: ImportOptions): JobSpec {
   const { host, file, queue, timeoutMs, retries = 0 } = options;
-  // cron lets nobody set whose job it is.
+  // Cron doesn't let a crontab override LOGNAME.
   const { LOGNAME: _, ...settings } = entry.settings;
   const { MAILTO: mailTo = '', SHELL: shell = DEFAULT_SHELL, PATH: path = DEFAULT_PATH } = settings;
   const user = entry.user ?? options.user;
@@ -148,5 +154,5 @@ function jobOf(entry: CrontabEntry, options: ImportOptions): JobSpec {
   };
 }
 
-/** As cron does: a home that isn't there is no reason not to run. */
+/** Changes to the home directory and runs the command. As in cron, a missing home directory doesn't prevent the run. */
 const FROM_HOME = 'cd "$HOME" 2>/dev/null; exec "$0" -c "$1"';

@@ -22,10 +22,10 @@ function imported(text: string, { system = false, ...changes }: Partial<ImportOp
   return crontabSchedules(parseCrontab(text, { system }), { ...OPTIONS, ...changes });
 }
 
-/** What `sh -c` gets before shell and command: the way home. */
+/** The `sh` arguments that change to the home directory. The crontab's shell and command follow them. */
 const FROM_HOME = ['-c', 'cd "$HOME" 2>/dev/null; exec "$0" -c "$1"'];
 
-/** The two loops of cron's do_command.c, character by character. */
+/** A reference implementation: the two loops of cron's do_command.c, character by character. */
 function asCronDoes(line: string): { command: string; stdin: string } {
   const command: string[] = [];
   let at = 0;
@@ -52,7 +52,7 @@ const execOf = (text: string, system = false) => {
 };
 
 describe('a line of a crontab', () => {
-  it('becomes a schedule that does what cron did', () => {
+  it('becomes a schedule that behaves as cron does', () => {
     const { schedules, problems } = imported('# backups\n\n 30 2 * * 1-5\t/usr/local/bin/backup --all > /dev/null\n');
     expect(problems).toEqual([]);
     expect(schedules).toEqual([
@@ -86,7 +86,7 @@ describe('a line of a crontab', () => {
     ['cat%100\\%%', 'cat', '100%\n'],
     ['cat%', 'cat', undefined],
     ['cat%%', 'cat', '\n'],
-    // Of two backslashes cron leaves one, whatever follows.
+    // Cron reduces two backslashes to one, whatever follows them.
     ['echo a\\\\n', 'echo a\\n', undefined],
     ['echo \\\\%a', 'echo \\', 'a\n'],
     ['tr a "\\n"%aa', 'tr a "\\n"', 'aa\n'],
@@ -97,11 +97,11 @@ describe('a line of a crontab', () => {
     expect(exec?.stdin === undefined ? undefined : Buffer.from(exec.stdin).toString()).toBe(stdin);
   });
 
-  it('is taken apart as cron takes it apart, whatever percents and backslashes it has', () => {
+  it('is split into command and input as cron splits it, for any percents and backslashes', () => {
     const texts = fc.array(fc.constantFrom('%', '\\', 'a', ' b'), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(texts, (parts) => {
-        // Behind a backslash at the very end cron forgets the end of the line.
+        // End with a letter, because cron drops the final newline after a trailing backslash.
         const text = `x${parts.join('')}y`;
         const exec = execOf(`* * * * * ${text}`);
         const stdin = exec?.stdin === undefined ? '' : Buffer.from(exec.stdin).toString();
@@ -123,7 +123,7 @@ describe('a line of a crontab', () => {
     expect(first?.timing).toMatchObject({ timeZone: 'Europe/Berlin' });
     expect(second?.job).toMatchObject({ exec: { env: { PATH: '/x' } } });
     expect(second?.timing).toMatchObject({ timeZone: 'Asia/Kolkata' });
-    // cron says whose job it is, and nothing in the file does.
+    // A crontab can't override LOGNAME.
     expect(JSON.stringify(first?.job)).not.toContain('LOGNAME');
   });
 
@@ -135,14 +135,14 @@ describe('a line of a crontab', () => {
     expect(execOf('@daily root clean', true)).toMatchObject({ user: 'root', args: [...FROM_HOME, '/bin/sh', 'clean'] });
   });
 
-  it('is of the user it is told without one', () => {
+  it('runs as the given user when there is no user column', () => {
     const [schedule] = imported('MAILTO=x@example.org\n@daily a', { user: 'alice' }).schedules;
     expect(schedule?.spec.job).toMatchObject({ exec: { user: 'alice' } });
     const [ofColumn] = imported('@daily bob a', { user: 'alice', system: true }).schedules;
     expect(ofColumn?.spec.job).toMatchObject({ exec: { user: 'bob' } });
   });
 
-  it('mails when it fails, to whom MAILTO says, and to nobody when that is empty', () => {
+  it('sends email to MAILTO on failure, and none when MAILTO is empty', () => {
     const { schedules } = imported('MAILTO=ops@example.org, root\n@daily a\nMAILTO=""\n@daily b');
     const [mailing, silent] = schedules;
     expect(mailing?.mailTo?.spec).toEqual({
@@ -152,12 +152,12 @@ describe('a line of a crontab', () => {
     expect(silent?.mailTo).toBeUndefined();
   });
 
-  it('runs where it is told to', () => {
+  it('runs on the given host and queue', () => {
     const [schedule] = imported('@daily a', { host: 'box', queue: 'night' }).schedules;
     expect(schedule?.spec.job).toMatchObject({ workerLabels: { host: 'box' }, queue: 'night' });
   });
 
-  it('has an id of its command, and a number where another has the same', () => {
+  it('gets an id from its command, with a number if that id is taken', () => {
     const ids = imported('@daily /a/run.sh x\n@daily [ -x /y ] && z\n@daily run.sh\n@daily ./run.sh').schedules;
     expect(ids.map(({ scheduleId }) => scheduleId)).toEqual([
       'crontab.run.sh',

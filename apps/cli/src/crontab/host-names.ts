@@ -2,17 +2,20 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Crontab } from './parse-crontab.js';
 
-/** Users that system crontabs name on most hosts, and that are no programs. */
+/** User names that are common in system crontabs and are not also program names. */
 const USUAL_USERS = ['root', 'www-data', 'nobody', 'daemon', 'postgres', 'nginx', 'apache'];
-/** People, and users made for applications; those below come with packages, and some have the name of their program: `mail`, `git`. */
+/**
+ * The lowest uid of regular and application users. Lower uids belong to packages, and some of those share a name with a
+ * program (`mail`, `git`).
+ */
 const FIRST_OWN_UID = 1_000;
 const PROGRAM_FOLDERS = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
-/** What this host knows of the words of a crontab. */
+/** Tells user names from program names, using this host's users and programs. */
 export interface HostNames {
-  /** Surely a user, and no program. */
+  /** Whether the word is certainly a user and not a program. */
   readonly isUser: (word: string) => boolean;
-  /** Surely a program, and no user. */
+  /** Whether the word is certainly a program and not a user. */
   readonly isProgram: (word: string) => boolean;
 }
 
@@ -27,7 +30,7 @@ export function hostNames(): HostNames {
   };
 }
 
-/** Ids of users by their names. */
+/** Reads /etc/passwd into a map from user name to uid. The map is empty if the file can't be read. */
 function passwd(): ReadonlyMap<string, number> {
   try {
     const lines = readFileSync('/etc/passwd', 'utf8').split('\n');
@@ -37,12 +40,15 @@ function passwd(): ReadonlyMap<string, number> {
   }
 }
 
-/** Where every crontab has a user column. */
+/** Paths of system crontabs, which always have a user column. */
 const SYSTEM_FILES = /^\/etc\/(?:crontab$|cron\.d\/)/;
-/** The line of titles that /etc/crontab comes with. */
+/** Matches the comment with column headings in a stock /etc/crontab. */
 const TITLES = /^#.*\suser(?:-name)?\s+command/im;
 
-/** What tells that a crontab has users before its commands, though it was taken for one without. */
+/**
+ * Looks for evidence that a crontab, parsed without a user column, does have one. Returns the evidence as text for the
+ * user.
+ */
 export function signOfUsers(
   file: string,
   text: string,
@@ -53,7 +59,7 @@ export function signOfUsers(
   if (TITLES.test(text)) return 'its title line has a user before the command';
   for (const { command, line } of entries) {
     const [first = '', second = ''] = command.trim().split(/\s+/);
-    // `root -l` and `root && …` are commands.
+    // A user name must be followed by a command: in `root -l` and `root && …`, `root` is the program.
     if (isUser(first) && /^[\w/.[({"'$]/.test(second)) return `line ${line} names the user ${first}`;
   }
   return undefined;

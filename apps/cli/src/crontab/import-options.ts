@@ -2,15 +2,15 @@ import type { OverlapPolicy, Schedule } from '@synod/client';
 import type { CrontabSource } from './known-schedules.js';
 
 export interface ImportOptions extends CrontabSource {
-  /** Where no CRON_TZ says otherwise: the zone in which cron read the file. */
+  /** The time zone for lines without CRON_TZ: the zone in which cron ran them. */
   readonly timeZone: string;
   readonly queue: string | undefined;
-  /** Of whom the jobs are where the crontab has no user column; undefined: of whoever the agent runs as. */
+  /** The user to run jobs as if the crontab has no user column. Undefined means the agent's user. */
   readonly user: string | undefined;
   readonly nowMs: number;
-  /** All schedules that there are. */
+  /** All schedules that exist in the cluster. */
   readonly known: readonly Schedule[];
-  /** Undefined: as cron does, or as it was changed since. */
+  /** If undefined, a new schedule allows overlap, like cron, and an existing schedule keeps its policy. */
   readonly overlap: OverlapPolicy | undefined;
   readonly timeoutMs: number | undefined;
   readonly retries: number | undefined;

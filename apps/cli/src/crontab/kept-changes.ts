@@ -4,12 +4,12 @@ import { plainName } from '../text/field-names.js';
 import type { ImportOptions } from './import-options.js';
 import { MAIL_LABEL } from './mail-to.js';
 
-/** What a crontab says nothing of: a schedule keeps it as it is. */
+/** Schedule settings that a crontab can't express. A re-import preserves them. */
 const RULES = ['overlap', 'catchUp', 'catchUpWindowMs', 'jitterMs', 'startAtMs', 'endAtMs', 'lateMs'] as const;
-/** What a line of a crontab says of its job. */
+/** Job fields that the import derives from the crontab line. */
 const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];
 
-/** What the cluster fills in for every job. */
+/** The defaults that the cluster fills in for every job. They don't count as changes by the user. */
 const CLUSTER_DEFAULTS: Readonly<Record<string, unknown>> = {
   queue: DEFAULT_QUEUE,
   mode: 'oneLiveHolder',
@@ -18,7 +18,10 @@ const CLUSTER_DEFAULTS: Readonly<Record<string, unknown>> = {
   maxLostAttempts: LOST_ATTEMPTS_DEFAULT,
 };
 
-/** The schedule of a line, with what was changed since it was made; what the import itself is told is stronger. */
+/**
+ * Merges the changes made to a schedule since the last import into the freshly imported spec. Flags of the import take
+ * precedence over those changes.
+ */
 export function withChanges(
   fresh: ScheduleSpec,
   before: Schedule,
@@ -56,14 +59,14 @@ export function withChanges(
   return { spec, kept: [...(before.paused ? ['paused'] : []), ...differing.map(([key, value]) => textOf(key, value))] };
 }
 
-/** Those that somebody set. */
+/** Returns the fields that pass `isKept` and differ from the cluster's defaults. */
 function changed(fields: object, isKept: (key: string) => boolean): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(fields).filter(([key, value]) => isKept(key) && value !== '' && value !== CLUSTER_DEFAULTS[key]),
   );
 }
 
-/** What earlier imports made of MAILTO: a notification takes its place. */
+/** Whether this is the on-failure job that earlier versions created for MAILTO. A notification now replaces it. */
 export function isMail(job: JobSpec): boolean {
   return 'exec' in job && job.exec?.env?.['MAILTO'] !== undefined;
 }
@@ -73,7 +76,10 @@ function limitsOf(job: JobSpec): object {
   return { ...(limits === undefined ? {} : { limits }), ...(cwd === undefined ? {} : { cwd }) };
 }
 
-/** Secrets stay: a variable of the crontab gives a marked one its value, and yields to a file. */
+/**
+ * Preserves the job's secrets. A crontab variable supplies the value of a variable marked as secret, but doesn't
+ * override one that comes from a secret file.
+ */
 function secretsOf({ exec }: JobSpec, fresh: JobSpec): object {
   const { env = {}, secrets, secretEnv, secretStdin } = exec ?? {};
   if (!secrets && !secretEnv && !secretStdin) return {};

@@ -2,15 +2,15 @@ import type { Schedule, ScheduleSpec } from '@synod/client';
 import { isIdOf, nameOf } from './crontab-ids.js';
 import type { CrontabEntry } from './parse-crontab.js';
 
-/** What tells the schedules of one file from those of others. */
+/** Identifies the schedules imported from one crontab file. */
 export interface CrontabSource {
-  /** In front of the ids. */
+  /** The prefix of the schedule ids. */
   readonly prefix: string;
-  /** The same as versions made it that cut long names without a hash. */
+  /** The prefix as older versions generated it, truncating long names without a hash. */
   readonly olderPrefix: string;
-  /** The label `file`. */
+  /** The value of the label `file`. */
   readonly file: string;
-  /** The label `host`: of whom is pinned to it. */
+  /** The value of the label `host`: the host that the jobs are pinned to, if any. */
   readonly host: string | undefined;
 }
 
@@ -18,7 +18,10 @@ export function isImported({ spec }: Schedule): boolean {
   return spec.job.labels?.['source'] === 'crontab';
 }
 
-/** Whether an import of this file made the schedule. Those of older versions have no labels for file and host. */
+/**
+ * Whether an import of this file created the schedule. Schedules from older versions lack the `file` and `host` labels,
+ * and are matched by id.
+ */
 export function isOfFile(schedule: Schedule, { prefix, olderPrefix, file, host }: CrontabSource): boolean {
   const { scheduleId, spec } = schedule;
   const { file: ownFile, host: ownHost } = spec.job.labels ?? {};
@@ -27,7 +30,7 @@ export function isOfFile(schedule: Schedule, { prefix, olderPrefix, file, host }
   return isIdOf(scheduleId, olderPrefix, nameOf(commandOf(spec)));
 }
 
-/** The line of the shell that it runs; empty when it runs something else. */
+/** Returns the shell command that an imported schedule runs, or an empty string if its job isn't a command. */
 export function commandOf({ job }: ScheduleSpec): string {
   return ('exec' in job ? job.exec?.args?.at(-1) : undefined) ?? '';
 }
@@ -49,15 +52,18 @@ function lineOfEntry({ expression: time, command, stdin = '' }: CrontabEntry): L
   return { time, command: `${command}%${stdin}`, program: nameOf(command) };
 }
 
-/** By what a line finds its schedule: the surest first, and never by its place in the file. */
+/**
+ * The keys by which a line is matched to an existing schedule, most reliable first. The line's position in the file is
+ * never used.
+ */
 const MATCH_KEYS: readonly (readonly [keyOf: (line: Line) => string, isUnsure: boolean])[] = [
   [({ time, command }) => `${time} ${command}`, false],
   [({ command }) => command, false],
-  // An argument was changed. Where several lines could be meant, each is a new one.
+  // Same time and program, but changed arguments. If this match is ambiguous, the lines are treated as new.
   [({ time, program }) => `${time} ${program}`, true],
 ];
 
-/** The schedule that stands for each line that has one already. */
+/** Matches crontab lines to the schedules from an earlier import. New lines are absent from the result. */
 export function schedulesOfLines(
   entries: readonly CrontabEntry[],
   schedules: readonly Schedule[],

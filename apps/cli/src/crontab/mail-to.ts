@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NotificationSpec } from '@synod/client';
 
-/** The label by which the notification of a MAILTO finds its jobs. */
+/** The job label that the notification for a MAILTO setting selects on. */
 export const MAIL_LABEL = 'mailto';
 
 export interface MailTo {
@@ -9,7 +9,10 @@ export interface MailTo {
   readonly spec: NotificationSpec;
 }
 
-/** One notification for all lines and files with the same addresses; undefined when there are none. */
+/**
+ * Builds the notification for a MAILTO setting. All lines and files with the same addresses share one. Returns
+ * undefined if there are no addresses.
+ */
 export function mailToOf(setting = ''): MailTo | undefined {
   const addresses = [...new Set(setting.split(/[\s,]+/))].filter((address) => address !== '').sort();
   const [first] = addresses;

@@ -1,23 +1,23 @@
-/** One job line of a crontab, with the settings that stood above it. */
+/** One job line of a crontab, with the variables that were set above it. */
 export interface CrontabEntry {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   /** Five fields, or a macro such as `@daily`. */
   readonly expression: string;
-  /** Of the user column; undefined where there is none. */
+  /** The value of the user column. Undefined if the crontab has no such column. */
   readonly user: string | undefined;
-  /** For the shell, with `\%` as `%` and `\\` as `\`. */
+  /** The shell command, with `\%` unescaped to `%` and `\\` to `\`. */
   readonly command: string;
-  /** What follows the first `%`, lines ended; undefined when there is nothing. */
+  /** The text after the first `%`, with further `%` turned into newlines. Undefined if there is none. */
   readonly stdin: string | undefined;
-  /** Settings in force, MAILTO and CRON_TZ among them. */
+  /** The variables in effect for this line, including MAILTO and CRON_TZ. */
   readonly settings: Readonly<Record<string, string>>;
 }
 
 export interface CrontabProblem {
   readonly line: number;
   readonly message: string;
-  /** The line as it ends with its command, where it could not be taken apart. */
+  /** For a line that couldn't be parsed: its text up to the end of the command. */
   readonly text?: string;
 }
 
@@ -27,9 +27,9 @@ export interface Crontab {
 }
 
 export interface CrontabForm {
-  /** With the user column of /etc/crontab. */
+  /** Whether the file has a user column, like /etc/crontab. */
   readonly system: boolean;
-  /** Whether a word is the name of a program, as far as this host knows. */
+  /** Whether a word is the name of a program on this host. */
   readonly isProgram?: (word: string) => boolean;
 }
 
@@ -37,14 +37,15 @@ const SETTING = /^(?:([^\s="']+)|"([^"=]+)"|'([^'=]+)')\s*=\s*(.*)$/;
 const FIELDS = 5;
 
 /**
- * Reads a crontab as crontab(5) of Debian says. What can't be taken over is in `problems`, with its line; of times only what no cron knows is.
+ * Parses a crontab according to Debian's crontab(5). Lines that can't be imported are returned in `problems`. Time
+ * fields are only checked for syntax that no cron supports.
  */
 export function parseCrontab(text: string, form: CrontabForm): Crontab {
   const entries: CrontabEntry[] = [];
   const problems: CrontabProblem[] = [];
   let settings: Readonly<Record<string, string>> = {};
   for (const [at, raw] of text.split(/\r?\n/).entries()) {
-    // What ends a line belongs to the command, and to its standard input.
+    // Keep trailing whitespace: it is part of the command or of its standard input.
     const line = raw.trimStart();
     if (line === '' || line.startsWith('#')) continue;
     const setting = SETTING.exec(line);
@@ -67,15 +68,18 @@ function unquoted(value: string): string {
   return isQuoted ? text.slice(1, -1) : text;
 }
 
-/** A field of times where a command or a user should stand: `*`, `1-5`, `mon-fri`; `sat` alone may be a program. */
+/**
+ * These patterns detect a sixth time field (`*`, `1-5`, `mon-fri`) where the user or command belongs. A lone day name
+ * such as `sat` could be a program, so it doesn't count.
+ */
 const DAY = '(?:sun|mon|tue|wed|thu|fri|sat)';
 const TIMES = `(?:[*?]|\\d{1,2}|${DAY})(?:[-/](?:\\d{1,2}|${DAY}))*`;
 const SIXTH_FIELD = new RegExp(`^(?!${DAY}$)${TIMES}(?:,${TIMES})*$`, 'i');
-/** `15W`, `L`, `5#2`, `5L` and `?` are of other schedulers. */
+/** Matches syntax of other schedulers that cron lacks: `15W`, `L`, `5#2`, `5L` and `?`. */
 const FOREIGN = /[#?]|(?:^|,)(?:\d*l|\d+w|lw)(?:,|$)/i;
 const USER_NAME = /^[a-z_][a-z0-9_.-]*\$?$/i;
 
-/** The parts of a job line, or what is wrong with it. */
+/** Parses a job line. Returns an error message if the line is invalid. */
 function jobLine(
   line: string,
   { system, isProgram = () => false }: CrontabForm,
@@ -106,8 +110,9 @@ function jobLine(
 }
 
 /**
- * The first `%` ends the command; further ones end lines of its standard input. A backslash keeps a `%` what it is, and in the command
- * a backslash too: cron's own reading (do_command.c), of which crontab(5) tells half.
+ * Splits a line into its command and standard input. The first `%` ends the command, and later ones become newlines. A
+ * backslash escapes `%`, and in the command also a backslash. This follows cron's do_command.c; crontab(5) documents
+ * only part of it.
  */
 function splitAtPercent(text: string): { readonly command: string; readonly stdin: string | undefined } {
   const end = /^(?:[^%\\]|\\.)*\\?/s.exec(text)?.[0].length ?? 0;

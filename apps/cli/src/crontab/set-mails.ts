@@ -3,7 +3,10 @@ import { describeFailure } from '../errors/failure.js';
 import type { ImportedSchedule } from './crontab-schedules.js';
 import type { MailTo } from './mail-to.js';
 
-/** Makes the notifications of these schedules. Where one can't mail, its schedules keep the mail that an earlier import gave them. */
+/**
+ * Creates the MAILTO notifications for the imported schedules. If a notification can't send email, its schedules keep
+ * the mail job from an earlier import.
+ */
 export async function setMails(
   client: SynodClient,
   imported: readonly ImportedSchedule[],
@@ -24,11 +27,14 @@ export async function setMails(
   return { schedules, notes };
 }
 
-/** Says what keeps it from mailing; empty: nothing. One that is there stays as it is. */
+/**
+ * Creates the notification, keeping the spec of an existing one. Returns the reason why it can't send email, or an
+ * empty string if it can.
+ */
 async function setMail({ notifications }: SynodClient, { name, spec: fresh }: MailTo): Promise<string> {
   try {
     const { spec = fresh } = (await notifications.list()).find((known) => known.name === name) ?? {};
-    // Somebody has added a URL, which lists don't show whole.
+    // A user has added a URL receiver. The list redacts URLs, so writing the spec back would corrupt it.
     if (!spec.to.every((to) => to.startsWith('mailto:'))) return '';
     return (await notifications.set(name, spec)).warnings.join('; ');
   } catch (error) {

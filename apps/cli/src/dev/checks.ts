@@ -9,7 +9,7 @@ import { portsOf, type DevOptions, type PlannedProcess } from './plan.js';
 const CONSUL_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 20;
 
-/** The program of a process. @throws CliError `buildMissing` */
+/** Returns the path of the bundle that a process runs. @throws CliError `buildMissing` */
 export function mainOf({ app }: PlannedProcess, appsDir: string): string {
   const main = join(appsDir, app, 'main.cjs');
   if (existsSync(main)) return main;
@@ -17,8 +17,8 @@ export function mainOf({ app }: PlannedProcess, appsDir: string): string {
 }
 
 /**
- * The processes of a `dev` that was killed end by themselves, and hold ports and directories until then.
- * @throws CliError `leftovers` when some still run after `withinMs`.
+ * Waits for the processes of a killed `synod dev` to exit. They do so on their own, but hold their ports and
+ * directories until then. @throws CliError `leftovers` if some still run after `withinMs`
  */
 export async function awaitLeftovers(files: DevFiles, withinMs: number, signal: AbortSignal): Promise<void> {
   const giveUpAtMs = Date.now() + withinMs;
@@ -36,7 +36,7 @@ export async function awaitLeftovers(files: DevFiles, withinMs: number, signal: 
   );
 }
 
-/** @throws CliError `portInUse` */
+/** Checks that all ports of the cluster are free. @throws CliError `portInUse` */
 export async function checkPorts(options: DevOptions): Promise<void> {
   if (Math.max(...portsOf(options)) > 65_535)
     throw new CliError('portInUse', `--base-port ${options.basePort} is too high: ports end at 65535`, EXIT.usage);
@@ -57,7 +57,7 @@ function bindProblem(port: number): Promise<string | undefined> {
   });
 }
 
-/** @throws CliError `consulMissing` */
+/** Checks that Consul is reachable, if it is the node store. @throws CliError `consulMissing` */
 export async function checkConsul({ nodeStore, consul }: DevOptions): Promise<void> {
   if (nodeStore !== 'consul') return;
   const problem = await consulProblem(consul);

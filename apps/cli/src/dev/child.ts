@@ -3,7 +3,10 @@ import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { CliError } from '../errors/failure.js';
 
-/** Variables of a job that `dev` may itself run in, and settings meant for the command line: not for its processes. */
+/**
+ * Environment variables that child processes must not inherit: those of a job that `dev` may itself be running in, and
+ * settings meant for the CLI.
+ */
 const NOT_INHERITED = [
   'SYNOD_JOB_ID',
   'SYNOD_ATTEMPT',
@@ -29,16 +32,16 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** How a process ended: `exit status 2`, `SIGKILL`. */
+/** How a process ended, such as `exit status 2` or `SIGKILL`. */
 export type ChildEnd = string;
 
 /**
- * A process of the cluster. It has a process group of its own: Ctrl-C in the terminal reaches `dev` alone, which stops in order. The
- * IPC channel is for the case that `dev` can't: when it is killed the channel breaks, and the process ends.
+ * One process of the development cluster. It has its own process group, so Ctrl-C reaches only `dev`, which then stops
+ * the processes in order. If `dev` is killed, the IPC channel closes and the process exits on its own.
  */
 export class Child {
   readonly pid: number;
-  /** Resolves when it has printed its ready line; rejects with `childFailed` when it ends before. */
+  /** Resolves when the process prints its ready line. Rejects with `childFailed` if it exits first. */
   readonly ready: Promise<void>;
   readonly ended: Promise<ChildEnd>;
   private readonly process: ChildProcess;
@@ -93,7 +96,10 @@ export class Child {
     if (!this.hasEnded) this.process.kill(signal);
   }
 
-  /** SIGTERM, and SIGKILL when it has not ended after `deadlineMs`. True when it ended by itself. */
+  /**
+   * Sends SIGTERM, then SIGKILL if the process is still running after `deadlineMs`. Returns true if SIGKILL wasn't
+   * needed.
+   */
   async stop(deadlineMs: number): Promise<boolean> {
     if (this.hasEnded) return true;
     this.signal('SIGTERM');
@@ -116,7 +122,7 @@ function isReadyLine(line: string): boolean {
   }
 }
 
-/** The last thing that a process said: a plain line, or the message of a JSON log line. */
+/** Returns the last plain-text line of the process's log, or else the message of its last JSON line. */
 function lastLogMessage(logFile: string, from: number): string {
   const lines = linesOf(logFile, from);
   const plain = lines.filter((line) => !line.startsWith('{')).at(-1);
@@ -133,7 +139,10 @@ function lastLogMessage(logFile: string, from: number): string {
   }
 }
 
-/** Nothing when the file can't be read: somebody may have removed the directory meanwhile. */
+/**
+ * Reads the log's lines from a byte offset. Returns none if the file is unreadable, for example because the directory
+ * was removed.
+ */
 function linesOf(logFile: string, from: number): string[] {
   try {
     const text = readFileSync(logFile).subarray(from).toString('utf8');

@@ -6,29 +6,31 @@ import { DevFiles } from './files.js';
 import { planCluster, type DevOptions, type DevRole, type PlannedProcess } from './plan.js';
 import type { ClusterProbe } from './probe.js';
 
-/** A cold start on a slow machine; a warm one takes a second or two. */
+/** Long enough for a cold start on a slow machine. A warm start takes a second or two. */
 const START_TIMEOUT_MS = 60_000;
-/** Stopping goes by role, each with its deadline: agents hand over what they have while there are coordinators to take it. */
+/**
+ * The shutdown order, with a deadline per role. Agents stop first, so that they can still report to the coordinators.
+ */
 const STOP_STAGES: readonly { readonly role: DevRole; readonly deadlineMs: number }[] = [
   { role: 'worker-agent', deadlineMs: 8_000 },
   { role: 'registry', deadlineMs: 3_000 },
   { role: 'coordinator', deadlineMs: 6_000 },
 ];
-/** For the processes of a killed `dev` to end: an agent first ends what runs. */
+/** How long to wait for the processes of a killed `dev` to exit. Agents first have to stop their jobs. */
 const LEFTOVERS_MS = 10_000;
 const FIRST_RESTART_MS = 500;
 const LONGEST_RESTART_MS = 10_000;
-/** After a life of at least this length, a process that died is started again with the shortest pause. */
+/** A process that ran for at least this long has its restart backoff reset. */
 const STABLE_AFTER_MS = 30_000;
 
 export interface DevModules {
-  /** Where the bundles of the apps are, one folder each. */
+  /** The directory that holds the apps' bundles, one folder per app. */
   readonly appsDir: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly probe: ClusterProbe;
-  /** Default 10,000. */
+  /** How long to wait for the processes of a killed `dev` to exit. Default: 10,000 ms. */
   readonly leftoversMs?: number;
-  /** A line for people about something that went wrong. */
+  /** Prints a warning for the user. */
   readonly note: (line: string) => void;
 }
 
@@ -40,7 +42,7 @@ interface Member {
   restartTimer?: NodeJS.Timeout;
 }
 
-/** A cluster of processes on this machine. */
+/** Starts, supervises and stops the local processes of `synod dev`. */
 export class DevCluster {
   readonly processes: readonly PlannedProcess[];
   private readonly files: DevFiles;
@@ -61,7 +63,7 @@ export class DevCluster {
     return this.files.listed().adminToken !== undefined;
   }
 
-  /** Resolves when the cluster serves; on failure everything that was started is stopped. */
+  /** Resolves when the cluster is ready for jobs. On failure, stops every process that was started. */
   async start(): Promise<void> {
     try {
       const mains = this.processes.map((process) => mainOf(process, this.modules.appsDir));
@@ -136,7 +138,7 @@ export class DevCluster {
       );
     } finally {
       clearTimeout(timer);
-      // Ends the probe, should it still look.
+      // Stop the probe if it is still polling.
       timeout.abort();
     }
   }
@@ -170,7 +172,7 @@ export class DevCluster {
     );
   }
 
-  /** Stops all processes in order, by SIGKILL what does not stop in time. Twice is fine. */
+  /** Stops all processes in order, and kills those that miss their deadline. Safe to call twice. */
   async stop(): Promise<void> {
     this.ending.abort();
     for (const { restartTimer } of this.members) clearTimeout(restartTimer);
@@ -187,7 +189,7 @@ export class DevCluster {
     this.locked = false;
   }
 
-  /** Ends all at once. */
+  /** Kills all processes immediately. */
   kill(): void {
     for (const { child } of this.members) child.signal('SIGKILL');
   }

@@ -30,7 +30,8 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  // A test that failed halfway must leave no processes behind: a first Ctrl-C stops what still runs, a second one kills it.
+  // A test that failed halfway must leave no processes behind. The first Ctrl-C stops them, and the second kills
+  // them.
   for (const running of ios) for (let press = 0; press < 2; press += 1) running.pressCtrlC();
   await Promise.all(runs.splice(0));
   ios.clear();
@@ -38,8 +39,8 @@ afterEach(async () => {
 });
 
 /**
- * A base port of which all that a cluster needs is free: below the range from which the system gives ports to whoever asks for any,
- * so that no connection of another test takes one between this look and its use.
+ * Finds a base port for which all of a cluster's ports are free. It is below the ephemeral range, so that another
+ * test's connection can't take a port between this check and its use.
  */
 async function freePort(): Promise<number> {
   for (;;) {
@@ -132,7 +133,7 @@ describe('synod dev', () => {
     const ended = dev('--coordinators', '1', '--agents', '0');
     await io.stdout.until('ready\n');
     const first = io;
-    // The lock names a process: another one than this is needed to hold it.
+    // The lock file holds a pid, which must belong to a live process other than this one.
     writeFileSync(join(data, 'dev.lock'), `${listed()[0]?.pid}\n`);
     io = new FakeIo();
     await expect(dev('--coordinators', '1', '--agents', '0')).resolves.toBe(1);
@@ -141,7 +142,7 @@ describe('synod dev', () => {
     await ended;
   });
 
-  it('a process that ends is said so and not started again', async () => {
+  it('a process that exits is reported and not restarted', async () => {
     const ended = dev('--agents', '1');
     await io.stdout.until('ready\n');
     const victim = listed().find(({ id }) => id === 'c2');
@@ -152,7 +153,7 @@ describe('synod dev', () => {
     expect(apps.lines('started').filter((line) => line.startsWith('c2 '))).toHaveLength(1);
   });
 
-  it('with --restart it is started again, and listed anew', async () => {
+  it('with --restart a process that exits is restarted, and listed with its new pid', async () => {
     const ended = dev('--coordinators', '1', '--agents', '1', '--restart');
     await io.stdout.until('ready\n');
     const before = listed().find(({ id }) => id === 'w1');
@@ -166,7 +167,7 @@ describe('synod dev', () => {
     await expect(ended).resolves.toBe(0);
   });
 
-  it('when one can’t start, its last words are said and all others are stopped', async () => {
+  it('when a process can’t start, its last log message is printed and all others are stopped', async () => {
     apps.let('c2', 'fail');
     await expect(dev()).resolves.toBe(1);
     expect(io.stderr.text).toContain('c2 did not start (exit status 1): c2: the disk is full; make room; its log: ');
@@ -186,7 +187,7 @@ describe('synod dev', () => {
     expect(processes.some(isAlive)).toBe(false);
   });
 
-  it('what a killed dev left is waited for; if it does not end it is named, and nothing is started beside it', async () => {
+  it('waits for the processes of a killed dev; if they keep running, it names them and starts nothing', async () => {
     const { spawn } = await import('node:child_process');
     const left = spawn(process.execPath, ['-e', 'setInterval(() => undefined, 1000)', 'main.cjs'], { stdio: 'ignore' });
     const entry = { role: 'coordinator', id: 'c1', pid: left.pid ?? 0, address: '' } as const;
@@ -205,7 +206,7 @@ describe('synod dev', () => {
     await expect(ended).resolves.toBe(0);
   });
 
-  it('a port in use is one line with another way, before anything is started', async () => {
+  it('a port in use is reported in one line with advice, before anything is started', async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(basePort + 2, '127.0.0.1', resolve));
     await expect(dev()).resolves.toBe(1);
@@ -215,7 +216,7 @@ describe('synod dev', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  it('a missing build and a missing Consul are said with what to do', async () => {
+  it('a missing build and a missing Consul are reported with advice', async () => {
     await expect(dev('--node-store', 'consul', '--consul', 'http://127.0.0.1:1')).resolves.toBe(1);
     expect(io.stderr.text).toContain('no Consul answers at http://127.0.0.1:1');
     rmSync(join(apps.directory, 'registry'), { recursive: true });

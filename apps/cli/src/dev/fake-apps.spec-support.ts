@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Programs in place of the real apps: they print the ready line, write their id into the file `stopped` when they are stopped,
- * and do what a file `<id>.does` beside them says: `fail` or `ignore` (SIGTERM).
+ * A stand-in for the real apps. It prints the ready line, and appends its id to the file `stopped` when it is stopped.
+ * A file `<id>.does` next to it can make it `fail` or `ignore` SIGTERM.
  */
 const PROGRAM = `
 const fs = require('node:fs'), path = require('node:path');
@@ -37,7 +37,10 @@ export class FakeApps {
     writeFileSync(join(this.directory, `${id}.does`), does);
   }
 
-  /** Lines of the file that all of them write: ids in the order in which they stopped, or ids and arguments as they started. */
+  /**
+   * Reads a file that all fake apps append to. `stopped` has their ids in stop order, and `started` has their ids and
+   * arguments.
+   */
   lines(file: 'started' | 'stopped'): string[] {
     try {
       return readFileSync(join(this.directory, file), 'utf8').trimEnd().split('\n');

@@ -5,7 +5,7 @@ import { closeDirectory } from '@synod/config';
 import { CliError } from '../errors/failure.js';
 import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
 
-/** What `DIR/cluster.json` says of a process. */
+/** The entry for one process in `DIR/cluster.json`. */
 export interface ListedProcess {
   readonly role: DevRole;
   readonly id: string;
@@ -15,14 +15,14 @@ export interface ListedProcess {
 
 interface Listed {
   readonly processes: readonly ListedProcess[];
-  /** Of a cluster that needs tokens. */
+  /** Set only if the cluster requires tokens. */
   readonly adminToken: string | undefined;
 }
 
-/** A log that has grown beyond this is set aside at the next start, so that two of them are all that a process leaves. */
+/** A log larger than this is rotated at the next start, so each process has at most two log files. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024;
 
-/** The files of a development cluster, besides the data of its processes. */
+/** Manages the lock, process list, key and logs in the data directory of a development cluster. */
 export class DevFiles {
   private readonly lockFile: string;
   private readonly listFile: string;
@@ -33,7 +33,7 @@ export class DevFiles {
     this.listFile = join(directory, 'cluster.json');
     this.shapeFile = join(directory, 'dev.json');
     try {
-      // Where it stays open, each process still closes its own directory in it.
+      // Ignore the warning if permissions can't be restricted: each process also restricts its own subdirectory.
       closeDirectory(directory);
       closeDirectory(join(directory, 'logs'));
     } catch (error) {
@@ -42,7 +42,7 @@ export class DevFiles {
     }
   }
 
-  /** @throws CliError `directoryInUse` while another `synod dev` works here. */
+  /** Locks the directory. @throws CliError `directoryInUse` if another `synod dev` holds the lock */
   lock(): void {
     for (let attempt = 0; ; attempt += 1) {
       try {
@@ -56,7 +56,7 @@ export class DevFiles {
             'directoryInUse',
             `${this.directory} is in use by another synod dev (pid ${holder}); stop that one, or choose another --data`,
           );
-        // It was left behind by one that was killed.
+        // The lock is stale: its holder was killed.
         rmSync(this.lockFile, { force: true });
       }
     }
@@ -66,7 +66,7 @@ export class DevFiles {
     rmSync(this.lockFile, { force: true });
   }
 
-  /** Processes of an earlier `dev` that still run: it was killed and could not stop them. */
+  /** Returns the processes that are still running from an earlier `dev` that was killed. */
   leftovers(): readonly ListedProcess[] {
     return this.listed().processes.filter(({ pid }) => isOurs(pid));
   }
@@ -85,12 +85,15 @@ export class DevFiles {
     if (!existsSync(file)) writeAtomically(file, `${randomBytes(32).toString('base64')}\n`);
   }
 
-  /** Replaces the list as a whole: a reader sees the old one or the new one. */
+  /** Replaces `cluster.json` atomically, so that a reader sees either the old list or the new one. */
   list(processes: readonly ListedProcess[], adminToken = this.listed().adminToken): void {
     writeAtomically(this.listFile, `${JSON.stringify({ processes, adminToken }, null, 2)}\n`);
   }
 
-  /** A cluster keeps its members and addresses; @throws CliError `directoryDiffers` when these options have others. */
+  /**
+   * Checks that the number of coordinators and the base port match those the directory was created with. @throws
+   * CliError `directoryDiffers`
+   */
   checkShape({ coordinators, basePort }: DevOptions): void {
     if (!existsSync(this.shapeFile)) return;
     const recorded = JSON.parse(readFileSync(this.shapeFile, 'utf8')) as Pick<DevOptions, 'coordinators' | 'basePort'>;
@@ -102,12 +105,12 @@ export class DevFiles {
     );
   }
 
-  /** From now on the directory is that of a cluster with these members and addresses. */
+  /** Records the number of coordinators and the base port, which later starts must match. */
   recordShape({ coordinators, basePort }: DevOptions): void {
     writeAtomically(this.shapeFile, `${JSON.stringify({ coordinators, basePort })}\n`);
   }
 
-  /** Where the output of a process goes. */
+  /** Returns the path of a process's log file, rotating the file first if it is too large. */
   logFile(id: string): string {
     const file = join(this.directory, 'logs', `${id}.log`);
     if (existsSync(file) && statSync(file).size > MAX_LOG_BYTES) renameSync(file, `${file}.1`);
@@ -121,7 +124,7 @@ function writeAtomically(file: string, text: string): void {
   renameSync(fresh, file);
 }
 
-/** Whether this process lives and, as far as the system tells, is one of Synod's: ids are used again. */
+/** Whether the pid is alive and looks like a Synod process. The command line is checked because pids are reused. */
 function isOurs(pid: number): boolean {
   if (!Number.isInteger(pid) || pid <= 0) return false;
   try {

@@ -6,40 +6,42 @@ export type DevRole = 'registry' | 'coordinator' | 'worker-agent';
 export interface PlannedProcess {
   readonly role: DevRole;
   readonly id: string;
-  /** Folder of its bundle beside this one's: `coordinator`. */
+  /** The folder of the app's bundle, such as `coordinator`. It is a sibling of the CLI's folder. */
   readonly app: string;
   readonly args: readonly string[];
-  /** host:port that it listens on; empty for workers, which listen on nothing. */
+  /** The host:port that the process listens on. Empty for agents, which don't listen. */
   readonly address: string;
-  /** host:port of its HTTP server, if it has one. */
+  /** The host:port of the process's HTTP server, if it has one. */
   readonly httpAddress?: string;
 }
 
 export interface DevOptions {
   readonly coordinators: number;
   readonly agents: number;
-  /** Absolute. */
+  /** The absolute path of the data directory. */
   readonly data: string;
   readonly basePort: number;
   readonly nodeStore: 'embedded' | 'consul' | 'zookeeper';
   readonly consul: string;
   readonly zookeeper: string;
-  /** Options of the coordinators that `dev` hands on. */
+  /** Extra command-line arguments for the coordinators. */
   readonly coordinatorArgs: readonly string[];
-  /** The same of the agents. */
+  /** Extra command-line arguments for the agents. */
   readonly agentArgs?: readonly string[];
-  /** Attempts at the same time of each agent; undefined leaves it to the agent. */
+  /** The maximum concurrent attempts per agent. Undefined uses the agent's default. */
   readonly capacity: number | undefined;
 }
 
-/** For an agent to end what runs: well within the time that `dev` gives the agent itself. */
+/**
+ * How long an agent may take to stop its jobs. This must be well below the deadline that `dev` gives the agent to exit.
+ */
 const AGENT_STOP_TIMEOUT = '6s';
 const HTTP_OFFSET = 100;
 export const KEY_FILE = 'cluster.key';
 
 const local = (port: number) => `127.0.0.1:${port}`;
 
-/** The processes of a cluster: registry at the base port B, coordinator i at B+i, agents. */
+/** Lists the processes to start: coordinator i on port B+i, the registry on the base port B, and the agents. */
 export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const { basePort, data, nodeStore } = options;
   const members = numbered(options.coordinators, (i) => ({
@@ -50,7 +52,8 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const outside = nodeStore === 'embedded' ? [] : [`--${nodeStore}`, options[nodeStore]];
-  // With the key they go on working when the cluster demands tokens. Until then processes without it are welcome too.
+  // The cluster key keeps the processes working if tokens are required later. Until then, processes without the key
+  // may join too.
   const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];
@@ -82,7 +85,7 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   ];
 }
 
-/** All ports that have to be free. */
+/** Returns all ports that the cluster listens on. */
 export function portsOf(options: DevOptions): readonly number[] {
   const grpc = numbered(options.coordinators + 1, (i) => options.basePort + i - 1);
   const http = numbered(options.coordinators, (i) => options.basePort + HTTP_OFFSET + i);

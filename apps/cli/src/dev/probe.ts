@@ -1,25 +1,25 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClient, SynodClientError } from '@synod/client';
 
-/** Waits until a cluster is usable as a whole. */
+/** Waits until the whole cluster is ready for jobs. */
 export type ClusterProbe = (cluster: ProbedCluster, signal: AbortSignal) => Promise<void>;
 
 export interface ProbedCluster {
   readonly coordinators: readonly string[];
-  /** Ids of the agents that have to be there. */
+  /** Ids of the agents that must be online. */
   readonly workerIds: readonly string[];
   /** Data directory of the first coordinator. */
   readonly firstData: string;
-  /** That of an earlier start. */
+  /** The admin token saved by an earlier start, if any. */
   readonly adminToken: string | undefined;
-  /** Told of a new one, when the cluster needs tokens and takes none that is at hand. */
+  /** Called with a newly created admin token, if the cluster requires tokens and no valid one was saved. */
   readonly keepToken: (adminToken: string) => void;
 }
 
 const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
-/** Resolves when a leader serves all that its members support, and all agents are registered; gives up when `signal` aborts. */
+/** Resolves once there is a leader at its highest feature level and all agents are online, or when `signal` aborts. */
 export const awaitServing: ClusterProbe = async (cluster, signal) => {
   const connect = (token = '') =>
     new SynodClient({ addresses: cluster.coordinators, deadlineMs: CALL_DEADLINE_MS, token });

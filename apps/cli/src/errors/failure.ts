@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { flagName, violationsText } from '../text/field-names.js';
 import { shellWord } from '../text/shell-word.js';
 
-/** Exit statuses; `synod --help` lists them. */
+/** The CLI's exit statuses. `synod --help` lists them. */
 export const EXIT = {
   ok: 0,
   failure: 1,
@@ -14,7 +14,7 @@ export const EXIT = {
   unavailable: 4,
   timedOut: 124,
   interrupted: 130,
-  /** As shells show a process that SIGPIPE ended. */
+  /** 128 + SIGPIPE, which is what shells report for a process killed by that signal. */
   brokenPipe: 141,
 } as const;
 
@@ -38,7 +38,7 @@ export type CliErrorCode =
   | 'tokenUnknown'
   | 'waitedTooLong';
 
-/** What the command line itself finds wrong. The message is one line that says what to do. */
+/** An error detected by the CLI itself. The message is one line that tells the user what to do. */
 export class CliError extends TypedError<{ readonly code: CliErrorCode }> {
   constructor(
     code: CliErrorCode,
@@ -58,7 +58,10 @@ const CLIENT_STATUS: Readonly<Partial<Record<SynodClientErrorCode, number>>> = {
   waitTimedOut: EXIT.timedOut,
 };
 
-/** A submission that may have been taken: what it failed with, and how to repeat it. Of anything else the error as it is. */
+/**
+ * If a submission failed but may have been accepted, returns the underlying error and advice on how to retry safely.
+ * Any other error is returned unchanged, without advice.
+ */
 export function splitRetryAdvice(error: unknown): { readonly fault: unknown; readonly advice: string } {
   const key = error instanceof SynodClientError ? error.facts.idempotencyKey : undefined;
   if (key === undefined) return { fault: error, advice: '' };
@@ -66,7 +69,10 @@ export function splitRetryAdvice(error: unknown): { readonly fault: unknown; rea
   return { fault: (error as SynodClientError).cause, advice };
 }
 
-/** One line for people and the exit status: never a stack trace. Fields are told as flags of `command`. */
+/**
+ * Converts an error to a one-line message and an exit status, never a stack trace. Invalid fields are named by the
+ * matching flags of `command`.
+ */
 export function describeFailure(error: unknown, command?: Command): { readonly line: string; readonly status: number } {
   if (error instanceof UsageError) return { line: error.message, status: error.exitStatus };
   if (error instanceof CliError) return { line: error.message, status: error.exitStatus };
@@ -87,7 +93,8 @@ function clientLine(error: SynodClientError, command: Command | undefined): stri
       ? `no coordinator reachable at ${tried}`
       : `the cluster does not serve (asked ${tried}): ${causeLine(error)}; look at it with: synod cluster status`;
   }
-  // Only something that is no coordinator, or one of another version, gives no reason with that.
+  // An `unimplemented` error without a reason comes from a server that isn't a coordinator, or from a different
+  // version.
   if (isNotCoordinator(error))
     return `what answers there does not know this request: give the --address of a coordinator (a registry listens on 7400, coordinators on 7401 and on), of this version or a later one`;
   if (violations.length > 0) return violationsText(violations, (field) => flagName(command, field));
@@ -98,7 +105,7 @@ function isNotCoordinator({ code, facts, message }: SynodClientError): boolean {
   return (code === 'unimplemented' && facts.reason === '') || message.startsWith('Received HTTP status code');
 }
 
-/** The answer that was the last one before it was given up. */
+/** Returns the first line of the last error that the client received before it gave up. */
 function causeLine(error: SynodClientError): string {
   return error.cause instanceof SynodClientError ? firstLine(error.cause) : firstLine(error);
 }

@@ -1,15 +1,15 @@
 import { checkedValue, chosenValue, UsageError, type OptionDefinition } from '@synod/config';
 import type { Command } from 'commander';
 
-/** A parser for commander that checks as the definition says. */
+/** Creates a commander argument parser that validates the value against an option definition. */
 export function checked<Value>(flag: string, definition: OptionDefinition<Value>): (text: string) => Value {
   return (text) => checkedValue(definition, definition.decode(text), text, flag);
 }
 
-/** What a text should have been; thrown by parsers, and worded by whoever knows where the text stood. */
+/** Thrown by value parsers. The message describes the expected value, and the caller adds the flag or file location. */
 export class InvalidValue extends Error {}
 
-/** A parser for commander, of one that throws {@link Unfit}. */
+/** Wraps a value parser for commander, turning {@link InvalidValue} into a usage error that names the flag. */
 export function flagParser<Value>(flag: string, parse: (text: string) => Value): (text: string) => Value {
   return (text) => {
     try {
@@ -22,7 +22,7 @@ export function flagParser<Value>(flag: string, parse: (text: string) => Value):
   };
 }
 
-/** Collects repeated `KEY=VALUE` flags; values may hold commas and equals signs. */
+/** Creates a parser that collects repeated `KEY=VALUE` flags. Values may contain commas and equals signs. */
 export function keyValue(flag: string): (text: string, previous?: Record<string, string>) => Record<string, string> {
   return (text, previous = {}) => {
     const at = text.indexOf('=');
@@ -35,18 +35,18 @@ export function keyValue(flag: string): (text: string, previous?: Record<string,
   };
 }
 
-/** Collects a flag that may be repeated or carry commas, with blanks behind them or not. */
+/** Collects the values of a flag that may be repeated or comma-separated. Spaces around the values are dropped. */
 export function words(text: string, previous: readonly string[] = []): string[] {
   return [...previous, ...text.split(',').flatMap((word) => word.trim() || [])];
 }
 
-/** Adds examples under the help of a command, each with a word on what it does. */
+/** Appends examples to a command's help, each with a short explanation. */
 export function withExamples(command: Command, examples: readonly (readonly [line: string, what: string])[]): void {
   const lines = examples.map(([line, what]) => `  ${line}\n      ${what}`);
   command.addHelpText('after', `\nExamples:\n${lines.join('\n')}`);
 }
 
-/** Ids are copied from tables and mails: blanks around them are no part of them. */
+/** Trims whitespace from id, queue and token arguments, because users paste them from tables and emails. */
 export function trimIds(command: Command): void {
   for (const argument of command.registeredArguments.filter((it) => ['id', 'queue', 'token'].includes(it.name()))) {
     if (argument.variadic) argument.argParser((text: string, previous: string[] = []) => [...previous, text.trim()]);
@@ -54,7 +54,7 @@ export function trimIds(command: Command): void {
   }
 }
 
-/** Choices are taken in any letter case, as those of {@link checked} are. */
+/** Makes commander's choices case-insensitive, like the choices validated by {@link checked}. */
 export function ignoreChoiceCase({ options }: Command): void {
   for (const option of options) {
     const { argChoices, parseArg } = option;

@@ -4,20 +4,20 @@ import type { RateLimit } from '@synod/client';
 import { flagParser, InvalidValue } from './flags.js';
 import { ownTimeZone, parseTime } from './time-text.js';
 
-/** A delay, or a time to wait at most. */
+/** Validates a duration that is used as a delay or a maximum wait. */
 export const anyDelay = option.durationMs({ summary: '', minMs: 0, maxMs: DELAY_MAX_MS });
 
-/** A parser for commander; a time that names no zone is one of this machine's. */
+/** Creates a commander parser for a time. A time without an offset is read in this machine's time zone. */
 export function timeFlag(flag: string): (text: string) => number {
   return flagParser(flag, (text) => parseTime(text, ownTimeZone));
 }
 
-/** The same for a time that has passed; a duration says how long ago. */
+/** Like {@link timeFlag}, but also accepts a duration into the past: `2h` is two hours ago. */
 export function pastTimeFlag(flag: string): (text: string) => number {
   return timeOrSpanFlag(flag, -1);
 }
 
-/** The same for what is to come: `2h` is two hours from now. */
+/** Like {@link timeFlag}, but also accepts a duration into the future: `2h` is two hours from now. */
 export function comingTimeFlag(flag: string): (text: string) => number {
   return timeOrSpanFlag(flag, 1);
 }
@@ -30,7 +30,7 @@ function timeOrSpanFlag(flag: string, direction: 1 | -1): (text: string) => numb
   };
 }
 
-/** `100/min`, `10/1s` or, with a burst, `10/1s/20`. @throws Unfit */
+/** Parses a rate limit: `100/min`, `10/1s`, or `10/1s/20` with a burst. @throws InvalidValue */
 export function parseRate(text: string): RateLimit {
   const [, tokens, per = '', burst] = /^\s*(\d{1,7})\s*\/\s*([^/]+?)\s*(?:\/\s*(\d{1,7})\s*)?$/.exec(text) ?? [];
   const perMs = anyDelay.schema.safeParse(unitOf(per) === undefined ? per : `1${per}`);
@@ -43,7 +43,7 @@ export function parseRate(text: string): RateLimit {
   };
 }
 
-/** A parser for commander; `none` is no rate. */
+/** Creates a commander parser for a rate limit. The value `none` means no limit. */
 export function rateFlag(flag: string): (text: string) => RateLimit | 'none' {
   return flagParser(flag, (text) => (text === 'none' ? 'none' : parseRate(text)));
 }

@@ -36,7 +36,7 @@ describe('a time', () => {
     expect(() => parseTime(text, berlin)).toThrow(message);
   });
 
-  it('without a zone is refused where no clock is meant', () => {
+  it('without an offset is refused when there is no default time zone', () => {
     expect(() => parseTime('2026-12-24T08:00')).toThrow('a time with its zone');
   });
 });

@@ -3,7 +3,9 @@ import { UsageError } from '@synod/config';
 import { CronError, momentsAt, readTime, TimeError } from '@synod/cron';
 import { InvalidValue } from './flags.js';
 
-/** As `readTime` of `libs/cron`. @throws Unfit what it should have been */
+/**
+ * Parses a time with `readTime` from `libs/cron`. @throws InvalidValue, whose message describes the accepted formats
+ */
 export function parseTime(text: string, zoneOf?: () => string): number {
   try {
     return readTime(text, zoneOf);
@@ -13,7 +15,7 @@ export function parseTime(text: string, zoneOf?: () => string): number {
   }
 }
 
-/** The zone of this machine's clock, by its name. @throws UsageError when `TZ` has none, or one that is not known */
+/** Returns the name of this machine's time zone. @throws UsageError if `TZ` is set but doesn't name a known zone */
 export function ownTimeZone(env: Readonly<Record<string, string | undefined>> = process.env): string {
   const { TZ } = env;
   if (TZ === undefined) return Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -32,7 +34,7 @@ export function ownTimeZone(env: Readonly<Record<string, string | undefined>> = 
   }
 }
 
-/** /etc/localtime is a link to /usr/share/zoneinfo/Europe/Berlin. */
+/** Derives a zone name from a path, following links: /etc/localtime may point to /usr/share/zoneinfo/Europe/Berlin. */
 function nameOfFile(path: string): string {
   try {
     return realpathSync(path).replace(/^.*\/zoneinfo\//, '');

@@ -7,7 +7,10 @@ export interface Owner {
   readonly gid: number;
 }
 
-/** Nobody finds half a file under its name, not even after a power cut. Only its owner reads it. Gives its size. `what` it is, for errors. */
+/**
+ * Writes a file that only its owner can read, and returns its size. The data is flushed to a temporary file and then
+ * renamed, so even a power cut leaves no partial file under `path`. `what` names the file in error messages.
+ */
 export async function writeAtomically(
   path: string,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,

@@ -1,42 +1,48 @@
-/** A place to write to: process.stdout and process.stderr, or a test's. */
+/** An output stream: `process.stdout`, `process.stderr` or a fake in tests. */
 export interface Sink {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
   write(data: string | Uint8Array, done?: () => void): boolean;
 }
 
-/** All that the command line has of the process around it. */
+/** The CLI's interface to its process: streams, environment and signals. Tests replace it with a fake. */
 export interface CliIo {
   readonly stdout: Sink;
   readonly stderr: Sink;
   readonly stdin: AsyncIterable<Uint8Array | string>;
-  /** Asks for a line that isn't shown as it is typed. Absent where standard input is no terminal. */
+  /** Prompts for a line without echoing it. Absent if standard input isn't a terminal. */
   readonly askHidden?: ((prompt: string) => Promise<string>) | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** How long a command may take before people are told what it waits for. */
+  /** How long a command may wait before it tells the user what it is waiting for. */
   readonly quietMs: number;
-  /** For tests: how long a request may at least stay unanswered before it is sent again. Default: the client decides. */
+  /**
+   * For tests: the minimum time that a request may stay unanswered before it is retried. By default, the client
+   * decides.
+   */
   readonly minTryMs?: number;
-  /** Calls back at each Ctrl-C and SIGTERM until the result is called. Without a listener these signals end the process. */
+  /**
+   * Calls the listener on each Ctrl-C or SIGTERM, and returns a function that removes it. Without a listener, these
+   * signals end the process.
+   */
   onInterrupt(listener: () => void): () => void;
   /**
-   * For a command that serves: from now on it doesn't end with the terminal, but is killed when the process that started it (npm, npx)
-   * was killed.
+   * Switches to the behaviour of a long-running service: the process survives when the terminal closes, but dies if its
+   * parent (npm or npx) is killed.
    */
   runAsService(): void;
   /**
-   * Calls back with the status to exit with when output can't be written any more: its reader has gone, or the disk is full. Without
-   * a listener the process ends.
+   * Calls the listener with an exit status when output can no longer be written, because the reader has exited or the
+   * disk is full. Without a listener, the process exits.
    */
   onBrokenPipe(listener: (status: number) => void): () => void;
 }
 
-/** Writes and waits until it is out, so that a slow reader slows the sender down. */
+/** Writes data and waits until it is flushed, so that a slow reader applies backpressure. */
 export function writeOut(sink: Sink, data: string | Uint8Array): Promise<void> {
   return new Promise((resolve) => sink.write(data, () => resolve()));
 }
 
-/** All of the standard input. @throws RangeError above `maxBytes` */
+/** Reads a stream to its end. @throws RangeError if it has more than `maxBytes` */
 export async function readAll(input: CliIo['stdin'], maxBytes: number): Promise<Buffer> {
   const parts: Buffer[] = [];
   let bytes = 0;

@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 const POLL_INTERVAL_MS = 500;
 
 /**
- * Calls back once when the npx that started this process was killed by SIGKILL, which it can't pass on. It starts a shell that starts
- * the program, so either may be its child. Does nothing without /proc or npx. Gives a way to stop looking.
+ * Calls `onKilled` once if the npx that started this process dies from SIGKILL, which npx can't forward. Npx runs the
+ * program through a shell, so its direct child is either this process or its parent. Does nothing without /proc or npx.
+ * Returns a function that stops the polling.
  */
 export function whenNpxIsKilled(onKilled: () => void): () => void {
   const child = [process.pid, process.ppid].find((pid) => isNpm(parentOf(pid)));
@@ -14,7 +15,7 @@ export function whenNpxIsKilled(onKilled: () => void): () => void {
   const timer = setInterval(() => {
     if (parentOf(child) === npx) return;
     clearInterval(timer);
-    // A signal that came at the same time is heard first: it may say to stop looking.
+    // Let a pending signal be handled first, because its handler may stop the polling.
     setImmediate(() => polling && onKilled());
   }, POLL_INTERVAL_MS);
   return () => {
@@ -28,7 +29,8 @@ function isNpm(pid: number | undefined): boolean {
 }
 
 function parentOf(pid: number): number | undefined {
-  // The name of the program is in parentheses and may hold anything; its state and its parent follow.
+  // In /proc/PID/stat, the program name is in parentheses and may contain any character. The state and the parent
+  // pid follow it.
   const parent = read(`/proc/${pid}/stat`)?.split(') ').at(-1)?.split(' ')[1];
   return parent === undefined ? undefined : Number(parent);
 }

@@ -4,12 +4,12 @@ import { EXIT } from '../errors/failure.js';
 import type { CliIo } from './io.js';
 import { whenNpxIsKilled } from './npx.js';
 
-/** The real process. */
+/** Creates the {@link CliIo} of the real process. */
 export function processIo(): CliIo {
   const listeners = new Set<(status: number) => void>();
   let lost = false;
   const onError = ({ code, message }: NodeJS.ErrnoException) => {
-    // A stream that is broken says so again with each write.
+    // A broken stream emits an error on every write. Handle only the first.
     if (lost) return;
     lost = true;
     const status = code === 'EPIPE' ? EXIT.brokenPipe : EXIT.failure;
@@ -37,9 +37,9 @@ export function processIo(): CliIo {
     runAsService() {
       const die = () => void process.kill(process.pid, 'SIGKILL');
       process.once('disconnect', die);
-      // With a channel it is for the process at its other end to look.
+      // With an IPC channel, the parent's death arrives as `disconnect`, so there is no need to poll.
       const stopPolling = process.connected ? () => undefined : whenNpxIsKilled(die);
-      // A terminal that closes ends npx as well.
+      // Closing the terminal also kills npx. Stop polling then, so that this process survives.
       outliveTerminal(stopPolling);
     },
     onBrokenPipe(listener) {
@@ -50,7 +50,7 @@ export function processIo(): CliIo {
 }
 
 function askHidden(prompt: string): Promise<string> {
-  // Without an output, what is typed is not shown.
+  // The interface has no output stream, so the typed text isn't echoed.
   const lines = createInterface({ input: process.stdin, terminal: true });
   process.stderr.write(prompt);
   return new Promise<string>((resolve) => {

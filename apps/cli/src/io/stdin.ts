@@ -1,10 +1,10 @@
 import { CliError, EXIT } from '../errors/failure.js';
 import { readAll, type CliIo } from './io.js';
 
-/** The cluster takes 256 KiB unless told otherwise; nothing above this fits into one message. */
+/** The most input that fits into one message. By default, the cluster accepts only 256 KiB. */
 const MAX_STDIN_BYTES = 4 * 1024 * 1024;
 
-/** The whole standard input. @throws CliError `inputTooLarge` */
+/** Reads standard input to its end. @throws CliError `inputTooLarge` */
 export async function readStdin(io: CliIo): Promise<Buffer> {
   try {
     return await readAll(io.stdin, MAX_STDIN_BYTES);

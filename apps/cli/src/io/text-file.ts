@@ -4,12 +4,12 @@ import { SOURCE_FILE_MAX_CHARACTERS } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { readAll, type CliIo } from './io.js';
 
-/** What a file, or with `-` the standard input, is called in errors. */
+/** Returns the name of an input for error messages. The path `-` is standard input. */
 export function nameOfFile(path: string): string {
   return path === '-' ? 'the standard input' : path;
 }
 
-/** The text of a file that a person wrote; `-` is the standard input. @throws CliError, UsageError `notText` */
+/** Reads and decodes a text file, or standard input if the path is `-`. @throws CliError, UsageError `notText` */
 export async function readText(io: CliIo, path: string): Promise<string> {
   const name = nameOfFile(path);
   try {
@@ -24,11 +24,11 @@ export async function readText(io: CliIo, path: string): Promise<string> {
   }
 }
 
-/** Where jobs of these files stood, as it is kept with them; empty for the standard input. */
+/** Formats the absolute paths of job files, to be stored with their jobs. Standard input is omitted. */
 export function sourceText(...names: readonly string[]): string {
   const paths = names.filter((name) => name !== '-').map((name) => resolve(name));
   return paths.join(', ').replace(UNPRINTABLE, '?').slice(0, SOURCE_FILE_MAX_CHARACTERS);
 }
 
-// eslint-disable-next-line no-control-regex -- names of files may have them
+// eslint-disable-next-line no-control-regex -- file names may contain control characters
 const UNPRINTABLE = /[\u0000-\u001f\u007f]/g;

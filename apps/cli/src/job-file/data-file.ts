@@ -2,7 +2,10 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { UsageError } from '@synod/config';
 import { shellWord } from '../text/shell-word.js';
 
-/** A command is looked for on the workers, but jobs.txt that lies here is meant as a file of jobs. */
+/**
+ * Refuses a lone argument such as `jobs.txt` that names a local, non-executable file. The user most likely meant to
+ * submit its jobs, not to run it on a worker.
+ */
 export function refuseDataFile([word = '', ...others]: readonly string[]): void {
   if (others.length > 0 || !/\.[a-z\d]+$/i.test(word) || !isDataFile(word)) return;
   const way = /cron/i.test(word) ? 'import crontab' : 'submit -f';
@@ -10,7 +13,10 @@ export function refuseDataFile([word = '', ...others]: readonly string[]): void 
   throw new UsageError({ code: 'invalidValue', option: word }, text);
 }
 
-/** Neither a program nor a script. What can't be read here may be either on a worker. */
+/**
+ * Whether the path is a local file that is neither executable nor a script. An unreadable path doesn't count, because
+ * it may be a program on a worker.
+ */
 function isDataFile(path: string): boolean {
   try {
     const found = statSync(path);

@@ -52,11 +52,11 @@ const fileOf = (...parts: Parameters<typeof exportedFile>): string => exportedFi
 const place: unknown = expect.any(FilePlace);
 const readBack = (job: JobSpec) => parseJobFile(fileOf([], [scheduleOf({ job })]), 'it').schedules[0]?.spec.job;
 
-/** As `schedule show` prints it for programs. */
+/** Serializes a schedule with this job as `schedule show` does, and parses it back. */
 const shownBack = (job: JobSpec, show: (value: unknown) => string) =>
   parseJobFile(show(scheduleOf({ job })), 'it').schedules[0]?.spec.job;
 
-/** Something in each field. */
+/** Limits with every field set. */
 const LIMITS = {
   umask: 0o27,
   memoryMaxBytes: 3 * 2 ** 20,
@@ -154,7 +154,7 @@ const RULES = {
 };
 
 describe('an exported file', () => {
-  it('these examples have all fields that there are: a new one belongs into them', () => {
+  it('these examples cover every field, so a new field must be added to them', () => {
     const fieldsOf = (message: string) =>
       messageShape(message)
         .fields.map(({ name }) => name)
@@ -235,7 +235,7 @@ describe('an exported file', () => {
   it.each([
     ['the client', { cron: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'once' }],
     ['answers of HTTP', { cron: { expression: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'once' } }],
-  ])('may be a schedule that was shown, with times in the form of %s', (_what, timing) => {
+  ])('may be the output of schedule show, with times in the form of %s', (_what, timing) => {
     const shown = scheduleOf({ ...RULES, timing: timing as never }, { paused: true, pauseReason: 'moves' });
     const again = {
       place,
@@ -259,7 +259,7 @@ describe('an exported file', () => {
     });
   });
 
-  it('says what is set of queues, and leaves out those of which nothing is', () => {
+  it('has the settings of queues, and omits queues without settings', () => {
     const idle = queueOf({ maxRunning: 0, maxRunningPerKey: 0, lostAfterMs: 0 }, { queue: 'idle' });
     const paused = queueOf({}, { queue: 'later', paused: true, pauseReason: 'server moves' });
     expect(parseJobFile(fileOf([queueOf(SETTINGS), idle, paused], []), 'it').queues).toEqual([
@@ -268,7 +268,7 @@ describe('an exported file', () => {
     ]);
   });
 
-  it('is JSON, too, unless there are bytes that are no text', () => {
+  it('can be JSON, unless it contains binary data', () => {
     const asJson = (payload: string) => {
       const job = { handler: { handler: 'h', payload: Buffer.from(payload, 'latin1') } };
       return exportedFile([queueOf(SETTINGS)], [scheduleOf({ job })], 'json');
@@ -277,7 +277,7 @@ describe('an exported file', () => {
     expect(asJson('\u00ff')).toBeUndefined();
   });
 
-  it('is short where little is said', () => {
+  it('uses the short form for a job with few settings', () => {
     const job = { queue: 'default', exec: { command: 'sh', args: ['-c', 'echo hello'] } };
     expect(exportedFile([], [scheduleOf({ job })])).toBe(
       'queues: {}\nschedules:\n  nightly:\n    every: 1m\n    job:\n      exec: echo hello\n',

@@ -20,8 +20,8 @@ interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused'> {
 }
 
 /**
- * Queues and schedules as a job file: `parseJobFile` makes the same of it. Queues of which nothing is set are left out. Undefined: JSON can't hold
- * all of it, as there are bytes that are no text.
+ * Serializes queues and schedules as a job file that `parseJobFile` reads back unchanged. Queues without settings are
+ * omitted. Returns undefined if the format is JSON and a job contains binary data.
  */
 export function exportedFile(
   queues: readonly Pick<Queue, 'queue' | 'settings' | 'paused'>[],
@@ -94,14 +94,20 @@ function jobFields(job: JobSpec): Fields {
   };
 }
 
-/** With its queue even where that is the default: it would inherit its workflow's. */
+/**
+ * Serializes a workflow step. Its queue is written even if it is `default`, because the step would otherwise inherit
+ * the workflow's queue.
+ */
 function stepFields({ job, items, ...step }: StepSpec): Fields {
   return { ...step, ...(items && { forEach: items }), ...jobFields(job), ...(job.queue && { queue: job.queue }) };
 }
 
 type Writer = (value: unknown) => unknown;
 
-/** What `messageOf` reads, written: the fields of a message that say something, under their plain names. `own`: those with a form of their own. */
+/**
+ * The inverse of `messageOf`: serializes the fields of a message that are set, under their job-file keys. `own`
+ * overrides the writer for individual fields.
+ */
 function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
   const given = value as Fields;
   const present = messageShape(message).fields.filter((field) => isSet(field, given[field.name]));
@@ -121,7 +127,7 @@ function writerOf({ name, type }: FieldShape): Writer {
   return type === 'int64' ? (value) => timeText(value as number) : (value) => formatDuration(value as number);
 }
 
-/** Years beyond 9999 have no text that a file may hold. */
+/** Formats a time as ISO 8601. Job files have no date syntax for years after 9999, so those stay Unix milliseconds. */
 function timeText(timeMs: number): string {
   return timeMs < Date.UTC(10_000, 0) ? new Date(timeMs).toISOString() : String(timeMs);
 }

@@ -3,14 +3,17 @@ import { formatDuration } from '@synod/config';
 import { isUtf8 } from 'node:buffer';
 import type { Fields } from './fields.js';
 
-// What `job-file-tasks.ts` reads, written: the shortest form that says all.
+// The inverse of `tasks.ts`: serializes a job's task in the shortest job-file form that loses nothing.
 
-/** A task of a kind that only a newer program knows reads as a command without a name. */
+/**
+ * Whether this CLI understands the job's task. A task type from a newer version is decoded as an exec task with an
+ * empty command.
+ */
 export function isKnown({ exec, onFailure }: JobSpec): boolean {
   return exec?.command !== '' && (onFailure === undefined || isKnown(onFailure));
 }
 
-/** The keys of a job file that say what the job runs. */
+/** Returns the job-file keys that define the job's task. */
 export function taskFields({ exec, http, handler }: JobSpec): Fields {
   if (exec !== undefined) return { exec: execForm(exec) };
   if (http !== undefined) return { http: httpForm(http) };
@@ -21,7 +24,7 @@ export function taskFields({ exec, http, handler }: JobSpec): Fields {
   };
 }
 
-/** A line for the shell, a list of words, or a mapping. */
+/** Serializes an exec task as a shell line, a list of words, or a mapping. */
 function execForm(exec: ExecTaskSpec): unknown {
   const { command, args = [], env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin } = exec;
   const others = {
@@ -50,7 +53,7 @@ function ulimitField({ name, soft, hard }: NonNullable<ExecLimits['ulimits']>[nu
   return [name, soft === hard ? text(soft) : `${text(soft)}:${text(hard)}`];
 }
 
-/** In the largest unit without a rest. */
+/** Formats a size in the largest unit that divides it evenly. */
 function sizeText(bytes: number): string {
   const [unit, size] = (
     [
@@ -62,7 +65,7 @@ function sizeText(bytes: number): string {
   return `${bytes / size}${unit}`;
 }
 
-/** A URL, or a mapping. */
+/** Serializes an HTTP task as a plain URL, or as a mapping if it has other settings. */
 function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], ...others }: HttpTaskSpec): unknown {
   const { requestTimeoutMs, maxRedirects, secrets, secretHeaders, secretBody } = others;
   const fields = {
@@ -80,13 +83,13 @@ function statusText({ from, to }: StatusRange): string | number {
   return to === 0 || to === from ? from : `${from}-${to}`;
 }
 
-/** As text where it is text; other bytes stand behind `!!binary`. */
+/** Serializes bytes as text if they are valid UTF-8. Other bytes are kept, and YAML writes them as `!!binary`. */
 function contentOf(key: string, bytes: Uint8Array | undefined): Fields {
   if (bytes === undefined || bytes.length === 0) return {};
   return { [key]: isUtf8(bytes) ? Buffer.from(bytes).toString('utf8') : bytes };
 }
 
-/** Those that say something. */
+/** Drops the fields that are undefined, false or empty. */
 function filled(fields: Fields): Fields {
   return Object.fromEntries(
     Object.entries(fields).filter(

@@ -8,7 +8,7 @@ import { parseTime } from '../flags/time-text.js';
 import { plainName } from '../text/field-names.js';
 import type { FilePlace } from './file-place.js';
 
-/** A mapping of a job file. */
+/** A YAML mapping in a job file. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 const yesOrNo = option.boolean({ summary: '' });
@@ -30,19 +30,19 @@ export function refuseUnknown(fields: Fields, known: readonly string[], place: F
   throw malformed(place.at(unknown, ''), `has the key ${unknown}${advice}`);
 }
 
-/** A value for an error. */
+/** Formats a value for an error message. */
 function shown(value: unknown): string {
   return value instanceof Literal ? value.text : JSON.stringify(value);
 }
 
-/** A text as it was typed, in quotes or without. */
+/** Reads a scalar as the text that was typed, whether or not it was quoted. */
 export function scalar(value: unknown, place: FilePlace): string {
   if (typeof value === 'string') return value;
   if (value instanceof Literal) return value.text;
   throw malformed(place, value === null ? 'is empty: "" is an empty text' : 'needs a text, not a list or mapping');
 }
 
-/** Text, or what stands behind `!!binary`. */
+/** Reads a text or a `!!binary` value as bytes. */
 export function bytesOf(value: unknown, place: FilePlace): Buffer {
   return Buffer.from(value instanceof Uint8Array ? value : scalar(value, place));
 }
@@ -57,7 +57,7 @@ export function flag(value: unknown, place: FilePlace): boolean {
   return checkedValue(yesOrNo, yesOrNo.decode(text), text, place);
 }
 
-/** One of several keys that exclude each other, and one of which has to be there. */
+/** Requires that exactly one of the given keys is present. */
 export function needsOne(fields: Fields, keys: readonly string[], place: FilePlace): void {
   const given = keys.filter((key) => fields[key] !== undefined);
   if (given.length > 1) throw malformed(place, `has ${listed(given)}, which exclude each other`);
@@ -68,12 +68,12 @@ function listed(names: readonly string[]): string {
   return names.join(', ').replace(/, ([^,]*)$/, ' and $1');
 }
 
-/** How long something may take, in milliseconds. @throws UsageError */
+/** Reads a timeout, in milliseconds. @throws UsageError */
 export function duration(value: unknown, place: FilePlace): number {
   return checkedDuration(anyDuration, value, place);
 }
 
-/** How long something is put off, in milliseconds. @throws UsageError */
+/** Reads a delay, in milliseconds. @throws UsageError */
 export function span(value: unknown, place: FilePlace): number {
   return checkedDuration(anyDelay, value, place);
 }
@@ -99,7 +99,7 @@ export function wholeNumber(value: unknown, place: FilePlace): number {
   return number;
 }
 
-/** What one of the parsers of flags makes of it. */
+/** Reads a value with a parser that flags also use, and reports an invalid value with its file location. */
 export function parsed<Value>(value: unknown, place: FilePlace, parse: (text: string) => Value): Value {
   try {
     return parse(isNumber(value) ? String(value.value) : scalar(value, place));
@@ -113,7 +113,7 @@ export function isNumber(value: unknown): value is Literal {
   return value instanceof Literal && typeof value.value === 'number';
 }
 
-/** Reads the value of a key. */
+/** Converts the YAML value of one key to the value of a field. */
 export type Reader = (value: unknown, place: FilePlace) => unknown;
 
 interface KeyedField {
@@ -123,7 +123,9 @@ interface KeyedField {
 
 const keyed = new Map<string, readonly KeyedField[]>();
 
-/** The fields of a message, each with its plain name. Worked out once: a file may have thousands of jobs. */
+/**
+ * Returns a message's fields with their job-file keys. The result is cached, because a file may have thousands of jobs.
+ */
 function keyedFields(message: string): readonly KeyedField[] {
   let known = keyed.get(message);
   if (known === undefined) {
@@ -133,14 +135,17 @@ function keyedFields(message: string): readonly KeyedField[] {
   return known;
 }
 
-/** Keys of a file for the fields of a message: their plain names, or with `Ms` for whole milliseconds. */
+/**
+ * Returns the keys that a job file may use for a message's fields: the plain names, and the `…Ms` names that take whole
+ * milliseconds.
+ */
 export function keysOf(message: string): readonly string[] {
   return keyedFields(message).flatMap(({ key, field }) => [key, field.name]);
 }
 
 /**
- * What a mapping says of a message, by the types of its fields; `own` reads what files have in a form of their own. Which words there are for
- * an enum is for the client to say.
+ * Reads a mapping into a message, choosing a reader by each field's type. `own` overrides the reader for fields that
+ * have a special syntax in job files. Enum values are validated later, by the client.
  */
 export function messageOf<Message>(
   message: string,
@@ -165,7 +170,10 @@ export function placementOptions(value: unknown, place: FilePlace): PlacementOpt
   return messageOf('PlacementOptions', value, place);
 }
 
-/** Of a key that ends with `Ms`. Ten digits would be a day early in 1970. */
+/**
+ * Reads a Unix time in milliseconds. A ten-digit value would fall in 1970 and was surely meant as seconds, so it is
+ * refused.
+ */
 function unixMs(value: unknown, place: FilePlace): number {
   const timeMs = wholeNumber(value, place);
   if (/^\d{10}$/.test(String(timeMs))) throw malformed(place, `is in milliseconds: write ${timeMs}000`);

@@ -1,6 +1,6 @@
 import type { YamlDocument, YamlPath } from '@synod/config';
 
-/** Where something stands in a file, as errors tell it: `jobs.yaml:7: job 2: exec: env: PORT`. */
+/** A location in a job file, for error messages: `jobs.yaml:7: job 2: exec: env: PORT`. */
 export class FilePlace {
   constructor(
     private readonly file: string,
@@ -9,25 +9,28 @@ export class FilePlace {
     private readonly names: readonly string[] = [],
   ) {}
 
-  /** The value of a key, or of a place in a list; `name` is what people call it, nothing when the place around it says enough. */
+  /**
+   * Returns the location of a mapping key or list index. `name` is its label in messages; pass an empty string to add
+   * no label.
+   */
   at(key: string | number, name = String(key)): FilePlace {
     const inner = new FilePlace(this.file, this.document, [...this.path, key], this.names);
     return name === '' ? inner : inner.called(name);
   }
 
-  /** Of a field as the cluster names it: `exec.args[2]`, called so. */
+  /** Returns the location of a field path from a validation error, such as `exec.args[2]`, labelled with that path. */
   field(field: string): FilePlace {
     const keys = field.split(/[.[\]]+/).filter((part) => part !== '');
     const place = keys.reduce<FilePlace>((at, key) => at.at(/^\d+$/.test(key) ? Number(key) : key, ''), this);
     return field === '' ? place : place.called(field);
   }
 
-  /** The same place with one more name. */
+  /** Returns the same location with an additional label. */
   called(name: string): FilePlace {
     return new FilePlace(this.file, this.document, this.path, [...this.names, name]);
   }
 
-  /** Its line is looked up when it is told, which few are. */
+  /** Formats the location. The line number is looked up only here, because most locations are never printed. */
   toString(): string {
     return [`${this.file}:${this.document.lineAt(this.path)}`, ...this.names].join(': ');
   }

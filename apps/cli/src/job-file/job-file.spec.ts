@@ -2,7 +2,7 @@ import { parseJobFile } from './job-file.js';
 
 const jobsOf = (text: string) => parseJobFile(text, 'jobs.yaml').jobs;
 
-/** The text of the error. */
+/** Returns the error message with which the job file is refused. */
 function refusal(text: string): string {
   try {
     parseJobFile(text, 'jobs.yaml');

@@ -29,7 +29,7 @@ import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow, refuseMisplaced,
 import type { ListedJob } from './steps.js';
 import { parseExec, parseHttp } from './tasks.js';
 
-/** A first word of this form is a file of jobs, not a command. */
+/** A first argument that matches this pattern is treated as a job file, not as a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
 
 const JOB_KEYS: readonly string[] = [
@@ -43,7 +43,7 @@ const JOB_KEYS: readonly string[] = [
   ...STEP_KEYS,
 ];
 
-/** Beside `jobs` that are a workflow: what is said of the whole. */
+/** Top-level keys that apply to the whole workflow, when the file's `jobs` form one. */
 const WORKFLOW_KEYS: readonly string[] = [
   'name',
   'queue',
@@ -57,18 +57,18 @@ const WORKFLOW_KEYS: readonly string[] = [
   'waitForWorker',
 ];
 
-/** Keys of a document that is more than jobs. */
+/** A document with any of these keys is a mapping of sections, not a single job. */
 const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'jobs'] as const;
 
-/** What a file holds. */
+/** The parsed contents of a job file. */
 export interface JobFile {
   readonly queues: readonly QueueOfFile[];
   readonly schedules: readonly ScheduleOfFile[];
   readonly notifications: readonly NotificationOfFile[];
   readonly jobs: readonly JobSpec[];
-  /** Where each job stands, such as `jobs.yaml:7: job 2`. */
+  /** The location of each job, such as `jobs.yaml:7: job 2`. */
   readonly places: readonly FilePlace[];
-  /** Of all its jobs together. */
+  /** The idempotency key for all jobs of the file together. */
   readonly idempotencyKey: string | undefined;
   readonly idempotencyKeyLifetimeMs: number | undefined;
 }
@@ -76,9 +76,9 @@ export interface JobFile {
 const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
 
 /**
- * A YAML or JSON file of one or more documents, each of which is one job, a list of jobs, or a mapping with some of `queues` (what is
- * to be set of them), `schedules`, `notifications` and `jobs`, and an `idempotencyKey` for all jobs of the file. A schedule may also stand there as `schedule show`
- * prints it. @throws CliError `fileMalformed`
+ * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
+ * `schedules`, `notifications`, `jobs` and an `idempotencyKey` for the whole file. The output of `schedule show` is
+ * accepted too. @throws CliError `fileMalformed`
  */
 export function parseJobFile(text: string, name: string): JobFile {
   const queues: QueueOfFile[] = [];
@@ -136,7 +136,7 @@ export function parseJobFile(text: string, name: string): JobFile {
   };
 }
 
-/** A document without the key `jobs`: a list, or one job. */
+/** Lists the jobs of a document without sections, which is either a list of jobs or a single job. */
 function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
   return Array.isArray(value) ? listedJobs(value, place) : [{ fields: value, place }];
 }
@@ -159,7 +159,7 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
   return { ...parseOptions(job, place), ...parseTask(job, place) };
 }
 
-/** A name outside a workflow is a label. */
+/** Parses everything in a job except its task. Outside a workflow, `name` becomes a label. */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, ...options } = job;
   const own = { placementOptions, retry: retryOf, onFailure: parseJob, ...DEMAND_READERS };
@@ -185,7 +185,7 @@ function parseTask(job: Fields, place: FilePlace): JobSpec {
   return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
 }
 
-/** A number of attempts, or all of a policy. */
+/** Parses `retry`, which is either the maximum number of attempts or a full policy. */
 function retryOf(value: unknown, place: FilePlace): RetryPolicy {
   if (isNumber(value)) return { maxAttempts: integer(value, place) };
   if (!isFields(value)) throw malformed(place, 'needs a mapping');
@@ -198,7 +198,10 @@ function refuseTooMany(count: number, name: string): void {
     throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
 }
 
-/** A quick count, as programs write their large files in JSON: the reader of YAML takes seconds for those. 0 for any other text. */
+/**
+ * Counts the jobs in a JSON file, or returns 0 for any other text. This lets an oversized generated file fail fast,
+ * because the YAML parser would take seconds to read it.
+ */
 function jobsInJson(text: string): number {
   try {
     const value: unknown = JSON.parse(text);

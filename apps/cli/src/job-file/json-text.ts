@@ -2,10 +2,13 @@ import { Literal } from '@synod/config';
 import { bytesOf, malformed } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
-/** A number as JSON writes it. */
+/** Matches a number in JSON syntax. */
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/i;
 
-/** What a file gives to a program: text and bytes as they are, anything else as JSON, whose numbers keep all of their digits. */
+/**
+ * Converts a payload or body in a job file to bytes. Text and binary values are used as they are. Anything else becomes
+ * JSON, with numbers keeping all their digits.
+ */
 export function bytesOrJson(value: unknown, place: FilePlace): Buffer {
   const isWhole = typeof value === 'string' || value instanceof Uint8Array;
   return bytesOf(isWhole ? value : jsonText(value, place), place);
@@ -20,7 +23,10 @@ export function jsonText(value: unknown, place: FilePlace): string {
   return `{${pairs.join()}}`;
 }
 
-/** `01069` and `+4930123` are no numbers of JSON, and hardly meant as such. */
+/**
+ * Serializes an unquoted number or boolean. Values like `01069` and `+4930123` aren't JSON numbers and were probably
+ * meant as text, so they are refused.
+ */
 function literalText({ text, value }: Literal, place: FilePlace): string {
   if (NUMBER.test(text)) return text;
   const isClear = typeof value === 'boolean' || (Number.isFinite(value) && !/^(?:\+|[-]?0\d)/.test(text));

@@ -8,7 +8,7 @@ export interface NotificationOfFile {
   readonly spec: NotificationSpec;
 }
 
-/** `notifications: {ops: {to: [mailto:ops@example.org], on: [failed]}}`. */
+/** Parses a section such as `notifications: {ops: {to: [mailto:ops@example.org], on: [failed]}}`. */
 export function parseNotifications(notifications: unknown, place: FilePlace): NotificationOfFile[] {
   if (!isFields(notifications)) throw malformed(place, 'needs a mapping of names to notifications');
   return Object.entries(notifications).map(([name, fields]) => {

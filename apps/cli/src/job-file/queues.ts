@@ -9,11 +9,14 @@ export interface QueueOfFile {
   readonly place: FilePlace;
   readonly queue: string;
   readonly settings: QueueSettings;
-  /** Undefined: as it is. */
+  /** Whether to pause or resume the queue. Undefined leaves it unchanged. */
   readonly paused: boolean | undefined;
 }
 
-/** `queues: {mail: {maxRunning: 4, rate: 100/1m}}`: all that is to be set of each. */
+/**
+ * Parses a section such as `queues: {mail: {maxRunning: 4, rate: 100/1m}}`. Each entry holds a queue's complete
+ * settings.
+ */
 export function parseQueues(queues: unknown, place: FilePlace): QueueOfFile[] {
   if (!isFields(queues)) throw malformed(place, 'needs a mapping of names to settings');
   return Object.entries(queues).map(([queue, fields]) => {

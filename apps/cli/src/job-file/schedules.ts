@@ -15,17 +15,17 @@ import {
 } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
-/** A schedule of a file. */
+/** A schedule defined in a job file. */
 export interface ScheduleOfFile {
   readonly place: FilePlace;
   readonly scheduleId: string;
   readonly spec: ScheduleDefinition;
-  /** Undefined: as it is; true or false: to be paused, or to go on. */
+  /** Whether to pause or resume the schedule. Undefined leaves it unchanged. */
   readonly paused: boolean | undefined;
   readonly pauseReason?: string | undefined;
 }
 
-/** Reads what a schedule runs. */
+/** Parses a job that is nested in a schedule or workflow. */
 export type JobReader = (job: unknown, place: FilePlace) => JobSpec;
 
 const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
@@ -48,8 +48,9 @@ const KEYS: readonly string[] = [
 ];
 
 /**
- * `schedules: {backup: {cron: "30 2 * * *", timeZone: Europe/Berlin, job: {exec: …}}}`: all that is to be set of each; keys are those of
- * `synod schedule create`. Which words there are for `dst`, `overlap` and `catchUp` is for the client to say.
+ * Parses a section such as `schedules: {backup: {cron: "30 2 * * *", job: {exec: …}}}`. Each entry is a complete
+ * schedule, with keys named after the flags of `synod schedule create`. The client validates the values of `dst`,
+ * `overlap` and `catchUp`.
  */
 export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: JobReader): ScheduleOfFile[] {
   if (!isFields(schedules)) throw malformed(place, 'needs a mapping of ids to schedules');
@@ -61,7 +62,7 @@ export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: J
   });
 }
 
-/** One of them. */
+/** Parses the definition of one schedule. */
 export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReader): ScheduleDefinition {
   if (!isFields(fields)) throw malformed(at, 'needs a mapping');
   refuseUnknown(fields, KEYS, at);
@@ -77,7 +78,10 @@ export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReade
   } as ScheduleDefinition;
 }
 
-/** The same in the forms of the client, `{cron, timeZone}`, and of HTTP's answers, `{cron: {expression, timeZone}}`. */
+/**
+ * Flattens a `timing` key into top-level keys. Accepts the client's form, `{cron, timeZone}`, and the HTTP API's form,
+ * `{cron: {expression, timeZone}}`.
+ */
 function besideJob(timing: unknown, at: FilePlace): Fields {
   if (!isFields(timing)) throw malformed(at.at('timing'), 'needs a mapping');
   const { cron, interval } = timing;
@@ -87,7 +91,7 @@ function besideJob(timing: unknown, at: FilePlace): Fields {
   return { cron: expression, ...clock };
 }
 
-/** All but its job. */
+/** Parses everything in a schedule except its job. */
 function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'> {
   const { timeZone } = fields;
   const bound: Reader = (value, place) =>

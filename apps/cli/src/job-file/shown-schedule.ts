@@ -5,12 +5,14 @@ import type { FilePlace } from './file-place.js';
 import { parseSchedule, type ScheduleOfFile } from './schedules.js';
 import { parseResources } from './steps.js';
 
-/** Whether a part of a file is a schedule as `schedule show` and `schedule list` print it for programs, and as HTTP answers with it. */
+/** Whether a value is a schedule as output by `schedule show` or `schedule list` (JSON or YAML), or by the HTTP API. */
 export function isShownSchedule(value: unknown): value is Fields {
   return isFields(value) && value['scheduleId'] !== undefined && value['spec'] !== undefined;
 }
 
-/** What was set of it. What became of it since is passed over. */
+/**
+ * Parses the definition and paused state of such a schedule. Runtime status, such as counts and the ledger, is ignored.
+ */
 export function parseShownSchedule(
   { scheduleId, spec, paused, pauseReason }: Fields,
   place: FilePlace,
@@ -26,7 +28,10 @@ export function parseShownSchedule(
   };
 }
 
-/** A message in the names and units of the client, where a job file has shorter ones. In answers of HTTP an empty text says nothing. */
+/**
+ * Parses a message that uses the client's field names and units instead of the job file's shorter ones. Empty strings,
+ * which the HTTP API returns for unset fields, are skipped.
+ */
 function asShown<Message>(message: string, value: unknown, place: FilePlace): Message {
   if (!isFields(value)) throw malformed(place, 'needs a mapping');
   const { fields } = messageShape(message);

@@ -24,7 +24,7 @@ it.each(['after', 'depends_on', 'dependencies'])('%s is refused with its line an
   );
 });
 
-it('what the cluster finds wrong with a step is told with its line', () => {
+it('a validation error in a step is reported with its line', () => {
   const placeOf = placesOf([read('jobs:\n  a: {exec: a}\n  b:\n    exec: b\n    forEach: a b')]);
   expect(placeOf('specs[0].workflow.steps[1].for_each')).toBe('f.yaml:5: step b: forEach');
 });

@@ -24,7 +24,7 @@ const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
 const TASK_KEYS: readonly string[] = ['exec', 'http', 'handler', 'jobs'];
 
-/** What other systems call things, and how it is written here. */
+/** Keys from other workflow systems, each with the equivalent to suggest in the error message. */
 const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
   [/^(after|depends|depends_on|dependsOn|dependencies|requires)$/, 'needs: [extract]'],
   [/^(withItems|withParam|for_each|matrix)$/, 'forEach: [a, b], or forEach: extract.files'],
@@ -32,7 +32,7 @@ const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
   [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
 ];
 
-/** A job of a file, not read yet. */
+/** A job in a file that hasn't been parsed yet. */
 export interface ListedJob {
   readonly fields: unknown;
   readonly place: FilePlace;
@@ -40,7 +40,7 @@ export interface ListedJob {
 
 const stepPlaces = new WeakMap<StepSpec, FilePlace>();
 
-/** What stands under `jobs`: a list, a mapping by name, or one job. */
+/** Lists the jobs under the key `jobs`, whose value may be a list, a mapping by name, or a single job. */
 export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[] {
   if (Array.isArray(jobs)) return jobs.map((fields: unknown, index) => ({ fields, place: place.at(index, '') }));
   if (!isFields(jobs) || !isByName(jobs)) return [{ fields: jobs, place }];
@@ -50,13 +50,19 @@ export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[
   });
 }
 
-/** A step may be called `http`, and one job may have `labels: {http: …}`. */
+/**
+ * Tells a mapping of jobs by name from a single job. Keys alone are ambiguous: a step may be named `http`, and a job
+ * may have `labels: {http: …}`.
+ */
 function isByName(jobs: Fields): boolean {
   const hasTask = (job: unknown): boolean => isFields(job) && TASK_KEYS.some((key) => key in job);
   return hasTask(jobs) ? Object.values(jobs).every(hasTask) : Object.values(jobs).some(isFields);
 }
 
-/** Several jobs with names are one workflow, as are any that say when they run. */
+/**
+ * Whether the jobs form a workflow: there are several and at least one has a `name`, or any job has `needs`, `when` or
+ * `forEach`.
+ */
 export function isWorkflow(jobs: readonly ListedJob[]): boolean {
   const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
   return jobs.some(({ fields }) => isFields(fields) && keys.some((key) => key in fields));
@@ -85,7 +91,10 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
   return step;
 }
 
-/** Which words there are for an end is for the cluster to say. */
+/**
+ * Parses a step's dependencies. A bare name means that the dependency must succeed. The cluster validates the outcome
+ * names.
+ */
 function needsOf(needs: unknown, place: FilePlace): Record<string, NeededEnd> {
   const pairs = [needs]
     .flat()
@@ -109,7 +118,7 @@ function filled(value: unknown, place: FilePlace): string {
   return text;
 }
 
-/** Keys of other systems, and those of a step where there is no workflow. */
+/** Refuses keys from other workflow systems, and step-only keys on a job outside a workflow. */
 export function refuseMisplaced(job: Fields, place: FilePlace): void {
   for (const key of Object.keys(job)) {
     const [, here] = FOREIGN_KEYS.find(([keys]) => keys.test(key)) ?? [];
@@ -119,14 +128,17 @@ export function refuseMisplaced(job: Fields, place: FilePlace): void {
   }
 }
 
-/** Where a field of this job stands, as the cluster names it; undefined unless it is in a step. */
+/**
+ * Returns the file location of a field path from a validation error, or undefined if the field isn't inside a workflow
+ * step.
+ */
 export function placeInStep(job: JobSpec | undefined, field: string): FilePlace | undefined {
   const [, index, rest = ''] = /workflow\.steps\[(\d+)\](?:\.job\b)?\.?(.*)$/.exec(field) ?? [];
   const step = job?.workflow?.steps[Number(index)];
   return step && stepPlaces.get(step)?.field(plainName(rest));
 }
 
-/** Readers of the keys that say how many times a job runs, and what it demands. */
+/** Readers for the keys about arrays, broadcasts, resources and constraints. */
 export const DEMAND_READERS: Readonly<Record<string, Reader>> = {
   broadcast: flag,
   waitForWorker: flag,

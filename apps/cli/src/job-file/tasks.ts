@@ -45,7 +45,7 @@ const HTTP_KEYS: readonly string[] = [
   'secretBody',
 ];
 
-/** A shell line, a list of words, or a mapping. @throws CliError `fileMalformed` */
+/** Parses `exec`, which is a shell line, a list of words or a mapping. @throws CliError `fileMalformed` */
 export function parseExec(exec: unknown, place: FilePlace): ExecTaskSpec {
   if (typeof exec === 'string' || exec instanceof Literal) return { command: 'sh', args: ['-c', scalar(exec, place)] };
   if (Array.isArray(exec)) return wordsOf(exec, place);
@@ -82,7 +82,10 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
   };
 }
 
-/** What a command or a request says of secrets: its files, and under these keys which values are secret, and whether its content is. */
+/**
+ * Parses a task's secret settings. `namesKey` is the key that lists the secret variables or headers, and `contentKey`
+ * is the key that marks stdin or the body as secret.
+ */
 function secretFields(task: Fields, at: FilePlace, namesKey: string, contentKey: string): Fields {
   const { secrets, [namesKey]: names, [contentKey]: content } = task;
   if (names !== undefined && !Array.isArray(names)) throw malformed(at.at(namesKey), 'needs a list of names');
@@ -104,7 +107,7 @@ function parseLimits({ umask, ulimits, memory, cpus, pids, limitsPolicy }: Field
   };
 }
 
-/** YAML reads 027 as the number 27: what was meant can't be told any more, so a text is asked for. */
+/** Parses a umask, which must be quoted: YAML reads an unquoted 027 as the decimal number 27. */
 function parsedUmask(value: unknown, place: FilePlace): number {
   if (isNumber(value)) throw malformed(place, 'must be octal in quotes, such as "027"');
   return parsed(value, place, parseUmask);
@@ -122,7 +125,7 @@ function policyOf(value: unknown, place: FilePlace): NonNullable<ExecLimits['pol
   return value;
 }
 
-/** A URL, or a mapping. @throws CliError `fileMalformed` */
+/** Parses `http`, which is a URL or a mapping. @throws CliError `fileMalformed` */
 export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
   if (typeof http === 'string') return { url: http };
   if (!isFields(http)) throw malformed(place, 'has an http that is neither a URL nor a mapping');

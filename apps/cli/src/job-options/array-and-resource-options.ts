@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { checked, flagParser, InvalidValue } from '../flags/flags.js';
 import { parseSize } from './limit-options.js';
 
-/** Those flags of {@link addDemandFlags} that are not simply a field of the job. */
+/** The flags of {@link addDemandFlags} that need converting. The other flags map directly to job fields. */
 export interface DemandFlags {
   readonly array?: number;
   readonly maxRunning?: number;
@@ -17,7 +17,7 @@ export interface DemandFlags {
 
 const indexes = option.integer({ summary: '', min: 1, max: ARRAY_MAX_SIZE, unit: 'indexes' });
 
-/** How many times a job runs, and what it demands of its worker. */
+/** Adds the flags for arrays, broadcasts, resources and constraints. */
 export function addDemandFlags(command: Command): void {
   const options = [
     new Option(
@@ -45,7 +45,7 @@ export function addDemandFlags(command: Command): void {
   for (const flag of options) command.addOption(flag.helpGroup('Arrays and resources:'));
 }
 
-/** @throws UsageError */
+/** Converts the array and constraint flags to job options. @throws UsageError */
 export function demandOptions({ array: size, maxRunning, maxFailed, broadcast, constraint }: DemandFlags): JobOptions {
   const array: ArraySpec = {
     ...(size && { size }),
@@ -71,7 +71,7 @@ function parseResources(text: string): Resources {
   return Object.fromEntries(pairs);
 }
 
-/** `500m` of cpu is half a processor, as in Kubernetes. @throws Unfit */
+/** Parses the amount of a resource. As in Kubernetes, `500m` of cpu is half a CPU. @throws InvalidValue */
 export function parseAmount(name: string, text: string): number {
   if (name === 'memory') return parseSize(text);
   if (name === 'cpu' && /^\d+m$/.test(text)) return parseInt(text) / 1_000;

@@ -5,10 +5,13 @@ import { jobOptions, type JobFlags } from './job-options.js';
 import { limitsOf } from './limit-options.js';
 import { refuseSecretPayload, secretFiles } from './secret-options.js';
 
-/** A lone word with a blank in it, unless it begins as a path does: those may have blanks. */
+/**
+ * Matches a single argument that contains whitespace, and so is probably a shell line. Paths are exempt, because they
+ * may contain spaces.
+ */
 const SHELL_LINE = /^(?!\.{0,2}\/).*\s/s;
 
-/** A job that runs these words as a command. */
+/** Builds the spec of a job that runs `words` as a command. */
 export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8Array | undefined): JobSpec {
   if ((words[0] ?? '') === '')
     throw new UsageError(
@@ -19,7 +22,7 @@ export function execSpec(words: readonly string[], flags: JobFlags, stdin: Uint8
   return { ...jobOptions(flags), exec: { command: '', ...execFields(words, flags, stdin), ...secretFiles(flags) } };
 }
 
-/** What words and flags say of a command: without words, not which. */
+/** Converts the arguments and flags to the fields of an exec task. If `words` is empty, the result has no `command`. */
 export function execFields(
   words: readonly string[],
   flags: JobFlags,
@@ -63,7 +66,10 @@ const EXEC_FLAGS = {
   secretStdin: '--secret-stdin',
 } as const;
 
-/** Refuses flags that say something of a process, when `what` is none: they would be ignored in silence. */
+/**
+ * Refuses flags that only apply to commands, which would otherwise be silently ignored. `what` is the flag that selects
+ * the other kind of task.
+ */
 export function refuseExecFlags(flags: JobFlags & { readonly stdin?: boolean }, what: string): void {
   for (const [key, flag] of Object.entries(EXEC_FLAGS)) {
     if (flags[key as keyof typeof EXEC_FLAGS] === undefined) continue;

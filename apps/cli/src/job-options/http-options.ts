@@ -9,7 +9,7 @@ import { refuseExecFlags } from './exec-options.js';
 import { jobOptions, readFlagFile, type JobFlags } from './job-options.js';
 import { refuseSecretPayload, secretFiles, type SecretFlags } from './secret-options.js';
 
-/** Flags of a request, as commander gives them. */
+/** The flags of an HTTP job, as parsed by commander. */
 export interface HttpFlags extends SecretFlags {
   readonly http?: string;
   readonly method?: string;
@@ -25,7 +25,7 @@ const GROUP = 'HTTP request:';
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 const requestTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
 const maxRedirects = option.integer({ summary: '', min: 0, max: REDIRECTS_MAX, unit: 'redirects' });
-/** Without `--http` these would be ignored in silence. */
+/** Flags that require `--http`. They are refused without it, instead of being silently ignored. */
 const OTHERS = {
   method: '--method',
   header: '--header',
@@ -63,7 +63,7 @@ export function addHttpFlags(command: Command): Command {
   return command;
 }
 
-/** The job that the flags of a request describe; undefined when they describe none. */
+/** Builds the spec of an HTTP job from the flags. Returns undefined if `--http` isn't given. */
 export async function httpSpec(
   session: CliSession,
   words: readonly string[],
@@ -84,12 +84,12 @@ export async function httpSpec(
   };
 }
 
-/** Where nobody says it. */
+/** Returns the default method: POST if the request has a body, otherwise GET. */
 export function methodFor({ body }: Partial<HttpTaskSpec>): string {
   return body === undefined ? 'GET' : 'POST';
 }
 
-/** What the flags say of a request. */
+/** Converts the given flags to the fields of an HTTP task. */
 export async function httpFields(session: CliSession, flags: HttpFlags): Promise<Partial<HttpTaskSpec>> {
   const body = await bodyOf(session, flags);
   const {
@@ -152,7 +152,7 @@ function statuses(text: string, previous: unknown): readonly StatusRange[] {
   }
 }
 
-/** `200`, `200-299`, or several of them with commas. @throws Unfit */
+/** Parses a comma-separated list of statuses and ranges, such as `200-299,404`. @throws InvalidValue */
 export function parseStatuses(text: string): StatusRange[] {
   return text.split(',').map((part) => {
     const match = /^\s*([1-5]\d\d)(?:\s*-\s*([1-5]\d\d))?\s*$/.exec(part);

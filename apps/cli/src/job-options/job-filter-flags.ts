@@ -17,7 +17,7 @@ export interface FilterFlags {
   readonly until?: number;
 }
 
-/** By which jobs are listed, counted and chosen. */
+/** Adds the filter flags shared by the commands that list, count and bulk-edit jobs. */
 export function addFilterFlags(command: UsageCommand): UsageCommand {
   return command
     .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)

@@ -23,7 +23,7 @@ import type { DemandFlags } from './array-and-resource-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
 import type { SecretFlags } from './secret-options.js';
 
-/** Options of placement policies, as commander gives them. */
+/** The flags that tune a placement policy, as parsed by commander. */
 export interface PlacementOptionFlags {
   readonly choices?: number;
   readonly loadFactor?: number;
@@ -31,8 +31,8 @@ export interface PlacementOptionFlags {
 }
 
 /**
- * Flags that `run` and `submit` share, as commander gives them. Those of {@link jobOptions} that nobody else reads have no line here: each is
- * the value of the field whose name it has.
+ * The flags that `run` and `submit` share, as parsed by commander. Flags that {@link jobOptions} simply copies to the
+ * job field of the same name aren't listed here.
  */
 export interface JobFlags extends DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
   readonly env?: Record<string, string>;
@@ -119,7 +119,7 @@ export function addJobFlags(command: Command): Command {
   return addLimitFlags(command);
 }
 
-/** How a submission is told of its key. */
+/** Converts the idempotency flags to the options of a submit call. */
 export function keyOptions(flags: {
   readonly idempotencyKey?: string | undefined;
   readonly idempotencyKeyLifetime?: number | undefined;
@@ -156,7 +156,7 @@ export function placementOptions({
 const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 const retries = option.integer({ summary: '', min: 0, max: RETRY_ATTEMPTS_MAX - 1, unit: 'further attempts' });
 
-/** When, and how often. */
+/** Adds the flags for priority, start time, expiry and retries. */
 function addTimingFlags(command: Command): void {
   const add = (flags: string, description: string, parse: (text: string) => unknown) => {
     command.addOption(new Option(flags, description).helpGroup('Timing and retries:').argParser(parse));
@@ -195,7 +195,10 @@ function addTimingFlags(command: Command): void {
   );
 }
 
-/** As the same text would be read in `exec` or `http` of a job file. */
+/**
+ * Parses `--on-failure`: a URL becomes an HTTP job and anything else a shell command, as with `http` and `exec` in a
+ * job file.
+ */
 function onFailure(text: string): JobSpec {
   if (/^https?:\/\//i.test(text)) return { http: { url: text } };
   if (text.trim() !== '') return { exec: { command: 'sh', args: ['-c', text] } };
@@ -214,7 +217,7 @@ function exitCodes(text: string): readonly number[] {
   );
 }
 
-/** What the flags say of a retry policy; `--retries 0` says nothing. */
+/** Converts the retry flags to the fields of a retry policy. `--retries 0` sets no field. */
 export function retryFields(flags: JobFlags): Partial<RetryPolicy> {
   const { retries: further = 0, backoff, retryInitial, retryMax, finalExit } = flags;
   return {
@@ -226,7 +229,10 @@ export function retryFields(flags: JobFlags): Partial<RetryPolicy> {
   };
 }
 
-/** @throws UsageError when it says how to retry, and not how often */
+/**
+ * Validates a retry policy, and returns undefined if it is empty. @throws UsageError if it has settings but no number
+ * of attempts
+ */
 export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefined {
   const { maxAttempts } = retry;
   if (maxAttempts !== undefined) return { ...retry, maxAttempts };
@@ -237,25 +243,25 @@ export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefine
   );
 }
 
-/** The flag for each field of a job: `timeout` for startToCloseTimeoutMs, `label` for labels. */
+/** Pairs each job field with the name of its flag: `timeout` for `startToCloseTimeoutMs`, `label` for `labels`. */
 const FLAG_OF = messageShape('JobSpec')
   .fields.filter(({ kind, name }) => kind !== 'message' || name === 'onFailure')
   .map(({ name, isMap }) => [name, isMap ? plainName(name).replace(/s$/, '') : plainName(name)] as const);
 
-/** What the flags say of a job, without its task. */
+/** Converts the flags to job options, which are everything in a job except its task. */
 export function jobOptions(flags: JobFlags): JobOptions {
   const retry = retryPolicy(retryFields(flags));
   return { ...plainOptions(flags), ...(retry === undefined ? {} : { retry }) };
 }
 
-/** The same without its retry policy. */
+/** Like {@link jobOptions}, but without the retry policy. */
 export function plainOptions(flags: JobFlags): JobOptions {
   const given = flags as Readonly<Record<string, unknown>>;
   const entries = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
   return { ...(Object.fromEntries(entries) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
 }
 
-/** The bytes of a file that a flag names. */
+/** Reads the file that a flag names. @throws CliError `fileUnreadable` */
 export function readFlagFile(flag: string, path: string): Buffer {
   try {
     return readFileSync(path);

@@ -4,7 +4,7 @@ import { PIDS_MAX, UMASK_MAX, WORDS } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked, flagParser, InvalidValue } from '../flags/flags.js';
 
-/** Flags of what a process may take, as commander gives them. */
+/** The flags that limit a job's process, as parsed by commander. */
 export interface LimitFlags {
   readonly umask?: number;
   readonly ulimit?: readonly Ulimit[];
@@ -43,7 +43,7 @@ export function addLimitFlags(command: Command): Command {
   );
 }
 
-/** What the flags say; undefined when they say nothing. */
+/** Converts the limit flags to exec limits. Returns undefined if none is given. */
 export function limitsOf(flags: LimitFlags): ExecLimits | undefined {
   const { umask, ulimit, memory, cpus, pids: pidsMax, limitsPolicy } = flags;
   const limits: ExecLimits = {
@@ -57,7 +57,7 @@ export function limitsOf(flags: LimitFlags): ExecLimits | undefined {
   return Object.keys(limits).length === 0 ? undefined : limits;
 }
 
-/** @throws Unfit */
+/** Parses an octal umask. @throws InvalidValue */
 export function parseUmask(text: string): number {
   if (!/^[0-7]{1,4}$/.test(text) || parseInt(text, 8) > UMASK_MAX) throw new InvalidValue('octal, from 0 to 777');
   return parseInt(text, 8);
@@ -65,7 +65,7 @@ export function parseUmask(text: string): number {
 
 const ULIMITS = ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'];
 
-/** `name=soft[:hard]`. @throws Unfit */
+/** Parses `name=soft[:hard]`. @throws InvalidValue */
 export function parseUlimit(text: string): Ulimit {
   const match = /^([a-z]+)=(\d+|-1|unlimited)(?::(\d+|-1|unlimited))?$/.exec(text);
   const [, name = '', soft = '', hard = soft] = match ?? [];
@@ -82,14 +82,14 @@ function limitNumber(text: string): number {
   return value;
 }
 
-/** Bytes, as `1048576`, `512Mi` or `2GiB`. @throws Unfit */
+/** Parses a size such as `1048576`, `512Mi` or `2GiB` into bytes. @throws InvalidValue */
 export function parseSize(text: string): number {
   const bytes = decodeSize(text);
   if (typeof bytes !== 'number' || bytes < 1) throw new InvalidValue('a size, such as 512Mi or 2g');
   return bytes;
 }
 
-/** @throws Unfit */
+/** Parses a number of CPUs, which may be fractional. @throws InvalidValue */
 export function parseCpus(text: string): number {
   const cpus = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : NaN;
   if (!(cpus >= 0.01 && cpus <= 10_000))

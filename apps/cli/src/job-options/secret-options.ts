@@ -4,7 +4,7 @@ import { keyValue } from '../flags/flags.js';
 
 type Texts = Readonly<Record<string, string>>;
 
-/** Flags about secrets, as commander gives them. */
+/** The flags about secrets, as parsed by commander. */
 export interface SecretFlags {
   readonly secret?: Texts;
   readonly secretEnv?: Texts;
@@ -14,7 +14,10 @@ export interface SecretFlags {
   readonly secretPayload?: boolean;
 }
 
-/** Adds those of {@link SecretFlags} that go with the flags that the command has. `env` is that of this program. */
+/**
+ * Adds the {@link SecretFlags}. `--secret-stdin`, `--secret-body` and `--secret-payload` are added only if the command
+ * has the matching flag. `env` is the CLI's own environment.
+ */
 export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
   const add = (flags: string, description: string, parse?: (text: string, previous?: Texts) => Texts) => {
     const flag = new Option(flags, description).helpGroup('Secrets:');
@@ -53,17 +56,20 @@ function header(text: string): Texts {
   return { [name.trim()]: value.trim() };
 }
 
-/** Without what was typed: it may be the secret. */
+/** Creates a usage error that doesn't quote the given value, because the value may be a secret. */
 function invalid(option: string, form: string): UsageError {
   return new UsageError({ code: 'invalidValue', option }, `${option} takes ${form}`);
 }
 
-/** What `--secret` says of a command or a request. */
+/** Converts `--secret` to the `secrets` field of an exec or HTTP task. */
 export function secretFiles({ secret }: SecretFlags): { readonly secrets?: Texts } {
   return secret === undefined ? {} : { secrets: secret };
 }
 
-/** What the flags say of the task of a handler. @throws UsageError for secrets that it would go without */
+/**
+ * Converts the secret flags for a handler task. @throws UsageError for `--secret` and `--secret-env`, which a handler
+ * would never receive
+ */
 export function handlerSecrets({ secret, secretEnv, secretPayload }: SecretFlags): {
   readonly secretPayload?: boolean;
 } {
@@ -75,7 +81,9 @@ export function handlerSecrets({ secret, secretEnv, secretPayload }: SecretFlags
   );
 }
 
-/** For commands and requests: whoever gave the flag believes that something is hidden. */
+/**
+ * Refuses `--secret-payload` on a command or HTTP job, where the user would wrongly believe that something is hidden.
+ */
 export function refuseSecretPayload({ secretPayload }: SecretFlags): void {
   const option = '--secret-payload';
   if (secretPayload) throw new UsageError({ code: 'invalidCombination', option }, `${option} belongs to --handler`);

@@ -3,7 +3,7 @@ import { resourcesText } from './resources-text.js';
 
 const LISTED_STATES = ['running', 'ready', 'waiting', 'failed', 'cancelled', 'skipped'] as const;
 
-/** `ID.load` for a part. */
+/** Returns a job's display name: `PARENT.load` for a step or array task, otherwise its id. */
 export function jobName({ jobId, parent, part }: Job): string {
   return parent === undefined ? jobId : `${parent}.${part}`;
 }
@@ -12,13 +12,13 @@ export function stateOf({ state, skipped }: Job): string {
   return skipped ? 'skipped' : state;
 }
 
-/** `3 of 10 succeeded, 2 running, 5 waiting`. */
+/** Formats the progress of a workflow or array, such as `3 of 10 succeeded, 2 running, 5 waiting`. */
 export function progressText(parts: Parts): string {
   const others = LISTED_STATES.filter((state) => parts[state] > 0).map((state) => `${parts[state]} ${state}`);
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 
-/** What `job show` says of parts, resources and constraints. */
+/** Returns the lines of `job show` about child jobs, resources and constraints. */
 export function childJobLines(job: Job): [string, string][] {
   const { parts, parent, spec } = job;
   const lines: [string, string][] = [

@@ -13,7 +13,10 @@ const CODES: Readonly<Record<Colour, readonly [number, number]>> = {
 
 export type Paint = (colour: Colour, text: string) => string;
 
-/** Paints for a terminal; leaves text alone in a pipe, with NO_COLOR set, or on a dumb terminal. */
+/**
+ * Returns a function that colours text. It leaves text plain if the sink isn't a terminal, NO_COLOR is set, or TERM is
+ * `dumb`.
+ */
 export function painter(sink: Sink, env: CliIo['env']): Paint {
   const plain = sink.isTTY !== true || (env['NO_COLOR'] ?? '') !== '' || env['TERM'] === 'dumb';
   if (plain) return (_colour, text) => text;
@@ -42,7 +45,7 @@ const STATE_COLOURS: Readonly<Record<string, Colour>> = {
   left: 'dim',
 };
 
-/** The name of a state in the colour that goes with it. */
+/** Colours the name of a state: green for success, red for failure, and so on. */
 export function paintState(paint: Paint, state: string): string {
   const colour = STATE_COLOURS[state];
   return colour === undefined ? state : paint(colour, state);

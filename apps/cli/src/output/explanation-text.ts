@@ -1,17 +1,17 @@
 import type { Explanation } from '@synod/client';
 import { localTime } from './times.js';
 
-/** How a job stands, and why, in one line. */
+/** Formats a job's state, queue position and pending reason as one line. */
 export function statusText({ state, jobsBefore, summary }: Explanation): string {
   const place = (jobsBefore ?? 0) === 0 ? '' : `, ${jobsBefore} before it in its queue`;
   return `${state}${place}: ${summary}`;
 }
 
-/** The same, and below it what takes away each thing that holds the job. */
+/** Formats the output of `job explain`: the status line, then each pending reason with its remedy. */
 export function explanationText(explanation: Explanation): string {
   const { hindrances } = explanation;
   const lines = hindrances.map(({ message, remedy, untilMs }) => {
-    // What a single one says stands in the first line.
+    // A single pending reason is already in the status line, so don't repeat its message.
     const what = hindrances.length === 1 ? [] : [message];
     if (untilMs !== undefined) what.push(`until ${localTime(untilMs)}`);
     return what.length === 0 ? `  -> ${remedy}\n` : `  ${what.join(', ')}\n    -> ${remedy}\n`;

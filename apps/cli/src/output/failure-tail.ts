@@ -2,7 +2,10 @@ import type { Attempt } from '@synod/client';
 
 const MOST_LINES = 10;
 
-/** The last lines that a failed attempt wrote to stderr, or to stdout where that is all there is; undefined when it said nothing, or has not failed. */
+/**
+ * Returns the last lines that a failed attempt wrote to stderr, or to stdout if stderr is empty. Returns undefined if
+ * the attempt didn't fail or wrote nothing.
+ */
 export function failureTail(
   attempt: Attempt | undefined,
 ): { readonly stream: 'stderr' | 'stdout'; readonly lines: readonly string[] } | undefined {

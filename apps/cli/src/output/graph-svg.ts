@@ -19,7 +19,10 @@ interface Box {
   readonly y: number;
 }
 
-/** Steps from left to right by stage. A need that isn't `succeeded` is dashed. */
+/**
+ * Draws a workflow as SVG, with its stages from left to right. A dependency on an outcome other than `succeeded` is
+ * dashed.
+ */
 export function graphSvg(steps: readonly StepStatus[]): string {
   const boxWidth = CHARACTER_WIDTH * (3 + Math.max('succeeded'.length, ...steps.map(({ name }) => name.length)));
   const rows: number[] = [];
@@ -44,7 +47,7 @@ export function graphSvg(steps: readonly StepStatus[]): string {
   ].join('\n');
 }
 
-/** One that passes columns runs in the gap between two rows, where no box hides it. */
+/** Draws a dependency arrow. An arrow that skips columns runs in the gap between two rows, so that no box hides it. */
 function edge(from: Box, to: Box, boxWidth: number, end: string): string {
   const x = from.x + boxWidth;
   const y = from.y + BOX_HEIGHT / 2;

@@ -2,11 +2,11 @@ import type { StepStatus } from '@synod/client';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
 
-/** More lines side by side can't be followed: then each step's needs are only named. */
+/** The most parallel lines to draw. A wider graph is unreadable, so its dependencies are only listed by name. */
 const MAX_LANES = 16;
 const MAX_NAMED = 6;
 
-/** One step a line, each below all that it needs, with lines between them. */
+/** Draws a workflow as text: one step per line, below its dependencies and connected to them by lines. */
 export function graphText(given: readonly StepStatus[], paint: Paint): string {
   const steps = [...given].sort((left, right) => left.stage - right.stage);
   const drawn = drawLanes(steps) ?? steps.map(() => '●');
@@ -25,7 +25,10 @@ function needsText({ needs }: StepStatus): string {
   return all.length === 0 ? '' : `needs ${all.slice(0, MAX_NAMED).join(', ')}${more}`;
 }
 
-/** A step has a lane from its own line down to the last step that needs it. Undefined when that takes too many. */
+/**
+ * Draws the connecting lines. Each step occupies a vertical lane from its own row down to its last dependent. Returns
+ * undefined if that needs too many lanes.
+ */
 function drawLanes(steps: readonly StepStatus[]): readonly string[] | undefined {
   const lastNeeded = new Map(steps.flatMap(({ needs }, row) => Object.keys(needs).map((name) => [name, row] as const)));
   let lanes: readonly string[] = [];

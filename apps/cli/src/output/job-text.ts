@@ -8,7 +8,7 @@ import { failureTail } from './failure-tail.js';
 import { secretLines } from './secret-text.js';
 import { duration, localTime } from './times.js';
 
-/** A task in one line: the command as it would be typed, the request, or the handler's name. */
+/** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
 export function taskText(spec: JobSpec): string {
   if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
@@ -16,22 +16,27 @@ export function taskText(spec: JobSpec): string {
   return importedCommand(spec) ?? [spec.exec.command, ...(spec.exec.args ?? [])].map(shellWord).join(' ');
 }
 
-/** The same; of a workflow or an array, with how many of its parts have gone well. */
+/**
+ * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped.
+ */
 export function taskWithProgress({ spec, parts }: Job): string {
   return (parts === undefined ? '' : `[${parts.succeeded + parts.skipped}/${parts.size}] `) + taskText(spec);
 }
 
-/** The line of a crontab as it was written: an import runs it by a shell of its own, as cron does. */
+/** For a job imported from a crontab, returns the original command without the shell wrapper that the import added. */
 function importedCommand({ labels, exec }: JobSpec): string | undefined {
   return labels?.['source'] === 'crontab' && exec?.args?.[0] === '-c' ? exec.args.at(-1) : undefined;
 }
 
-/** Where a job comes from, in a word or two: what a reader looks for first; empty when nobody said it. */
+/**
+ * Returns the most useful short description of a job's origin: its schedule, file, principal or submitter. Empty if
+ * none is known.
+ */
 export function originText({ scheduleId, file, submitter, principal }: Job): string {
   return scheduleId || basename(file) || principal || submitter;
 }
 
-/** A job with its attempts, for people. */
+/** Formats a job and its attempts for `job show`. */
 export function jobText(job: Job, paint: Paint): string {
   const { spec } = job;
   const labels = Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`);
@@ -67,7 +72,7 @@ export function jobText(job: Job, paint: Paint): string {
   return text + job.attempts.map((attempt) => attemptText(attempt, paint)).join('') + failureTailText(job);
 }
 
-/** Of the last attempt, if it has failed. */
+/** Formats the tail of the last attempt's output, if that attempt failed. */
 function failureTailText({ attempts }: Job): string {
   const words = failureTail(attempts.at(-1));
   return words === undefined
@@ -81,7 +86,7 @@ function originLines(job: Job): [string, string][] {
   return [...(scheduleId === '' ? [] : [schedule]), ...sourceLines(job)];
 }
 
-/** Who submitted a job or defined a schedule, and where it stood. */
+/** Returns the lines that show who submitted a job or defined a schedule, and from which file. */
 export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal' | 'submitter' | 'file'>) {
   const who = [principal, submitter].filter((it) => it !== '').join(', ');
   const lines: [string, string][] = [

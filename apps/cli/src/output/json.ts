@@ -1,22 +1,25 @@
 import { Document, isScalar, visit } from 'yaml';
 
 /**
- * Values as `--output json` shows them: bytes as base64, what is unknown left out. Everything else already has the shape that
- * is promised (64-bit numbers as text, times as Unix milliseconds).
+ * Serializes a value for `--output json`: bytes become base64, and undefined fields are omitted. The client already
+ * returns everything else in the documented form (64-bit numbers as strings, times as Unix milliseconds).
  */
 export function toJson(value: unknown, indent = 2): string {
   return JSON.stringify(plain(value), null, indent);
 }
 
-/** The same as YAML. */
+/** Like {@link toJson}, but for `--output yaml`. */
 export function toYaml(value: unknown): string {
   return yamlText(plain(value));
 }
 
-/** YAML that is read back as the same. With `binary`, bytes stand in it. */
+/**
+ * Serializes a value as YAML that parses back to the same value. With the tag `binary`, bytes are written as
+ * `!!binary`.
+ */
 export function yamlText(value: unknown, customTags: 'binary'[] = []): string {
   const document = new Document(value, { customTags, aliasDuplicateObjects: false });
-  // Without quotes this key would take over what another mapping has.
+  // Quote the key `<<`, which YAML would otherwise read as a merge key.
   visit(document, {
     Pair: (_, { key }) => {
       if (isScalar(key) && key.value === '<<') key.type = 'QUOTE_DOUBLE';

@@ -3,7 +3,7 @@ import { useCli } from '../testing/cli-bench.spec-support.js';
 import { output } from '../testing/fake-cluster.spec-support.js';
 import { LastLines } from './last-lines.js';
 
-/** A text in pieces of so many bytes. */
+/** Splits a text into log chunks of `size` bytes. */
 function pieces(text: string, size: number): LogChunk[] {
   return Array.from({ length: Math.ceil(text.length / size) }, (_, index) => {
     const data = Buffer.from(text.slice(index * size, (index + 1) * size));
@@ -11,7 +11,7 @@ function pieces(text: string, size: number): LogChunk[] {
   });
 }
 
-/** The same by the whole text at once. */
+/** A reference implementation that takes the last lines from the whole text at once. */
 function lastOf(text: string, count: number): string {
   const lines = text.split(/(?<=\n)/);
   return lines.slice(Math.max(0, lines.length - count)).join('');
@@ -36,7 +36,7 @@ describe('the last lines of an output', () => {
     },
   );
 
-  it('are not one fewer where the end is lost', () => {
+  it('keep their count when the end of the output is lost', () => {
     const last = new LastLines(2);
     for (const chunk of pieces('a\nb\nc\n', 6)) last.add(chunk);
     last.add({ attempt: 1, stream: 'stdout', position: 99, data: Buffer.alloc(0), truncated: true, times: [] });
@@ -45,7 +45,7 @@ describe('the last lines of an output', () => {
 
   const cli = useCli();
 
-  it('are those of the streams asked for, and following goes on behind them', async () => {
+  it('come from the requested streams, and following resumes after them', async () => {
     cli.cluster.fate = {
       attempt: { state: 'ATTEMPT_STATE_SUCCEEDED' },
       output: [output('STDOUT', 0, 'a\nb\n'), output('STDERR', 0, 'e\n'), output('STDOUT', 4, 'c\n')],
@@ -60,7 +60,7 @@ describe('the last lines of an output', () => {
     expect(cli.cluster.logsAsked.at(-1)).toMatchObject({ attempt: 1, stdoutPosition: '6', stderrPosition: '2' });
   });
 
-  it('are followed from the position that was given for a stream of which nothing came', async () => {
+  it('are followed from the given position for a stream that had no output', async () => {
     cli.cluster.fate = { attempt: { state: 'ATTEMPT_STATE_SUCCEEDED' }, output: [output('STDERR', 0, 'e\n')] };
     await cli.run('submit', '--', 'true');
     await expect(cli.run('logs', '-fn', '2', '--stdout-position', '4', 'j1')).resolves.toBe(0);

@@ -2,7 +2,10 @@ import type { LogChunk, LogOptions, SynodClient } from '@synod/client';
 
 const NEWLINE = 10;
 
-/** Output as {@link SynodClient.logs} gives it, but of what is there already only the last lines of the streams that are wanted. */
+/**
+ * Implements `--tail`: like {@link SynodClient.logs}, but yields only the last `count` lines of the existing output in
+ * the wanted streams.
+ */
 export async function* lastLines(
   client: SynodClient,
   jobId: string,
@@ -21,10 +24,10 @@ export async function* lastLines(
   if (options.follow === true) yield* client.logs(jobId, reached);
 }
 
-/** Holds no more than it takes to have the last lines, of all streams together. */
+/** Buffers just enough chunks to yield the last `count` lines, counted across all streams. */
 export class LastLines {
   private readonly chunks: LogChunk[] = [];
-  /** Line ends in the chunks. */
+  /** The number of newlines in the buffered chunks. */
   private ends = 0;
 
   constructor(private readonly count: number) {}
@@ -61,7 +64,7 @@ function endsIn({ data }: LogChunk): number {
   return count;
 }
 
-/** Where the text behind so many lines begins; the end where there are fewer. */
+/** Returns the offset after the first `lines` lines, or the length of the data if it has fewer. */
 function offsetAfterLines(data: Uint8Array, lines: number): number {
   let from = 0;
   for (let line = 0; line < lines; line += 1) {

@@ -3,7 +3,10 @@ import { localTimeMs } from './times.js';
 
 const NEWLINE = 10;
 
-/** Puts before each line of output when its first byte arrived; lines may come in pieces, and of two streams at a time. */
+/**
+ * Prefixes each output line with the time at which its first byte arrived. A line may span chunks, and stdout and
+ * stderr may interleave.
+ */
 export class LogStamper {
   private readonly inLine: Record<LogStreamName, boolean> = { stdout: false, stderr: false };
   private attempt = 0;

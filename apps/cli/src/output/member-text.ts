@@ -3,7 +3,7 @@ import { localTime } from './times.js';
 
 const RENEW = 'put a new one in its place (synod tls issue), it is used within seconds';
 
-/** What an operator should do about a problem that a member names. */
+/** Advice for the operator, by the problem code that a member reports. */
 const ADVICE: Readonly<Record<string, string>> = {
   unreachable: "can't be reached: start it, or look at its host; if it is gone for good, replace it",
   starting: 'is starting; wait',
@@ -22,7 +22,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   stopped: 'has stopped and is about to end: see its log',
 };
 
-/** What is to be said of a member below the table; nothing of one that is well. */
+/** Returns the lines of advice to print below the status table. A healthy member has none. */
 export function adviceFor(member: ClusterMember): string[] {
   const lines: string[] = [];
   const { snapshot, problem, certificateExpiresAtMs } = member;
@@ -40,7 +40,7 @@ export function adviceFor(member: ClusterMember): string[] {
 const STEP = 1_024;
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
-/** Bytes for people: `512 B`, `1.5 GiB`. */
+/** Formats a byte count, such as `512 B` or `1.5 GiB`. */
 export function size(bytes: number): string {
   let value = bytes;
   let unit = 0;
@@ -60,7 +60,7 @@ export function clockText({ clockOffsetMs }: ClusterMember): string {
   return clockOffsetMs === undefined ? '-' : `${clockOffsetMs > 0 ? '+' : ''}${String(clockOffsetMs)} ms`;
 }
 
-/** The level of the state; with what the program supports, when that is more. */
+/** Formats the member's feature level, as `3 of 4` if its binary supports a higher level than the cluster uses. */
 export function levelText({ featureLevel, maxFeatureLevel }: ClusterMember): string {
   if (maxFeatureLevel === 0) return '-';
   return maxFeatureLevel > featureLevel

@@ -4,9 +4,9 @@ import { printable } from '../text/printable.js';
 const BAR_CELLS = 24;
 const CLEAR_LINE = '\r\u001b[K';
 
-/** A bar that fills while something long is done: on a terminal alone, so that nothing of it gets into files and pipes. */
+/** A progress bar. It is drawn only on a terminal, so it never ends up in files or pipes. */
 export class ProgressBar {
-  /** Whether there is a terminal for it. */
+  /** Whether the sink is a terminal that can show the bar. */
   readonly isShown: boolean;
   private visible = false;
 
@@ -19,7 +19,7 @@ export class ProgressBar {
     this.isShown = sink.isTTY === true && env['TERM'] !== 'dumb' && total > 0;
   }
 
-  /** `note`: what else is to be said, such as how many have failed. */
+  /** Redraws the bar. `note` is extra text, such as the number of failed jobs. */
   update(done: number, note = ''): void {
     if (!this.isShown) return;
     const cells = Math.floor((Math.min(done, this.total) / this.total) * BAR_CELLS);
@@ -29,7 +29,7 @@ export class ProgressBar {
     this.visible = true;
   }
 
-  /** Takes the bar away, so that a line can be written; the next update brings it back. */
+  /** Erases the bar so that a line can be printed. The next update draws it again. */
   hide(): void {
     if (!this.visible) return;
     this.sink.write(CLEAR_LINE);

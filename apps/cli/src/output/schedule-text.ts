@@ -3,7 +3,7 @@ import { sourceLines, taskText } from './job-text.js';
 import { secretLines } from './secret-text.js';
 import { localTime, shortLocalTime } from './times.js';
 
-/** When a schedule is due, in one line. */
+/** Formats a schedule's cron expression or interval in one line. */
 export function timingText(timing: ScheduleTiming): string {
   if (!('cron' in timing)) {
     const { everyMs, offsetMs = 0 } = timing;
@@ -13,14 +13,14 @@ export function timingText(timing: ScheduleTiming): string {
   return `${cron} (${timeZone}${dst === 'cron' ? '' : `, ${dst}`})`;
 }
 
-/** As it was asked for: in the largest unit of which it is a multiple. */
+/** Formats a duration without rounding, in the largest unit that divides it evenly. */
 function exactly(spanMs: number): string {
   const units = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000 };
   const [unit, ms] = Object.entries(units).find(([, size]) => spanMs % size === 0) ?? ['ms', 1];
   return `${spanMs / ms}${unit}`;
 }
 
-/** A schedule for people. */
+/** Formats a schedule for `schedule show`. */
 export function scheduleText(schedule: Schedule): string {
   const { spec, counts, lastResult } = schedule;
   const lines: [string, string][] = [
@@ -50,7 +50,7 @@ export function scheduleText(schedule: Schedule): string {
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
 }
 
-/** How its last job ended, and whether it is late. */
+/** Formats the state of the schedule's last job, and whether the schedule is late. */
 export function lastText({ lastResult, lateSinceMs }: Schedule): string {
   return [lastResult?.state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
 }
@@ -64,7 +64,7 @@ function catchUpText({ spec }: Schedule): string {
   return catchUpWindowMs === undefined ? catchUp : `${catchUp} of ${exactly(catchUpWindowMs)}`;
 }
 
-/** Columns of a ledger. */
+/** Returns the table columns for `schedule ledger`. */
 export function ledgerColumns() {
   return [
     { title: 'time', value: from(localTime), narrow: from(shortLocalTime) },
@@ -81,7 +81,10 @@ type ShowTime = (timeMs: number | undefined) => string;
 const from = (show: ShowTime) => (it: FiringDecision) => show(it.fromMs);
 const through = (show: ShowTime) => (it: FiringDecision) => (it.throughMs === it.fromMs ? '' : show(it.throughMs));
 
-/** A time as the clock of a zone shows it, with its distance from UTC: what it says twice is so told apart. */
+/**
+ * Formats a time in a time zone, with its UTC offset. The offset distinguishes the two occurrences of an hour that
+ * daylight saving repeats.
+ */
 export function timeInZone(timeMs: number, timeZone: string): string {
   const format = new Intl.DateTimeFormat('sv-SE', {
     timeZone,

@@ -1,6 +1,6 @@
 import type { JobSpec } from '@synod/client';
 
-/** What is marked as secret in a job: names of variables and headers, `stdin`, `body`, `payload`. */
+/** Lists what a job marks as secret: the names of variables and headers, and `stdin`, `body` or `payload`. */
 export function secretFieldNames({ exec, http, handler, workflow, onFailure }: JobSpec): readonly string[] {
   const contents = { stdin: exec?.secretStdin, body: http?.secretBody, payload: handler?.secretPayload };
   return [
@@ -11,7 +11,7 @@ export function secretFieldNames({ exec, http, handler, workflow, onFailure }: J
   ];
 }
 
-/** A line that names the secrets of a job, if it has any. */
+/** Returns a line that names the job's secrets, or no line if it has none. */
 export function secretLines(job: JobSpec): [string, string][] {
   const files = Object.entries((job.exec ?? job.http)?.secrets ?? {}).map(([name, file]) => `${name} from ${file}`);
   const parts = [...files, ...secretFieldNames(job)];

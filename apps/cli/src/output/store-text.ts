@@ -8,7 +8,10 @@ const USES: Readonly<Record<string, string>> = {
   nodeStore: 'discovery',
 };
 
-/** A line for each store outside the cluster, and for each different trouble with it; empty when there is none. */
+/**
+ * Formats one line per external store and state, with the members that report it. Empty if there are no external
+ * stores.
+ */
 export function storesText({ members }: ClusterStatus, paint: Paint): string {
   const lines = new Map<string, string[]>();
   for (const { id, stores } of members) {

@@ -32,14 +32,14 @@ describe('a table', () => {
   });
 
   it.each([20, 30, 40, 50, 60, 80, 100, 120])('is never wider than a terminal of %d columns', (width) => {
-    // A row that became lines of its own may be cut by the terminal, but is none of a table.
+    // Rows printed as blocks of lines may exceed the width. Only real tables must fit.
     const lines = at(width);
     if (lines[0]?.startsWith('JOB ') === true)
       for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(width);
     else expect(width).toBeLessThan(40);
   });
 
-  it('cuts what shrinks, then has shorter times, then leaves columns out and says which', () => {
+  it('truncates columns, then shortens times, then drops columns and names them', () => {
     expect(at(90)[1]).toMatch(/^j0000000000080000 {2}tar --create.*… {2}w1 +2026-11-22 17:21:29$/);
     expect(at(66)[1]).toMatch(/^j0000000000080000 {2}tar --create.*… {2}w1 +17:21:29$/);
     expect(at(50)[0]).toMatch(/^JOB +TASK +SUBMITTED$/);

@@ -7,15 +7,18 @@ export interface Column<Row> {
   readonly title: string;
   readonly value: (row: Row) => string;
   readonly align?: 'left' | 'right';
-  /** Whether this column gives way first when the terminal is too narrow. */
+  /** Whether this column may be truncated when the terminal is too narrow. */
   readonly shrinks?: boolean;
-  /** A shorter value, for terminals on which not all fits with the longer ones. */
+  /** A shorter form of the value, used when the table doesn't fit the terminal. */
   readonly narrow?: (row: Row) => string;
-  /** A column that may be left out on a narrow terminal, those with the lowest number first. A line below the table names what is. */
+  /**
+   * Allows the column to be dropped on a narrow terminal; lower numbers are dropped first. A line below the table names
+   * the dropped columns.
+   */
   readonly dispensable?: number;
 }
 
-/** Columns of which it was decided that they fit. */
+/** The columns to print, with their cell texts and widths. */
 interface Layout<Row> {
   readonly columns: readonly Column<Row>[];
   readonly cells: readonly (readonly string[])[];
@@ -23,7 +26,7 @@ interface Layout<Row> {
 }
 
 const GAP = 2;
-/** To which a column shrinks before others are left out, and when no others can be. */
+/** Columns shrink to READABLE characters before any column is dropped, and to NARROWEST once no more can be dropped. */
 const READABLE = 14;
 const NARROWEST = 8;
 
@@ -34,8 +37,9 @@ const NO_BORDERS = Object.fromEntries(
 );
 
 /**
- * Rows in columns without borders. In a pipe nothing is cut. On a terminal they are fitted to its width: columns shrink, then have shorter
- * values, then some are left out, and where even that doesn't fit each row becomes some lines of its own.
+ * Renders a borderless table. In a pipe, nothing is truncated. On a terminal, the table is fitted to the width: first
+ * columns shrink, then they use shorter values, then some are dropped. If it still doesn't fit, each row is printed as
+ * a block of lines.
  */
 export function renderTable<Row>(
   columns: readonly Column<Row>[],
@@ -77,7 +81,7 @@ function fittingLayout<Row>(
   return fit(layout(last, rows), terminal, NARROWEST);
 }
 
-/** Takes from the widest column that may shrink until all fit; undefined when they can't. */
+/** Narrows the widest shrinkable column until the table fits. Returns undefined if it can't be made to fit. */
 function fit<Row>(natural: Layout<Row>, terminal: number, least: number): Layout<Row> | undefined {
   const { columns } = natural;
   const widths = [...natural.widths];
@@ -124,7 +128,7 @@ function leftOutText<Row>(
   return lines.map((line) => `${paint('dim', line)}\n`).join('');
 }
 
-/** Broken between words; a word that is wider than a line stands alone. */
+/** Wraps text at spaces. A word longer than the width gets a line of its own. */
 function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
@@ -137,7 +141,7 @@ function wrapped(text: string, width: number): string[] {
   return [...lines, line];
 }
 
-/** Each row as `title  value`, one line each, for terminals on which no table fits. */
+/** Prints each row as a block of `title value` lines, for terminals that are too narrow for a table. */
 function recordsText<Row>({ columns, cells }: Layout<Row>, paint: Paint): string {
   const width = Math.max(...columns.map(({ title }) => title.length));
   const record = (line: readonly string[]) =>

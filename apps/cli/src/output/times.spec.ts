@@ -1,6 +1,6 @@
 import { duration, localTime, localTimeMs } from './times.js';
 
-// That they are of the user's zone is looked at in e2e/src/command-line.spec.ts: a process has one zone.
+// The user's time zone is tested in e2e/src/command-line.spec.ts, because a process can have only one zone.
 describe('times', () => {
   it('have the same width, with and without milliseconds', () => {
     const noon = new Date(2026, 10, 25, 12, 0, 0, 7).getTime();
@@ -8,7 +8,7 @@ describe('times', () => {
     expect(localTimeMs(noon)).toBe('2026-11-25 12:00:00.007');
   });
 
-  it('that are not there are a dash, as wide as the others where that matters', () => {
+  it('that are missing are shown as a dash, padded where the width matters', () => {
     expect([localTime(undefined), localTime(0)]).toEqual(['-', '-']);
     expect(localTimeMs(undefined)).toHaveLength('2026-03-29 03:00:00.007'.length);
   });

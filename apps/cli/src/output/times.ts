@@ -1,4 +1,4 @@
-/** A time in the user's zone, as `2026-11-22 17:21:29`; `-` when there is none. */
+/** Formats a time in the user's time zone, as `2026-11-22 17:21:29`. A missing time is `-`. */
 export function localTime(timeMs: number | undefined): string {
   if (timeMs === undefined || timeMs === 0) return '-';
   const time = new Date(timeMs);
@@ -7,7 +7,7 @@ export function localTime(timeMs: number | undefined): string {
   return `${day} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
 }
 
-/** The same as short as it can be told: `17:21:29` of today, else `11-22 17:21` of this year, else `2025-11-22`. */
+/** A short form of {@link localTime}: `17:21:29` for today, `11-22 17:21` for this year, otherwise `2025-11-22`. */
 export function shortLocalTime(timeMs: number | undefined, nowMs = Date.now()): string {
   const text = localTime(timeMs);
   const now = localTime(nowMs);
@@ -15,13 +15,13 @@ export function shortLocalTime(timeMs: number | undefined, nowMs = Date.now()): 
   return text.slice(0, 4) === now.slice(0, 4) ? text.slice(5, 16) : text.slice(0, 10);
 }
 
-/** As {@link localTime} with milliseconds, always as wide. */
+/** Like {@link localTime}, with milliseconds. The result always has the same width. */
 export function localTimeMs(timeMs: number | undefined): string {
   if (timeMs === undefined) return '-'.padEnd(23);
   return `${localTime(timeMs)}.${String(timeMs % 1_000).padStart(3, '0')}`;
 }
 
-/** A length of time for people: `350ms`, `12.3s`, `4m05s`, `3h07m`; `-` when it is not known. */
+/** Formats the time between two instants: `350ms`, `12.3s`, `4m05s`, `3h07m`. An unknown duration is `-`. */
 export function duration(fromMs: number | undefined, toMs: number | undefined): string {
   if (fromMs === undefined || toMs === undefined || toMs < fromMs) return '-';
   const ms = toMs - fromMs;

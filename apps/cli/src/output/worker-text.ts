@@ -4,18 +4,18 @@ import { paintState, type Paint } from './colours.js';
 import { resourcesText } from './resources-text.js';
 import { duration, localTime } from './times.js';
 
-/** What a worker can run, in one line. */
+/** Lists what a worker can run: commands, HTTP requests and handlers. */
 export function runs({ runsExec, runsHttp, handlers }: Worker): string {
   return [...(runsExec ? ['commands'] : []), ...(runsHttp ? ['requests'] : []), ...handlers].join(',') || '-';
 }
 
-/** When the leader heard of it last; of a lost one, when it was given up. */
+/** Formats the time since the worker's last heartbeat or, for a lost worker, since it was declared lost. */
 export function lastSeenText({ heardAgoMs, lostAtMs }: Worker): string {
   if (lostAtMs !== undefined) return `${duration(lostAtMs, Date.now())} ago`;
   return heardAgoMs === undefined ? '-' : `${(heardAgoMs / 1_000).toFixed(1)}s ago`;
 }
 
-/** A worker for people. */
+/** Formats a worker for `worker show`. */
 export function workerText(worker: Worker, paint: Paint): string {
   const labels = Object.entries(worker.labels).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [

@@ -6,11 +6,11 @@ import { flagName, plainName } from '../text/field-names.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Messages inside a schedule. Other mappings have keys that people choose. */
+/** The fields of a schedule that hold nested messages. All other mappings, such as labels, have user-defined keys. */
 const MESSAGES = new Set(['timing', 'job', 'exec', 'http', 'handler', 'limits', 'retry', 'placementOptions']);
-/** Whoever makes a schedule says these anew. */
+/** Fields that every definition of a schedule replaces, so a change to them is never reported as a removed setting. */
 const ALWAYS_REPLACED = new Set(['cron', 'everyMs', 'command', 'args', 'url', 'method', 'handler']);
-/** Fields of which the flag has another name, or that go with another one. */
+/** The flags that unset a field, for fields whose flag has a different name or that several flags affect. */
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   catchUp: ['--catch-up', '--window'],
   catchUpWindowMs: ['--catch-up', '--window'],
@@ -27,7 +27,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   payload: ['--payload', '--secret-payload'],
 };
 
-/** Lists of names whose values are secret, each with the mapping that has the values. */
+/** Maps each list of secret names to the field that holds the secrets' values. */
 export const SECRET_NAMES: ReadonlyMap<string, string> = new Map([
   ['secretEnv', 'env'],
   ['secretHeaders', 'headers'],
@@ -37,7 +37,7 @@ export function isMapping(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
 }
 
-/** The schedule without what these flags of the command say. */
+/** Implements `--unset`: returns the schedule without the settings that the given flags control. */
 export function withoutFlags(spec: ScheduleSpec, command: Command, flags: ReadonlySet<string>): ScheduleSpec {
   const isUnset = (path: string, key: string) => (FLAGS[key] ?? [flagName(command, path)]).some((it) => flags.has(it));
   const left = (fields: Fields, path: string): Fields =>
@@ -49,7 +49,7 @@ export function withoutFlags(spec: ScheduleSpec, command: Command, flags: Readon
   return left(spec as unknown as Fields, '') as unknown as ScheduleSpec;
 }
 
-/** Secret variables and headers go together with the list of their names. */
+/** When a list of secret names is unset, also removes the variables or headers that it names. */
 function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fields {
   for (const [list, mapping] of SECRET_NAMES) {
     const names = task[list];
@@ -61,8 +61,8 @@ function withoutSecretValues(task: Fields, goes: (key: string) => boolean): Fiel
 }
 
 /**
- * What a schedule had, and has no longer since this was set of it, though that doesn't speak of it: `timeout 5m`, `labels.team`. Without the values of
- * maps, which may be secrets.
+ * Lists the settings that an update dropped without mentioning them, such as `timeout 5m` or `labels.team`. Values of
+ * maps are omitted, because they may be secrets.
  */
 export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: ScheduleSpec): readonly string[] {
   const lost = (had: Fields, given: unknown, has: unknown, path: string, isMap = false): string[] =>

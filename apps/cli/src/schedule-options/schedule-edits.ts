@@ -17,7 +17,7 @@ export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, Rules
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Each kind of task, with the field without which there is none, and what gives it. */
+/** For each kind of task: its required field, and the way to give that field on the command line. */
 const TASKS = {
   exec: ['command', 'a command behind --'],
   http: ['url', '--http'],
@@ -26,7 +26,7 @@ const TASKS = {
 type TaskKind = keyof typeof TASKS;
 const KINDS = Object.keys(TASKS) as TaskKind[];
 
-/** What flags say of a schedule that is there. */
+/** The changes that `schedule edit` applies to an existing schedule. */
 export interface Edits {
   readonly flags: DefinitionFlags;
   readonly options: JobOptions;
@@ -48,7 +48,10 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
   return { flags, options: plainOptions(flags), retry: retryFields(flags), tasks };
 }
 
-/** The schedule with what the flags say; all else stays. @throws UsageError for flags that don't go with what stays */
+/**
+ * Returns the schedule with the edits applied and everything else unchanged. @throws UsageError if a flag conflicts
+ * with the unchanged settings
+ */
 export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
   const timing = timingOf(timingFlags(before.timing, edits.flags));
   if (timing === undefined) throw noTiming();
@@ -58,7 +61,9 @@ export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
   return { ...kept, ...rules, timing, job: editedJob(before.job, edits) };
 }
 
-/** As if all had been given anew: what stays of a cron time is nothing for an interval. */
+/**
+ * Merges the existing timing with the flags. Switching between cron and interval discards the old timing's settings.
+ */
 function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offset }: TimingFlags): TimingFlags {
   const given = Object.fromEntries(
     Object.entries({ cron, every, timeZone, dst, offset }).filter(([, value]) => value !== undefined),
@@ -70,7 +75,7 @@ function timingFlags(before: ScheduleTiming, { cron, every, timeZone, dst, offse
 function editedJob(before: JobSpec, { options, retry, tasks, flags }: Edits): JobSpec {
   const { exec, http, handler, workflow, retry: retryBefore, placementOptions, ...kept } = before;
   const policy = retryPolicy({ ...retryBefore, ...retry });
-  // Options go with a policy: those of another would be refused.
+  // Changing the policy clears the placement options, because the cluster refuses options of a different policy.
   const isPlacementChanged = options.placement !== undefined && options.placement !== before.placement;
   return {
     ...(merged({ ...kept, ...(isPlacementChanged ? {} : filled({ placementOptions })) }, options) as JobOptions),
@@ -98,7 +103,10 @@ function editedTask(before: Fields, tasks: Edits['tasks'], flags: DefinitionFlag
   return { [kind]: kind === 'http' && !isSame ? { method: methodFor(tasks.http), ...(task as Fields) } : task };
 }
 
-/** Mappings key by key, anything else as a whole. What follows a failure is a job of its own. What was secret stays so. */
+/**
+ * Merges mappings key by key, and replaces other values whole. `onFailure` is a job of its own, so it is replaced too.
+ * Lists of secret names are combined, so that a secret stays secret.
+ */
 function merged(before: unknown, given: unknown): unknown {
   if (!isMapping(before) || !isMapping(given)) return given;
   const parts = Object.entries(given).map(([key, value]) => {

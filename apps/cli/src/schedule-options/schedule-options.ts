@@ -18,7 +18,7 @@ export interface TimingFlags {
   readonly offset?: number;
 }
 
-/** A time as it was typed, and how it was read. */
+/** A time flag's original text and its parsed value. */
 interface GivenTime {
   readonly text: string;
   readonly timeMs: number;
@@ -101,7 +101,7 @@ export function addRulesFlags(command: Command): void {
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
 }
 
-/** Undefined when no flag says when. */
+/** Converts the timing flags to a schedule's timing. Returns undefined if neither `--cron` nor `--every` is given. */
 export function timingOf({
   cron,
   timeZone,
@@ -132,7 +132,10 @@ export function rulesOf(flags: RulesFlags) {
   };
 }
 
-/** A day, or a time without an offset, is of this machine's zone; who names another zone for the schedule is told. */
+/**
+ * Returns a warning for each `--from` or `--until` that was read in this machine's time zone but would be a different
+ * instant in the schedule's zone.
+ */
 export function doubtfulBounds({ timeZone, from, until }: TimingFlags & RulesFlags): readonly string[] {
   if (timeZone === undefined) return [];
   return [from, until].flatMap((bound) => {
@@ -151,7 +154,7 @@ function conflict(flag: string, what: string): UsageError {
   return new UsageError({ code: 'invalidCombination', option: flag }, `${flag} ${what}`);
 }
 
-/** For those who forget it: a schedule without a time. */
+/** Creates the error for a schedule that has neither `--cron` nor `--every`. */
 export function noTiming(): UsageError {
   return new UsageError(
     { code: 'missingValue', option: '--cron' },

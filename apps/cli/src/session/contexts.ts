@@ -9,9 +9,9 @@ export const CONTEXT_NAME = { pattern: /^\w[\w.-]{0,63}$/, patternText: 'up to 6
 
 const ENDING = '.yaml';
 
-/** The clusters that this user has logged in to. Each is a configuration file, as `--config` takes it. */
+/** The clusters that the user has logged in to. Each context is a configuration file in the format of `--config`. */
 export class Contexts {
-  /** Undefined for a user without a home. */
+  /** The directory of the context files. Undefined if neither HOME nor XDG_CONFIG_HOME is set. */
   private readonly folder: string | undefined;
 
   constructor({ XDG_CONFIG_HOME, HOME }: CliIo['env']) {
@@ -33,7 +33,7 @@ export class Contexts {
     return this.names().includes(name) ? name : undefined;
   }
 
-  /** @throws CliError `contextUnknown` */
+  /** Returns the path of a context's file. @throws CliError `contextUnknown` */
   fileOf(name: string): string {
     const names = this.names();
     if (names.includes(name)) return this.at(name + ENDING);

@@ -23,7 +23,7 @@ import { CONTEXT_NAME, Contexts } from './contexts.js';
 
 export const OUTPUT_FORMATS = ['table', 'json', 'yaml'] as const;
 
-/** Flags of every command. */
+/** The global flags, which every command accepts. */
 export const GLOBAL_OPTIONS = {
   address: option.addresses({
     summary: 'Coordinator addresses; any reachable one is enough',
@@ -55,15 +55,15 @@ export const GLOBAL_OPTIONS = {
 
 export const KEYS_OF_FILE = Object.entries(GLOBAL_OPTIONS).map(([key, definition]) => optionName(key, definition));
 
-/** No coordinator answers at all: a person should not wait longer to be told. */
+/** How long to try to reach any coordinator before reporting an error. It is short because a user is waiting. */
 const CONNECT_DEADLINE_MS = 3_000;
 
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
-/** One run of the command line: what its commands share. */
+/** The state that commands share during one run of the CLI: global flags, the client connection and the output. */
 export class CliSession {
   exitStatus = 0;
-  /** The whole command line, without node and script. */
+  /** The command-line arguments, without the paths of node and the script. */
   argv: readonly string[] = [];
   private opened: SynodClient | undefined;
   private resolved: ResolvedOptions<typeof GLOBAL_OPTIONS> | undefined;
@@ -89,7 +89,7 @@ export class CliSession {
     if (name === undefined) return plain;
     const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
     const merged = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map([...saved, ...ofConfig]) });
-    // A token is shown to no other cluster than the one that it was saved for.
+    // Use the context only if it covers all addresses, so that its token is never sent to another cluster.
     const known = [saved.get('address')?.value].flat();
     if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
     if (plain.context === undefined) return plain;
@@ -101,14 +101,14 @@ export class CliSession {
     return new Contexts(this.io.env);
   }
 
-  /** From now on the cluster is called with this token. */
+  /** Uses this token for all further calls to the cluster. */
   useToken(token: string): void {
     this.resolved = { ...this.globals, token };
     this.opened?.close();
     this.opened = undefined;
   }
 
-  /** Whether the output is for programs. */
+  /** Whether the output format is JSON or YAML instead of a table. */
   get structured(): boolean {
     return this.globals.output !== 'table';
   }
@@ -117,13 +117,13 @@ export class CliSession {
     return this.globals.output === 'json';
   }
 
-  /** A value as `--output` json or yaml shows it. */
+  /** Serializes a value in the format of `--output`, JSON or YAML. */
   document(value: unknown): string {
     if (this.watches) return this.item(value);
     return this.globals.output === 'yaml' ? toYaml(value) : `${toJson(value)}\n`;
   }
 
-  /** One of a stream of values: a line of JSON, or a document of YAML. */
+  /** Serializes one item of a stream, as a line of JSON or a YAML document. */
   item(value: unknown): string {
     return this.globals.output === 'yaml' ? `---\n${toYaml(value)}` : `${toJson(value, 0)}\n`;
   }
@@ -132,12 +132,12 @@ export class CliSession {
     return painter(this.io.stdout, this.io.env);
   }
 
-  /** TLS of the connections to coordinators. */
+  /** The TLS settings for connections to coordinators. */
   get security() {
     return rpcSecurity(this.globals);
   }
 
-  /** The connection to the cluster, made when first asked for. */
+  /** The client for the cluster, created on first use. */
   get client(): SynodClient {
     this.opened ??= new SynodClient(
       {
@@ -160,13 +160,13 @@ export class CliSession {
     this.note(`${what}; still trying, press Ctrl-C to leave`);
   }
 
-  /** A line for people, on stderr. */
+  /** Prints a message for the user on stderr. */
   note(line: string): void {
     this.bar?.hide();
     this.io.stderr.write(`synod: ${printable(line)}\n`);
   }
 
-  /** What something else has said, below a line for people. */
+  /** Prints indented lines on stderr, such as a job's output quoted below a note. */
   quote(lines: readonly string[]): void {
     this.bar?.hide();
     this.io.stderr.write(lines.map((line) => `  ${printable(line)}\n`).join(''));
@@ -178,23 +178,26 @@ export class CliSession {
     return writeOut(stdout, this.watches && stdout.isTTY === true ? `${CLEAR_SCREEN}${text}` : text);
   }
 
-  /** From now on what is printed takes the place of what was printed before. */
+  /** Switches to `--watch` mode, in which each print replaces the previous screen on a terminal. */
   beginWatch(): void {
     this.watches = true;
   }
 
-  /** A bar on stderr for something that takes long; lines that are printed meanwhile push it on. */
+  /** Creates a progress bar on stderr. The session hides the bar whenever it prints a line. */
   progress(total: number, noun: string): ProgressBar {
     this.bar = new ProgressBar(this.io.stderr, this.io.env, total, noun);
     return this.bar;
   }
 
-  /** The result of a command: `value` as JSON or YAML, or the text for people, made of the value as it may go to a terminal. */
+  /**
+   * Prints a command's result: as JSON or YAML, or else formatted by `text`, which receives the value with control
+   * characters replaced.
+   */
   async show<Value>(value: Value, text: (value: Value) => string): Promise<void> {
     await this.print(this.structured ? this.document(value) : text(printable(value)));
   }
 
-  /** A list: an array as JSON or YAML, or a table; `whenEmpty` for people says why there is nothing. */
+  /** Prints a list as a JSON or YAML array, or as a table. Instead of an empty table, prints `whenEmpty` on stderr. */
   async showList<Row>(rows: readonly Row[], columns: readonly Column<Row>[], whenEmpty: string): Promise<void> {
     if (!this.structured && rows.length === 0) this.note(whenEmpty);
     else await this.show(rows, (shown) => renderTable(columns, shown, this.io.stdout, this.paint));
@@ -206,7 +209,7 @@ export class CliSession {
   }
 }
 
-/** As others would say who typed this. */
+/** Returns `user@host`, which is recorded as the submitter of jobs. */
 function whoAndWhere(): string {
   return `${userName()}@${hostname()}`;
 }
@@ -215,7 +218,7 @@ function userName(): string {
   try {
     return userInfo().username;
   } catch {
-    // In a container its number may have no name.
+    // In a container, the uid may have no user name.
     return String(process.getuid?.() ?? 'somebody');
   }
 }

@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { CliError } from '../errors/failure.js';
 import { writeAtomically, type Owner } from '../io/atomic-write.js';
 
-/** Where the unit files look for options. */
+/** The directory in which the systemd units look for configuration files. */
 export const CONFIG_DIRECTORY = '/etc/synod';
 
 const JOB_USER = 'synod-agent';
@@ -19,11 +19,11 @@ User=root
 const APPS = { coordinator: 'coordinator', agent: 'worker-agent', registry: 'registry' } as const;
 export type ServiceRole = keyof typeof APPS;
 
-/** A unit of systemd on this host that is about to get its options. */
+/** A Synod systemd unit on this host that `synod setup` configures and starts. */
 export class HostService {
   readonly unit: string;
   readonly configFile: string;
-  /** Of its certificate, for its user alone. */
+  /** The directory for the service's certificate, accessible only to the service's user. */
   readonly directory: string;
   private owner: Owner | undefined;
 
@@ -33,7 +33,10 @@ export class HostService {
     this.configFile = `${this.directory}.yaml`;
   }
 
-  /** Makes its directory. Throws, with nothing changed, unless it is installed and has no options yet. */
+  /**
+   * Creates the service's directory. Throws without changing anything if the unit isn't installed or is already
+   * configured.
+   */
   async prepare(): Promise<void> {
     const { unit, configFile, directory } = this;
     if (process.getuid?.() !== 0)
@@ -46,7 +49,7 @@ export class HostService {
     const user = this.role === 'agent' ? 'root' : (/^User=(.+)$/m.exec(facts)?.[1] ?? 'root');
     if (this.role === 'agent') await run('id', JOB_USER);
     this.owner = { uid: Number(await run('id', '-u', user)), gid: Number(await run('id', '-g', user)) };
-    // Whatever the umask is, the service's user has to get through.
+    // Set the mode explicitly: the service's user must be able to enter the directory, whatever the umask is.
     if ((await mkdir(CONFIG_DIRECTORY, { recursive: true })) !== undefined) await chmod(CONFIG_DIRECTORY, 0o755);
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await chown(directory, this.owner.uid, this.owner.gid);
@@ -63,7 +66,7 @@ export class HostService {
     await run('systemctl', 'daemon-reload');
   }
 
-  /** Now, and whenever the host starts. */
+  /** Starts the unit and enables it at boot. */
   async start(): Promise<void> {
     await run('systemctl', 'enable', '--now', this.unit);
   }

@@ -8,12 +8,12 @@ export function tlsOptions({ cert, key, ca }: CertificateFiles): object {
   return { 'tls-cert': cert, 'tls-key': key, 'tls-ca': ca };
 }
 
-/** At which others reach a port of this server. */
+/** Returns the address to advertise for a port: the subject's first host name with that port. */
 export function addressOf({ hosts: [host = ''] }: Subject, port: number): string {
   return formatAddress({ host, port });
 }
 
-/** The keys of its configuration file that say who a process is, and where. */
+/** Returns the configuration keys for a service's id, addresses and TLS files. */
 export function serviceOptions(subject: Subject, files: CertificateFiles, consul: string | undefined): object {
   const { role, name: id, hosts } = subject;
   if (role !== 'coordinator' && role !== 'registry') return { id, consul, ...tlsOptions(files) };

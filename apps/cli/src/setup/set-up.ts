@@ -32,13 +32,13 @@ export interface SetupOutcome {
   readonly started: boolean;
 }
 
-/** Address and certificate for the command line on the first host. */
+/** The CLI configuration file that `setup init` writes, with the cluster's address and an admin certificate. */
 export const ADMIN_CONFIG = join(CONFIG_DIRECTORY, 'admin.yaml');
 
 const READY_TIMEOUT_MS = 120_000;
 const POLL_INTERVAL_MS = 200;
 
-/** A new authority, and a cluster of one coordinator that has its key. */
+/** Implements `setup init`: creates a CA and a single-coordinator cluster whose coordinator holds the CA key. */
 export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
   const subject = subjectOf('coordinator', flags);
   const service = new HostService('coordinator');
@@ -62,7 +62,7 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
   return finish(service, subject, flags);
 }
 
-/** The service that the word is for, in the cluster that gave it. */
+/** Implements `setup join`: sets up the service for the join token's role, in the cluster that issued the token. */
 export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Promise<SetupOutcome> {
   const { role, invitation } = joinToken;
   const { replaces, consul } = flags;
@@ -94,7 +94,7 @@ async function finish(service: HostService, subject: Subject, { start }: SetupFl
   return { unit: service.unit, id: subject.name, config: service.configFile, started: start };
 }
 
-/** The command that is typed next needs it. */
+/** Waits until the coordinator is ready, because the user's next command will need it. */
 async function untilReady(service: HostService, { name }: Subject): Promise<void> {
   const files = certificateFiles(service.directory, name);
   const tls = { cert: await readFile(files.cert), key: await readFile(files.key), ca: await readFile(files.ca) };

@@ -2,7 +2,7 @@ import { runCli } from '../bootstrap.js';
 import { FakeCluster } from './fake-cluster.spec-support.js';
 import { FakeIo } from './fake-io.spec-support.js';
 
-/** The command line, run inside the test against a coordinator that has jobs in memory. */
+/** Runs the CLI inside the test process, against a fake in-memory coordinator. */
 export class CliBench {
   cluster = new FakeCluster();
   io = new FakeIo();
@@ -14,19 +14,19 @@ export class CliBench {
     this.freshIo();
   }
 
-  /** Forgets what was printed; `env` is added to the environment. */
+  /** Discards the captured output, and adds `env` to the environment. */
   freshIo(env: Record<string, string> = {}): FakeIo {
     this.io = new FakeIo({ SYNOD_ADDRESS: this.cluster.address, ...env });
     return this.io;
   }
 
-  /** What stdout holds, as JSON. */
+  /** Parses the captured stdout as JSON. */
   printed(): unknown {
     return JSON.parse(this.io.stdout.text);
   }
 }
 
-/** A bench of its own for each test of the file. */
+/** Sets up a fresh bench for each test in the file. */
 export function useCli(): CliBench {
   const bench = new CliBench();
   beforeEach(() => bench.start());

@@ -6,7 +6,7 @@ import { FakeIo } from './fake-io.spec-support.js';
 
 export const TOKEN = '281474976710657';
 
-/** Every command that talks to a cluster, with arguments as a person would give it. */
+/** Typical arguments for every command that calls a cluster. */
 export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   run: ['--', 'true'],
   submit: ['--', 'true'],
@@ -83,7 +83,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'import crontab': ['-', '--pin', 'any'],
 };
 
-/** Commands that talk to no cluster: they start one, print a script, keep contexts, or make certificates. */
+/** Commands that call no cluster: they start one, print a script, manage contexts or create certificates. */
 export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'dev',
   'cluster restore',
@@ -99,13 +99,13 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'setup join',
 ]);
 
-/** Every command that does something, such as `job show`; `job` alone does nothing. */
+/** Every runnable command, such as `job show`. Command groups such as `job` are excluded. */
 export const LEAVES: readonly string[] = commandTree(buildCommands(new FakeIo()).root)
   .nodes.filter(({ path }) => path.length > 0)
   .map(({ path }) => path.join(' '))
   .filter((path, _index, all) => !all.some((other) => other.startsWith(`${path} `)));
 
-/** A command with its arguments; `flags` stand in front of them. */
+/** Builds the command line for a command, with `flags` placed before its arguments. */
 export function commandLine(name: string, ...flags: readonly string[]): string[] {
   return [...name.split(' '), ...flags, ...(COMMAND_WORDS[name] ?? [])];
 }

@@ -12,7 +12,7 @@ const PAUSED = {
   action: 'paused',
 } as const;
 
-/** An open cluster with the one token `synod_secret`. */
+/** The access service of an open cluster whose only token is `synod_secret`. */
 export const FAKE_ACCESS: Handlers<(typeof services)['AccessService']> = {
   createToken: unary(() => MADE),
   bootstrapToken: unary(() => MADE),

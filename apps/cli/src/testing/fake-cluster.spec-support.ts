@@ -28,16 +28,16 @@ interface Watcher {
   end(): void;
 }
 
-/** What becomes of a submitted job. */
+/** The scripted outcome of a submitted job. */
 export interface Fate {
   readonly state?: WireJobInput['state'];
   readonly attempt?: WireAttemptInput;
   readonly output?: readonly WireGetJobLogsResponseInput[];
-  /** It runs until it is cancelled. */
+  /** If true, the job runs until it is cancelled. */
   readonly runsOn?: boolean;
 }
 
-/** What the queue `mail` is like. */
+/** The state of the fake queue `mail`. */
 const QUEUE: WireQueueInput = {
   queue: 'mail',
   settings: { maxRunning: 4, rate: { tokens: 10, perMs: 1_000, burst: 10 } },
@@ -63,37 +63,38 @@ const EXPLAINED: WireExplainJobResponseInput = {
   ],
 };
 
-/** One coordinator with jobs in memory, on loopback: jobs end as their fate says. */
+/** A fake coordinator on loopback that keeps jobs in memory. Each job ends as its {@link Fate} specifies. */
 export class FakeCluster {
   address = '';
   readonly submitted: WireJobSpec[] = [];
   readonly keys: string[] = [];
   readonly keyLifetimesMs: string[] = [];
-  /** Who submitted each job, and the file that it stood in. */
+  /** The submitter and source file of each submitted job. */
   readonly sources: (readonly [submitter: string, file: string])[] = [];
   readonly cancelled: { readonly jobId: string; readonly reason: string }[] = [];
   readonly listed: WireListJobsRequest[] = [];
   /** Requests to the placement service. */
   readonly placements: unknown[] = [];
-  /** Changes of jobs and queues that were asked for. */
+  /** The requests received to change jobs and queues. */
   readonly changes: unknown[] = [];
   readonly jobs = new Map<string, WireJobInput>();
   readonly logsAsked: WireGetJobLogsRequest[] = [];
   readonly scheduled: WireSetWorkerSchedulingRequest[] = [];
-  /** What the worker w1 is like, and after how many looks at it its attempts have ended. */
+  /** The state of the fake worker w1. */
   worker: WireWorkerInput = WORKER;
-  looksUntilIdle = 0;
+  /** How many times w1 is polled before its attempts have ended. */
+  pollsUntilIdle = 0;
   queue: WireQueueInput = QUEUE;
   explained: WireExplainJobResponseInput = EXPLAINED;
   schedules: readonly WireScheduleInput[] = [];
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
-  /** The parts of a backup under this passphrase. */
+  /** Returns the chunks of a backup for the given passphrase. */
   backup: (key: string) => Iterable<string> = (key) => ['a backup', key === '' ? '' : ` under ${key}`];
-  /** How often it was let go on. */
+  /** How many times the cluster was released. */
   releases = 0;
-  /** Resolves when somebody watches events. */
+  /** Resolves when a client starts watching events. */
   readonly watched: Promise<void>;
   private noteWatcher: () => void = () => undefined;
   private readonly watchers = new Set<Watcher>();
@@ -184,7 +185,7 @@ export class FakeCluster {
       }),
       redriveQueue: unary(async ({ queue, limit }) => {
         this.changes.push({ redrive: queue, limit });
-        // First as many as were asked for, with more to come.
+        // Redrive at most five jobs per call, so that the CLI has to call again.
         return limit > 5 ? { redriven: 5, more: true } : { redriven: limit, more: false };
       }),
     });
@@ -270,8 +271,8 @@ export class FakeCluster {
 
   private look(workerId: string): WireWorkerInput {
     if (workerId !== 'w1') throw notFound('WORKER_UNKNOWN', `there is no worker ${workerId}`);
-    this.looksUntilIdle -= 1;
-    if (this.looksUntilIdle === 0) this.worker = { ...this.worker, activeAttempts: 0 };
+    this.pollsUntilIdle -= 1;
+    if (this.pollsUntilIdle === 0) this.worker = { ...this.worker, activeAttempts: 0 };
     return this.worker;
   }
 

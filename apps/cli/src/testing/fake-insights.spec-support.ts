@@ -8,7 +8,7 @@ const bulk = () =>
   }));
 const point = { startMs: 1_700_000_000_000, succeeded: 7, failed: 2, wait: { p50Ms: 5, p95Ms: 1_500 } };
 
-/** Fixed answers to what is asked of many jobs at once. */
+/** Canned responses for the calls that act on many jobs at once. */
 export const JOB_SET_ANSWERS = {
   cancelJobs: bulk(),
   retryJobs: bulk(),
@@ -19,7 +19,7 @@ export const JOB_SET_ANSWERS = {
   resubmitJob: unary(async () => ({ jobId: 'j2' })),
 };
 
-/** Keeps what is set, in `kept`. */
+/** A fake notification service that stores notifications in `kept`. */
 export function fakeNotifications(
   kept: WireNotificationInput[],
   warnings: readonly string[] = [],

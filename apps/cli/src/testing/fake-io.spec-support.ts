@@ -18,12 +18,12 @@ class FakeSink implements Sink {
     return Buffer.concat(this.parts).toString('latin1');
   }
 
-  /** Resolves when this text was written. */
+  /** Resolves once the output contains this text. */
   until(text: string): Promise<void> {
     return this.when(() => this.text.includes(text));
   }
 
-  /** Resolves when so many lines were written. */
+  /** Resolves once `count` lines have been written. */
   untilLines(count: number): Promise<void> {
     return this.when(() => this.text.split('\n').length > count);
   }
@@ -34,7 +34,7 @@ class FakeSink implements Sink {
   }
 }
 
-/** A process around the command line. */
+/** A fake of the CLI's process: captures output, and simulates input and signals. */
 export class FakeIo implements CliIo {
   readonly stdout = new FakeSink();
   readonly stderr = new FakeSink();

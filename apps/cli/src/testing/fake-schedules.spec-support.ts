@@ -8,16 +8,16 @@ import {
 } from '@synod/wire';
 import { fakeNotifications } from './fake-insights.spec-support.js';
 
-/** A coordinator that knows schedules, on loopback; nothing fires. */
+/** A fake coordinator on loopback that stores schedules but never fires them. */
 export class FakeSchedules {
   address = '';
-  /** What was asked for, in order: the method and the request. */
+  /** The calls received, in order, each with its method and request. */
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
   readonly notifications: WireNotificationInput[] = [];
   readonly warnings = ['no mail server is set'];
   ledger: WireFiringDecisionInput[] = [];
-  /** What somebody else does in the moment before a schedule is set. */
+  /** Runs just before a schedule is set, to simulate a concurrent change. */
   beforeSet: (() => void) | undefined;
   readonly revisions = new Map<string, number>();
   private server: RpcServer | undefined;

@@ -2,7 +2,10 @@ import type { FieldViolation } from '@synod/client';
 import { kebabCase } from '@synod/config';
 import type { Command } from 'commander';
 
-/** Fields of the wire that flags and keys of files call otherwise; empty: a level that they don't have. */
+/**
+ * The names that flags and job files use for API fields, where they differ. An empty string drops that level of the
+ * path.
+ */
 const NAMES: Readonly<Record<string, string>> = {
   spec: '',
   settings: '',
@@ -26,7 +29,7 @@ const NAMES: Readonly<Record<string, string>> = {
   handlers: 'handler',
 };
 
-/** `spec.timing.cron.time_zone` as a person knows it: `cron.timeZone`. */
+/** Converts an API field path to the name that users know: `spec.timing.cron.time_zone` becomes `cron.timeZone`. */
 export function plainName(field: string): string {
   const names = field.split('.').map((name) => {
     const snake = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`).replace(/_ms$/, '');
@@ -35,18 +38,18 @@ export function plainName(field: string): string {
   return names.filter((name) => name !== '').join('.');
 }
 
-/** The flag or argument of a command that a field comes from; its plain name when there is none. */
+/** Returns the command's flag or argument that sets an API field, or the field's plain name if there is none. */
 export function flagName(command: Command | undefined, field: string): string {
   const plain = plainName(field);
   const path = plain
     .replaceAll(/\[[^\]]*\]/g, '')
     .split('.')
     .map(kebabCase);
-  // What follows a failure is a job of its own, and one flag.
+  // All fields of the on-failure job come from the single flag --on-failure.
   const names = path.includes('on-failure') ? ['on-failure'] : path;
   const flags = command?.options.map(({ long }) => long) ?? [];
   for (const [index, name] of [...names.entries()].reverse()) {
-    // `retry.initial` is --retry-initial, and `labels` are --label.
+    // Also try the joined and singular forms: `retry.initial` is --retry-initial, and `labels` is --label.
     const forms = [name, `${names[index - 1]}-${name}`, name.replace(/s$/, '')].map((form) => `--${form}`);
     const flag = forms.find((form) => flags.includes(form));
     if (flag !== undefined) return flag;
@@ -55,7 +58,7 @@ export function flagName(command: Command | undefined, field: string): string {
   return argument === undefined ? plain : `<${argument.name()}>`;
 }
 
-/** What was found wrong, in one line; `nameOf` says what its reader calls a field. */
+/** Formats validation errors as one line. `nameOf` converts each API field path to the name that the user knows. */
 export function violationsText(violations: readonly FieldViolation[], nameOf: (field: string) => string): string {
   return violations.map(({ field, description }) => `${nameOf(field)}: ${description}`).join('; ');
 }

@@ -1,6 +1,6 @@
 /**
- * The same with all of its texts safe for a terminal: names, reasons and arguments come from whoever uses the cluster, and a control
- * character could clear the screen, name the window or forge a line.
+ * Returns a copy of the value with control characters replaced in all strings. Names, reasons and arguments come from
+ * any user of the cluster, and a control character could clear the screen, retitle the window or forge a line.
  */
 export function printable<Value>(value: Value): Value {
   return printableOf(value) as Value;

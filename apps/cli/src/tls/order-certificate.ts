@@ -9,7 +9,10 @@ import { readAll } from '../io/io.js';
 const DEADLINE_MS = 30_000;
 const MAX_ANSWER_BYTES = 1_048_576;
 
-/** Makes a key, and has the coordinator of the word sign a certificate for it. Only a coordinator of the word's authority is told the secret. */
+/**
+ * Generates a key and asks the coordinator named in the join token to sign a certificate for it. The token's secret is
+ * sent only to a coordinator whose certificate comes from the token's CA.
+ */
 export async function orderCertificate(
   joinToken: JoinToken,
   { name, hosts }: Pick<CertificateOrder, 'name' | 'hosts'>,
@@ -21,7 +24,7 @@ export async function orderCertificate(
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   });
   const order: CertificateOrder = { secret: joinToken.secret, name, hosts, publicKey };
-  // The authority may itself be signed by another.
+  // Allow a partial chain, because the cluster's CA may be an intermediate CA.
   const trust = { ca, allowPartialTrustChain: true, rejectUnauthorized: true, checkServerIdentity: checkCoordinator };
   const options = { ...trust, method: 'POST', path: JOIN_PATHS.certificate };
   const { status, body } = await ask(joinToken.address, options, JSON.stringify(order));
@@ -29,7 +32,10 @@ export async function orderCertificate(
   return { ...(JSON.parse(body) as CertificateDelivery), key: privateKey };
 }
 
-/** Nothing is trusted yet, and nothing is told: the answer counts by its fingerprint. */
+/**
+ * Downloads the cluster's CA certificate over an unverified connection, sending no secret. The certificate is accepted
+ * only if it matches the fingerprint in the join token.
+ */
 async function authorityOf({ address, fingerprint }: JoinToken): Promise<string> {
   const { body } = await ask(address, { path: JOIN_PATHS.authority, rejectUnauthorized: false });
   const shown = certificateIn(body);
@@ -54,7 +60,7 @@ function checkCoordinator(host: string, cert: PeerCertificate): Error | undefine
   return checkServerIdentity(host, cert);
 }
 
-/** One request over HTTPS, on a connection of its own. Throws `notReady` when there is no answer. */
+/** Sends one HTTPS request on a new connection. @throws CliError `notReady` if there is no response */
 export async function ask(
   address: string,
   options: RequestOptions,

@@ -7,7 +7,10 @@ const MAX_JOIN_TOKEN_BYTES = 4_096;
 export const JOIN_TOKEN_HELP =
   'join token from `synod cluster invite --role`; - reads it from standard input, which hides it from other ' + 'users';
 
-/** The word of a command line. It is a secret: no message repeats it. */
+/**
+ * Parses the join token argument, reading it from standard input if it is `-`. The token is a secret, so no error
+ * message includes it.
+ */
 export async function readJoinToken(text: string, io: CliIo): Promise<JoinToken> {
   const given = text === '-' ? await readAll(io.stdin, MAX_JOIN_TOKEN_BYTES).then(String, () => '') : text;
   const joinToken = parseJoinToken(given);

@@ -8,7 +8,7 @@ import { CliError } from '../errors/failure.js';
 import { writeAtomically, type Owner } from '../io/atomic-write.js';
 import type { Subject } from './tls-subject.js';
 
-/** The authority in a directory of `synod tls init`. */
+/** Reads the CA certificate and key from a directory created by `synod tls init`. */
 export async function readAuthority(directory: string): Promise<Pick<Certificate, 'cert' | 'key'>> {
   const read = async (name: string): Promise<string> => {
     const text = await readIfThere(join(directory, name));
@@ -21,13 +21,15 @@ export async function readAuthority(directory: string): Promise<Pick<Certificate
   return { cert: await read('ca.pem'), key: await read('ca.key') };
 }
 
-/** Certificates that an authority has signed are worth nothing without it. */
+/** Throws if the file exists. Overwriting a CA would invalidate every certificate that it has signed. */
 export async function refuseToReplace(path: string): Promise<void> {
   if ((await readIfThere(path)) === undefined) return;
   throw new CliError('fileExists', `${path} is there already, and would be lost: give another --out, or move it away`);
 }
 
-/** A certificate is replaced by a newer one of the same process only. */
+/**
+ * Throws if the file holds anything but a certificate for the same role and name, so that only renewals overwrite it.
+ */
 export async function refuseOther(path: string, { role, name }: Identity): Promise<void> {
   const text = await readIfThere(path);
   if (text === undefined) return;
@@ -37,7 +39,7 @@ export async function refuseOther(path: string, { role, name }: Identity): Promi
   throw new CliError('fileExists', `${path} is the certificate of ${owner}: give another --out`);
 }
 
-/** Whom the certificates in a directory are for. */
+/** Returns the subjects of the certificates in a directory. */
 export async function subjectsIn(directory: string): Promise<Subject[]> {
   const names = (await readdir(directory)).filter((name) => name.endsWith('.pem'));
   const texts = await Promise.all(names.map((name) => readFile(join(directory, name), 'utf8').catch(() => '')));
@@ -56,16 +58,16 @@ function subjectOf(pem: string): Subject | undefined {
   }
 }
 
-/** Certificates show ::1 as 0:0:0:0:0:0:0:1. */
+/** Normalizes an IPv6 address, because certificates print ::1 as 0:0:0:0:0:0:0:1. */
 function shortened(host: string): string {
   return isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host;
 }
 
-/** What `--tls-cert`, `--tls-key` and `--tls-ca` name. */
+/** The paths to pass as `--tls-cert`, `--tls-key` and `--tls-ca`. */
 export type CertificateFiles = Readonly<Record<'cert' | 'key' | 'ca', string>>;
 
 export function certificateFiles(directory: string, name: string): CertificateFiles {
-  // A star in the name of a file would be trouble in a shell.
+  // Replace the wildcard, because `*` in a file name is awkward in a shell.
   const stem = join(directory, name.replace('*', '_'));
   return { cert: `${stem}.pem`, key: `${stem}.key`, ca: join(directory, 'ca.pem') };
 }
@@ -82,7 +84,7 @@ export function writeCertificate(
   return writeFiles(dirname(files.ca), Object.fromEntries(inOrder));
 }
 
-/** Unless it is there. Throws when nothing can be written to it. */
+/** Creates the directory if it is missing. Throws if it isn't writable. */
 export async function ensureDirectory(directory: string): Promise<void> {
   try {
     await mkdir(directory, { recursive: true });
@@ -93,8 +95,8 @@ export async function ensureDirectory(directory: string): Promise<void> {
 }
 
 /**
- * In this order, each as a whole, for their owner alone. What root writes belongs to the owner of the file that it replaces, or else of the
- * directory: a service has to read its renewed certificate.
+ * Writes the files in order, each atomically and readable only by its owner. When run as root, each file gets the owner
+ * of the file that it replaces, or else of the directory, so that a service can read its renewed certificate.
  */
 export async function writeFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   await ensureDirectory(directory);
@@ -107,7 +109,7 @@ export async function writeFiles(directory: string, files: Readonly<Record<strin
 async function ownerFor(path: string): Promise<Owner | undefined> {
   if (process.getuid?.() !== 0) return undefined;
   const directory = await stat(dirname(path));
-  // Where others can write, anybody may have put a file of that name.
+  // In a directory that others can write to, anyone could have planted the file, so don't trust its owner.
   return (directory.mode & 0o022) === 0 ? lstat(path).catch(() => directory) : directory;
 }
 

@@ -3,20 +3,22 @@ import { hostname } from 'node:os';
 import { isHostName, isIdentityName, isServerRole, type Identity, type ProcessRole } from '@synod/base';
 import { UsageError } from '@synod/config';
 
-/** Whom a certificate is for, and where others reach it. */
+/** The identity in a certificate, and the host names and addresses that the certificate is valid for. */
 export interface Subject extends Identity {
   readonly hosts: readonly string[];
 }
 
-/** Whoever calls a server from its own host may call it so. */
+/** Added to every server certificate, so that local clients can connect by these names. */
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '::1'];
-/** Discovery knows all processes by their ids alone, and a host may have one of each role. */
+/**
+ * Prefixes for default names. Discovery identifies processes by id alone, and one host may run a process of each role.
+ */
 const NAME_PREFIXES = { coordinator: 'c-', registry: 'r-', agent: '', client: '' } as const;
 export const NAME_HELP =
   "the process's --id (default: this host's short name, prefixed with c- for a coordinator or r- for a " + 'registry)';
 const NAME_TEXT = 'up to 128 letters, digits, dots, dashes and underscores';
 
-/** Of `--name` and `--host`. Throws UsageError. */
+/** Validates `--name` and `--host`, and builds the certificate's subject. @throws UsageError */
 export function checkedSubject(role: ProcessRole, name: string, hosts: readonly string[] = []): Subject {
   if (!isIdentityName({ role, name })) throw invalidOption('--name', `--name takes ${NAME_TEXT}, not ${shown(name)}`);
   if (name === 'ca')
@@ -30,7 +32,7 @@ export function checkedSubject(role: ProcessRole, name: string, hosts: readonly 
   return { role, name, hosts: serves ? [...new Set([...hosts, ...LOCAL_HOSTS])] : hosts };
 }
 
-/** The same for a process of this host, whose name stands for what isn't given. */
+/** Like {@link checkedSubject}, but the name and hosts default to this machine's host name. */
 export function subjectHere(role: ProcessRole, name?: string, hosts?: readonly string[]): Subject {
   const [short = ''] = hostname().toLowerCase().split('.');
   return checkedSubject(role, name ?? NAME_PREFIXES[role] + short, hosts ?? (isServerRole(role) ? [hostname()] : []));

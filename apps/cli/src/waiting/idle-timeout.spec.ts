@@ -1,10 +1,10 @@
 import { IdleTimeout } from './idle-timeout.js';
 
-describe('a limit of silence', () => {
+describe('an idle timeout', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  it('counts only from when it is set, and begins anew with each part that comes', async () => {
+  it('counts only after it is set, and restarts with each chunk', async () => {
     const silence = new IdleTimeout(1_000);
     await jest.advanceTimersByTimeAsync(5_000);
     silence.set();
@@ -17,7 +17,7 @@ describe('a limit of silence', () => {
     expect(silence.signal.aborted).toBe(true);
   });
 
-  it('the time in which a part is dealt with is none, also when it began before', async () => {
+  it('does not count the time spent handling a chunk, even if handling began before it was set', async () => {
     const silence = new IdleTimeout(1_000);
     let written = (): void => undefined;
     const done = silence.during(new Promise<void>((resolve) => (written = resolve)));

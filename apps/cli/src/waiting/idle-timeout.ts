@@ -1,4 +1,4 @@
-/** Gives up waiting for what comes in parts once nothing has come for too long, however long all of it takes. */
+/** Aborts a signal when a stream has delivered nothing for too long. The stream's total duration is not limited. */
 export class IdleTimeout {
   private readonly controller = new AbortController();
   private timer: NodeJS.Timeout | undefined;
@@ -7,18 +7,18 @@ export class IdleTimeout {
 
   constructor(private readonly limitMs: number) {}
 
-  /** Aborts when it was silent for too long. */
+  /** Aborts when the idle timeout expires. */
   get signal(): AbortSignal {
     return this.controller.signal;
   }
 
-  /** Silence counts from now on. */
+  /** Starts the timeout. Idle time before this call doesn't count. */
   set(): void {
     this.isSet = true;
     this.wait();
   }
 
-  /** Something has come: the time in which it is dealt with is no silence. */
+  /** Suspends the timeout while a received chunk is being handled, and restarts it afterwards. */
   async during(work: Promise<void>): Promise<void> {
     clearTimeout(this.timer);
     this.isBusy = true;
@@ -27,7 +27,7 @@ export class IdleTimeout {
     this.wait();
   }
 
-  /** No more is waited for. */
+  /** Stops the timeout. */
   clear(): void {
     clearTimeout(this.timer);
     this.isSet = false;

@@ -4,13 +4,18 @@ import { EXIT } from '../errors/failure.js';
 import { failureTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
 
-/** How a finished job shows: the status to exit with, and a line for stderr when the status alone doesn't tell. */
+/**
+ * How a finished job is reported: an exit status, and a line for stderr if the status alone doesn't explain the result.
+ */
 interface JobOutcome {
   readonly status: number;
   readonly line: string | undefined;
 }
 
-/** The command's own exit status; 128 + N when signal N ended it; else 0 or 1 by the job's state. */
+/**
+ * Maps a finished job to the command's own exit status, to 128 + N if signal N killed it, or else to 0 or 1 by the
+ * job's state.
+ */
 function outcomeOf(job: Job): JobOutcome {
   const last = job.attempts.at(-1);
   if (job.state === 'succeeded') return { status: EXIT.ok, line: undefined };
@@ -26,7 +31,7 @@ function outcomeOf(job: Job): JobOutcome {
   }
   const why = last !== undefined && last.message !== '' ? `: ${last.message}` : '';
   if (last?.state === 'failed') {
-    // A command that was not found, say, had no chance to speak for itself.
+    // A command that never started (for example, it wasn't found) printed no error, so show the worker's message.
     const neverRan = last.startedAtMs === undefined && last.message !== '';
     const line = neverRan ? `job ${job.jobId}${why}` : undefined;
     if (last.exitCode !== undefined) return { status: last.exitCode || EXIT.failure, line };
@@ -42,7 +47,10 @@ function outcomeOf(job: Job): JobOutcome {
   return { status: EXIT.failure, line: `job ${job.jobId} ${how}${why}` };
 }
 
-/** The status to exit with; what it doesn't tell goes to stderr. Where the reader `missesOutput`, the worker's message may say why. */
+/**
+ * Explains the job's outcome on stderr if needed, and returns the exit status. If `missesOutput` is set, also prints
+ * the worker's message, which may explain why output is missing.
+ */
 export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, missesOutput = false): number {
   const { status, line } = outcomeOf(job);
   const message = job.attempts.at(-1)?.message ?? '';
@@ -51,7 +59,10 @@ export function reportOutcome(session: Pick<CliSession, 'note'>, job: Job, misse
   return status;
 }
 
-/** The same for who has not seen the job's output: what a failed one said last goes to stderr. */
+/**
+ * Like {@link reportOutcome}, for a user who hasn't seen the job's output: also prints the tail of a failed job's
+ * output.
+ */
 export function reportOutcomeAndTail(session: Pick<CliSession, 'note' | 'quote' | 'structured'>, job: Job): number {
   const status = reportOutcome(session, job);
   const words = session.structured || job.state !== 'failed' ? undefined : failureTail(job.attempts.at(-1));

@@ -5,11 +5,11 @@ import { output } from '../testing/fake-cluster.spec-support.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
 import { reportWhileWaiting } from './waiting.js';
 
-describe('what is said while something is waited for', () => {
+describe('status messages during a wait', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  /** Waits until `end` is called, and looks at `standing`. */
+  /** Starts a wait that polls the fake `standing` text until `end` is called. */
   function wait(structured = false) {
     const told: string[] = [];
     const session = { structured, io: { quietMs: 2_000 }, note: (line: string) => void told.push(line) };
@@ -23,7 +23,7 @@ describe('what is said while something is waited for', () => {
     return Object.assign(it, { result: reportWhileWaiting(session as unknown as CliSession, ended, look) });
   }
 
-  it('is nothing for 2 s, then how it stands, and each change of that once', async () => {
+  it('start after 2 s, and report each change of status once', async () => {
     const it = wait();
     await jest.advanceTimersByTimeAsync(1_999);
     expect(it.looks).toBe(0);
@@ -41,7 +41,7 @@ describe('what is said while something is waited for', () => {
     expect(it.told).toHaveLength(2);
   });
 
-  it('is nothing at all to programs', async () => {
+  it('are not printed with JSON or YAML output', async () => {
     const it = wait(true);
     await jest.advanceTimersByTimeAsync(60_000);
     it.end('done');
@@ -62,7 +62,7 @@ describe('on the command line', () => {
     [['submit', '-f', '-', '--wait']],
     [['job', 'wait', 'j1']],
     [['worker', 'drain', 'w1', '--wait']],
-  ])('%j tells the id of a job and why it does not run', async (words) => {
+  ])('%j prints the id of a job and its pending reason', async (words) => {
     cli.cluster.fate = { runsOn: true };
     await cli.run('submit', '--', 'true');
     cli.freshIo().quietMs = 5;
@@ -75,7 +75,7 @@ describe('on the command line', () => {
     await ended;
   });
 
-  it('`run` says nothing more of a job that runs once its output is seen', async () => {
+  it('`run` stops reporting the status of a running job once its output appears', async () => {
     cli.cluster.explained = { state: 'JOB_STATE_RUNNING', summary: 'it runs on w1' };
     cli.cluster.fate = { runsOn: true };
     cli.io.quietMs = 5;
@@ -89,13 +89,13 @@ describe('on the command line', () => {
     await cli.io.stderr.until('err\n');
     cli.cluster.explained = { state: 'JOB_STATE_READY', summary: 'its worker was lost' };
     await cli.io.stderr.until('its worker was lost');
-    // The first look may come before the output.
+    // The first status poll may come before the output, so check only what follows the output.
     expect(cli.io.stderr.text.split('err\n')[1]).toBe('synod: job j2: ready: its worker was lost\n');
     await cancelAll();
     await seen;
   });
 
-  it('progress is told where there is no terminal for a bar', async () => {
+  it('progress is printed as lines when there is no terminal for a bar', async () => {
     cli.cluster.explained = { state: 'JOB_STATE_RUNNING', summary: 'it runs on w1' };
     cli.cluster.fate = { runsOn: true, output: [output('STDOUT', 0, '[progress 40%] 4 of 10\n')] };
     cli.io.quietMs = 5;
@@ -105,7 +105,7 @@ describe('on the command line', () => {
     await ended;
   });
 
-  it('a job that failed out of sight shows what it said last; `run` has shown it, and programs have it in the job', async () => {
+  it('the tail of a failed job’s output is printed, except by `run` and with JSON output', async () => {
     const said = {
       stderrTail: Buffer.from(`${'x\n'.repeat(20)}cp: no such\x1b file\n`),
       stdoutTail: Buffer.from('out'),

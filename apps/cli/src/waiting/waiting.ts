@@ -3,14 +3,14 @@ import { statusText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
 import { pause } from './watch.js';
 
-/** Between two looks at what is waited for, at the most: the first ones come sooner. */
+/** The longest interval between status polls. The interval starts shorter and doubles up to this value. */
 const LONGEST_PAUSE_MS = 10_000;
-/** A command that has put out so much without a word of its progress has none. */
+/** Stop looking for progress reports in a job's output after this many bytes without one. */
 const QUIET_BYTES = 4 * 1_024 * 1_024;
 
 /**
- * Resolves with `ended`. Should that take long, people are told on stderr what it waits for: what `look` says, and again whenever it says something
- * else. Programs that read JSON or YAML are told nothing.
+ * Resolves with `ended`. If that takes a while, calls `poll` periodically and prints its text on stderr whenever the
+ * text changes. Prints nothing with JSON or YAML output.
  */
 export function reportWhileWaiting<Result>(
   session: CliSession,
@@ -32,14 +32,17 @@ async function reportStatus(
   let lastReported: string | undefined;
   for (let pauseMs = session.io.quietMs; ; pauseMs = Math.min(pauseMs * 2, LONGEST_PAUSE_MS)) {
     await pause(pauseMs, over);
-    // An outage is told of by the connection; the next look finds out more.
+    // Ignore a failed poll: the session already reports outages, and the next poll may succeed.
     const text = await poll().catch(() => undefined);
     if (isOver) return;
     if (text !== undefined && text !== lastReported) session.note((lastReported = text));
   }
 }
 
-/** How a job stands, with its id; undefined when it has ended, or runs and `isSeen`: whoever sees its output needs no word that it runs. */
+/**
+ * Returns a status line for a job. Returns undefined if the job has finished, or if it is running and `isSeen` says
+ * that the user already sees its output.
+ */
 export async function jobStatusLine(
   { client }: CliSession,
   jobId: string,
@@ -50,7 +53,9 @@ export async function jobStatusLine(
   return `job ${jobId}: ${statusText(found)}`;
 }
 
-/** Resolves with the job when it has `ended`; meanwhile people are told how it stands, and how far it says it is. */
+/**
+ * Resolves with the job once `ended` does. Meanwhile, shows the user the job's status and the progress that it reports.
+ */
 export async function jobEnd(session: CliSession, jobId: string, ended: Promise<Job>): Promise<Job> {
   const over = new AbortController();
   const bar = session.progress(100, 'percent');

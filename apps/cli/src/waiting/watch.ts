@@ -7,7 +7,7 @@ import type { CliSession } from '../session/session.js';
 const every = option.durationMs({ summary: '', minMs: 200, maxMs: 3_600_000 });
 const DEFAULT_EVERY_MS = 2_000;
 
-/** The value of the flag `--watch`: a time, or true without one. */
+/** The value of `--watch`: an interval in milliseconds, or true if none was given. */
 export interface WatchFlags {
   readonly watch?: number | true;
 }
@@ -19,8 +19,8 @@ export function addWatchFlag(command: Command): Command {
 }
 
 /**
- * Calls `look`, which prints what there is: once, or with `--watch` until Ctrl-C. On a terminal each look takes the place of the last
- * one; with JSON each is a line, with YAML a document.
+ * Calls `render` once or, with `--watch`, repeatedly until Ctrl-C. On a terminal, each refresh replaces the previous
+ * one. With JSON output each refresh is one line, and with YAML one document.
  */
 export async function watching(session: CliSession, { watch }: WatchFlags, render: () => Promise<void>): Promise<void> {
   if (watch === undefined) return render();
@@ -42,7 +42,7 @@ export async function watching(session: CliSession, { watch }: WatchFlags, rende
   }
 }
 
-/** Never resolves, and leaves no timer behind, when it is given up before. */
+/** Sleeps for `ms`. If `givenUp` resolves first, the timer is cleared and the returned promise never resolves. */
 export function pause(ms: number, givenUp: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, ms);
