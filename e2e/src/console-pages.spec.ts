@@ -251,7 +251,7 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     await graph.getByRole('link', { name: /^convert waiting/ }).waitFor();
     await client.queues.resume('held');
     await see(page, '4 of 4 ended');
-    await see(page.getByRole('region', { name: 'Output of part convert.2' }), 'row 2');
+    await see(page.getByRole('region', { name: 'Output of child job convert.2' }), 'row 2');
     await page.evaluate(AXE);
     expect(await flaws()).toEqual([]);
     await submitJobFile(() => client.queues.pause('held'));

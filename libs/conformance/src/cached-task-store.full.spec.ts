@@ -62,7 +62,7 @@ if (missing.length > 0) {
     await store.close();
   });
 
-  test('servers that are back are said to be well, though nothing is read', async () => {
+  test('servers that are back are reported as healthy, though nothing is read', async () => {
     const { store } = open('back');
     await Promise.all(caches.map((cache) => cache.kill()));
     await store.getRecord('a');

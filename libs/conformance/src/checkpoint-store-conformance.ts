@@ -40,13 +40,13 @@ async function contentOf(source: AsyncIterable<readonly CheckpointRecord[]>): Pr
 
 function reading(store: CheckpointStore): CheckpointReading {
   const opened = store.openReading();
-  if (opened === undefined) throw new Error('there is no image');
+  if (opened === undefined) throw new Error('there is no checkpoint');
   return opened;
 }
 
 /** Registers the tests that every CheckpointStore adapter must pass. */
 export function checkpointStoreConformance(name: string, open: () => Promise<CheckpointStoreSubject>): void {
-  describe(`image store (${name})`, () => {
+  describe(`checkpoint store (${name})`, () => {
     let subject: CheckpointStoreSubject;
     let store: CheckpointStore;
 
@@ -63,7 +63,7 @@ export function checkpointStoreConformance(name: string, open: () => Promise<Che
     replaceTests(() => store, reopen);
     readingTests(() => store, reopen);
 
-    test('a new store has no image, says so, and gives no records', async () => {
+    test('a new store has no checkpoint, says so, and gives no records', async () => {
       for (let times = 0; times < 2; times++, await reopen()) {
         expect([store.state, store.absence, store.openReading()]).toEqual([undefined, 'new', undefined]);
         expect(await contentOf(store.records())).toEqual([]);
@@ -115,7 +115,7 @@ function writeTests(store: () => CheckpointStore, reopen: () => Promise<Checkpoi
     ]);
   });
 
-  test('a batch without changes moves the slot, and an image without records is one', async () => {
+  test('a batch without changes moves the slot, and a checkpoint without records is one', async () => {
     await store().write(batch(5, {}));
     expect((await reopen()).state).toEqual({ slot: 5, stateHash: 'hash-5', records: 0 });
     expect(await contentOf(store().records())).toEqual([]);
@@ -129,7 +129,7 @@ function writeTests(store: () => CheckpointStore, reopen: () => Promise<Checkpoi
     expect(await contentOf(store().records())).toEqual([['a', 'mine']]);
   });
 
-  test('an image never goes back, and keys have 1 to 511 bytes', async () => {
+  test('a checkpoint never goes back, and keys have 1 to 511 bytes', async () => {
     await store().write(batch(5, { ['k'.repeat(511)]: 'longest' }));
     expect(() => store().write(batch(5, {}))).toThrow('never goes back');
     for (const key of ['', 'k'.repeat(512)]) {
@@ -146,7 +146,7 @@ function writeTests(store: () => CheckpointStore, reopen: () => Promise<Checkpoi
     expect([content.get('large') === large, content.get('small')]).toEqual([true, 's']);
   });
 
-  test('discard leaves no image; the next batch begins a new one', async () => {
+  test('discard leaves no checkpoint; the next batch starts a new one', async () => {
     await store().write(batch(8, { a: '1', b: '2' }));
     await store().discard();
     for (let times = 0; times < 2; times++, await reopen()) {
@@ -183,7 +183,7 @@ function replaceTests(store: () => CheckpointStore, reopen: () => Promise<Checkp
     await store().write(batch(5, {}));
   });
 
-  test('a replacement whose source fails leaves the image as it was before', async () => {
+  test('a replacement whose source fails leaves the checkpoint as it was before', async () => {
     await store().write(batch(3, { a: '1', b: '2' }));
     const source = async function* (): AsyncGenerator<readonly CheckpointRecord[]> {
       yield* inChunks(recordsOf({ x: '1' }));
@@ -210,7 +210,7 @@ function replaceTests(store: () => CheckpointStore, reopen: () => Promise<Checkp
     expect([(await reopen()).state, store().absence]).toEqual([undefined, 'new']);
   });
 
-  test('no batch is written while another image takes its place', async () => {
+  test('no batch is written while another checkpoint takes its place', async () => {
     let failure: unknown;
     const source = async function* (): AsyncGenerator<readonly CheckpointRecord[]> {
       try {

@@ -108,15 +108,18 @@ if ('missing' in zooKeeper) {
         (nodes) => nodes.length === 1,
       );
 
-    test.each(['digest', 'sasl'] as const)('%s: others read what it made, and can not change it', async (scheme) => {
-      await (await open(`/${scheme}`, scheme)).register(node);
-      expect(await seenBy(await open(`/${scheme}`))).toEqual([node]);
-      const stranger = await open(`/${scheme}`);
-      await expect(stranger.deregister('w/1')).rejects.toMatchObject({ code: 'storeUnavailable' });
-      await (await open(`/${scheme}`, scheme)).deregister('w/1');
-    });
+    test.each(['digest', 'sasl'] as const)(
+      '%s: others can read what it created, and can not change it',
+      async (scheme) => {
+        await (await open(`/${scheme}`, scheme)).register(node);
+        expect(await seenBy(await open(`/${scheme}`))).toEqual([node]);
+        const stranger = await open(`/${scheme}`);
+        await expect(stranger.deregister('w/1')).rejects.toMatchObject({ code: 'storeUnavailable' });
+        await (await open(`/${scheme}`, scheme)).deregister('w/1');
+      },
+    );
 
-    test('a wrong password of SASL is said', async () => {
+    test('a wrong SASL password is reported', async () => {
       const refused = await open('/', 'sasl', 'wrong');
       await expect(refused.register(node)).rejects.toMatchObject({ code: 'storeUnavailable' });
       await untilHealth(

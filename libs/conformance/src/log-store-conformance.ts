@@ -84,7 +84,7 @@ export function logStoreConformance(name: string, open: () => Promise<LogStoreSu
       expect((await reopen()).recover().flushes).toBeGreaterThanOrEqual(flushesEver);
     });
 
-    test('what was heard of the flushes of others is there after a reopening, the latest word alone', async () => {
+    test('the latest flush count reported by each peer is there after a reopening', async () => {
       expect(store.recover().heardFlushes.size).toBe(0);
       for (const flushes of [3, 7]) {
         await store.append([{ kind: 'heardFlushes', byStorageId: new Map([['disk-b', flushes]]) }]);

@@ -103,7 +103,7 @@ function trimTests({ store, reopen, append, fill, held }: Tools): void {
 }
 
 function imageTests({ store, reopen, append, fill, held }: Tools): void {
-  test('beside an image the log gives what is above it, and replays what it knows chosen', async () => {
+  test('beside a checkpoint the log gives what is above it, and replays what it knows chosen', async () => {
     await fill(1, 10);
     await append(hint(7), accept(11));
     await reopen();
@@ -121,7 +121,7 @@ function imageTests({ store, reopen, append, fill, held }: Tools): void {
     expect(store().recover(4)).toMatchObject({ imageSlot: 4, damagedSlots: [], trimmedThroughSlot: 0 });
   });
 
-  test('an image that is lost, or below the trim, leaves chosenThroughSlot with it: a snapshot is needed', async () => {
+  test('a checkpoint that is lost, or below the trim, leaves chosenThroughSlot with it: a snapshot is needed', async () => {
     await fill(1, 10);
     await append(trim(6), hint(9));
     await append(accept(11));
@@ -134,7 +134,7 @@ function imageTests({ store, reopen, append, fill, held }: Tools): void {
     expect(store().recover(6).chosenThroughSlot).toBe(9);
   });
 
-  test('a hole below the image is where a snapshot was installed: through it the log counts as trimmed, durably', async () => {
+  test('a hole below the checkpoint is where a snapshot was installed: through it the log counts as trimmed, durably', async () => {
     await append(accept(1), accept(2), accept(6), accept(7), accept(9));
     await reopen();
     expect(store().recover(8)).toMatchObject({ trimmedThroughSlot: 8, chosenThroughSlot: 8, lastSlot: 9 });
@@ -145,7 +145,7 @@ function imageTests({ store, reopen, append, fill, held }: Tools): void {
     expect(store().recover(8)).toMatchObject({ trimmedThroughSlot: 8 });
   });
 
-  test('an image above all that the log holds: the log counts as trimmed through it', async () => {
+  test('a checkpoint above all that the log holds: the log counts as trimmed through it', async () => {
     await fill(1, 5);
     await reopen();
     const state = { trimmedThroughSlot: 50, chosenThroughSlot: 50, lastSlot: 50, accepted: [] };

@@ -60,13 +60,13 @@ const codeOf = (promise: Promise<unknown>): Promise<unknown> =>
   );
 
 /** Registers the tests that every NodeStore adapter must pass. */
-export function nodeStoreConformance(name: string, makeEnvironment: () => Promise<NodeStoreEnvironment>): void {
+export function nodeStoreConformance(name: string, createEnvironment: () => Promise<NodeStoreEnvironment>): void {
   describe(`node store (${name})`, () => {
     let environment: NodeStoreEnvironment;
     let stores: NodeStore[];
 
     beforeEach(async () => {
-      environment = await makeEnvironment();
+      environment = await createEnvironment();
       stores = [];
     });
     afterEach(async () => {
@@ -91,7 +91,7 @@ export function nodeStoreConformance(name: string, makeEnvironment: () => Promis
 type MakeNode = (changes?: Partial<NodeRecord>) => NodeRecord;
 
 function membershipClaims(node: MakeNode, open: () => NodeStore): void {
-  test('a registered node is seen by other processes with all that it said', async () => {
+  test('a registered node is seen by other processes with all its fields', async () => {
     const all = [
       node({ nodeId: 'c1', kind: 'coordinator', address: '[::1]:7401', incarnation: 2 ** 53 - 1, capacity: 0 }),
       node({ nodeId: 'r-1.example', kind: 'registry', address: 'host.example:7400', version: '' }),
@@ -113,19 +113,19 @@ function membershipClaims(node: MakeNode, open: () => NodeStore): void {
     expect(shown(seen)).toEqual(shown(all));
   });
 
-  test('the first thing that a watcher hears is the whole membership, then each change; of its kind only', async () => {
+  test('the first thing that a watcher receives is the whole membership, then each change; of its kind only', async () => {
     const registrant = open();
     const other = open();
     await registrant.register(node({ nodeId: 'w1' }));
     await registrant.register(node({ nodeId: 'c1', kind: 'coordinator', address: 'h:1' }));
     await membership(other, 'both', (nodes) => nodes.length === 2);
-    const told: string[][] = [];
+    const reported: string[][] = [];
     const followed = membership(
       other,
       'w2 came and w1 went',
       (nodes) => {
-        told.push(ids(nodes));
-        return nodes.length === 1 && told.length > 1;
+        reported.push(ids(nodes));
+        return nodes.length === 1 && reported.length > 1;
       },
       'worker',
     );
@@ -134,12 +134,12 @@ function membershipClaims(node: MakeNode, open: () => NodeStore): void {
     await here(other, 'w2');
     await registrant.deregister('w1');
     await followed;
-    expect(told).toEqual([['w1'], ['w1', 'w2'], ['w2']]);
+    expect(reported).toEqual([['w1'], ['w1', 'w2'], ['w2']]);
     expect(ids(other.nodes('worker'))).toEqual(['w2']);
     expect(ids(other.nodes())).toEqual(['c1', 'w2']);
   });
 
-  test('two watchers hear the same; one that ended hears nothing more', async () => {
+  test('two watchers receive the same; one that unsubscribed receives nothing more', async () => {
     const store = open();
     const ended: string[][] = [];
     const end = store.watch(undefined, (nodes) => ended.push(ids(nodes)));
@@ -199,17 +199,17 @@ function incarnationClaims(node: MakeNode, open: () => NodeStore): void {
     expect(await codeOf(older.renew(node({ incarnation: 5 })))).toBe('incarnationOutdated');
   });
 
-  test('a newer incarnation takes over, and the owner of the older one is told', async () => {
+  test('a newer incarnation takes over, and the owner of the older one is notified', async () => {
     const newer = open();
     const older = open();
     const watcher = open();
-    const told = new Promise<DiscoveryError>((resolve, reject) => {
+    const reported = new Promise<DiscoveryError>((resolve, reject) => {
       older
         .register(node({ incarnation: 1 }), resolve)
         .then(() => newer.register(node({ incarnation: 2 })))
         .catch(reject);
     });
-    expect((await told).facts).toMatchObject({ code: 'incarnationOutdated', newest: 2 });
+    expect((await reported).facts).toMatchObject({ code: 'incarnationOutdated', newest: 2 });
     const seen = await membership(watcher, 'incarnation 2 alone', ([first]) => first?.incarnation === 2);
     expect(seen).toHaveLength(1);
   });

@@ -187,7 +187,7 @@ itself('task store (redis) that is fed', () => {
     await expect(stranger.position()).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  test('a user that it does not know is told of', async () => {
+  test('an unknown user is reported', async () => {
     const server = await start();
     await server.ask('CONFIG SET requirepass secret');
     await expect(openAt(`127.0.0.1:${String(server.port)}`).position()).rejects.toThrow(/refuses the user/);

@@ -43,12 +43,14 @@ export abstract class ServerProcess {
   /** Starts the server and resolves once it is ready for requests. */
   async start(): Promise<void> {
     const child = this.launch();
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (data: Buffer) => (said += data.toString()));
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream?.on('data', (data: Buffer) => (output += data.toString()));
     this.child = child;
     const endsAt = Date.now() + HANG_LIMIT_MS;
     while (!(await this.serves())) {
-      if (child.exitCode !== null || Date.now() > endsAt) throw new Error(`${child.spawnfile} does not start: ${said}`);
+      if (child.exitCode !== null || Date.now() > endsAt)
+        throw new Error(`${child.spawnfile} does not start: ${output}`);
       await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
     }
   }

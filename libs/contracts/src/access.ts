@@ -43,7 +43,7 @@ export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: numb
   );
   if (queues.length > TOKEN_MAX_QUEUES) violations.add('', 'queues', `may be ${TOKEN_MAX_QUEUES} at most`);
   if (queues.length > 0 && role === 'admin')
-    violations.add('', 'queues', 'would not hold an admin, who makes tokens: take the role operator');
+    violations.add('', 'queues', 'cannot restrict an admin, who can create tokens: use the role operator');
   const ttlMs = violations.integer('', 'ttl_ms', Number(request.ttlMs), {
     min: 1_000,
     max: TOKEN_TTL_MAX_MS,

@@ -111,12 +111,12 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
     signal: violations.text(prefix, 'end.signal', wire.signal, SIGNAL_RULE),
     message: wire.message.slice(0, MESSAGE_MAX_CHARACTERS),
     result: base64FromBytes(violations.bytes(prefix, 'end.result', wire.result, RESULT_MAX_BYTES)),
-    stdoutTail: base64FromBytes(lastPart(wire.stdoutTail)),
-    stderrTail: base64FromBytes(lastPart(wire.stderrTail)),
+    stdoutTail: base64FromBytes(truncateTail(wire.stdoutTail)),
+    stderrTail: base64FromBytes(truncateTail(wire.stderrTail)),
   };
 }
 
-function lastPart(tail: Buffer): Buffer {
+function truncateTail(tail: Buffer): Buffer {
   return tail.length <= OUTPUT_TAIL_MAX_BYTES ? tail : tail.subarray(tail.length - OUTPUT_TAIL_MAX_BYTES);
 }
 

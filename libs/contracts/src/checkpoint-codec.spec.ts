@@ -31,7 +31,7 @@ function goldenMachine() {
 
 const bytesOf = (text: string) => new Uint8Array(Buffer.from(text, 'utf8'));
 
-describe('a record of the image', () => {
+describe('a checkpoint record', () => {
   it('is the same when it is read again, and restores the state to its hash', () => {
     const machine = goldenMachine();
     const encoded = Array.from(machine.records(), encodeStateRecord);
@@ -48,11 +48,11 @@ describe('a record of the image', () => {
   it('of the first release restores to the state that the same commands make today', () => {
     const levelTwo = createJobsStateMachine(OPTIONS);
     for (const [at, envelope] of numbered(GOLDEN_LEVEL_2_COMMANDS).entries()) levelTwo.apply(at + 1, [envelope]);
-    for (const [image, machine] of [
+    for (const [checkpoint, machine] of [
       [GOLDEN_CHECKPOINT, goldenMachine()],
       [GOLDEN_LEVEL_2_CHECKPOINT, levelTwo],
     ] as const) {
-      const records = image.map(({ key, text }) => ({ key, bytes: bytesOf(`\u0001${text}`) }));
+      const records = checkpoint.map(({ key, text }) => ({ key, bytes: bytesOf(`\u0001${text}`) }));
       expect(records.every(isReleasedCheckpointRecord)).toBe(true);
       const released = new ReleasedCheckpoint();
       const converted = records.flatMap((record) => released.add(decodeStateRecord(record))).concat(released.finish());

@@ -1,6 +1,6 @@
 import type { StateChange, StateRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
-import { parsed } from './log-damage.js';
+import { parseJsonFrom } from './log-damage.js';
 
 // A checkpoint record is one byte of format version followed by the value as UTF-8 JSON, as in the log (ADR 0004). The
 // key is stored separately. Golden vectors in the spec file guard the format against changes.
@@ -44,12 +44,14 @@ export function decodeStateRecord({ key, bytes }: EncodedRecord): StateRecord {
   if (formatVersion !== FORMAT_VERSION && formatVersion !== RELEASED_FORMAT_VERSION) {
     throw new ContractError(
       { code: 'unknownRecord', version: formatVersion },
-      `Record ${key} of the image has format ${formatVersion}, which a newer version of this program wrote: run that version.`,
+      `Checkpoint record ${key} has format ${formatVersion}, which a newer version of this program wrote: run that version.`,
     );
   }
-  return { key, value: parsed(bytes, 1, (part, cause) => damagedRecord(`${key}: ${part}`, cause)) };
+  return { key, value: parseJsonFrom(bytes, 1, (detail, cause) => damagedRecord(`${key}: ${detail}`, cause)) };
 }
 
-function damagedRecord(part: string, cause?: unknown): ContractError {
-  return new ContractError({ code: 'damagedRecord' }, `Bytes of the image are no record (${part}).`, { cause });
+function damagedRecord(detail: string, cause?: unknown): ContractError {
+  return new ContractError({ code: 'damagedRecord' }, `The checkpoint contains an invalid record (${detail}).`, {
+    cause,
+  });
 }

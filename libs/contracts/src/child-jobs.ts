@@ -6,7 +6,7 @@ import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 const MAX_RANGES = 100;
 
 /** Converts the progress of a workflow's steps or an array's tasks. `steps` is undefined for an array. */
-export function partsToWire(parts: ChildrenRecord, steps: readonly Step[] | undefined): WirePartsInput {
+export function childrenToWire(parts: ChildrenRecord, steps: readonly Step[] | undefined): WirePartsInput {
   const { size, failure } = parts;
   const states = new ChildStates(size, parts.states);
   const details =

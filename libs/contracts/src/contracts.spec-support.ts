@@ -167,10 +167,10 @@ const anyPlacement: fc.Arbitrary<PlacementWish> = fc.oneof(
 ) as fc.Arbitrary<PlacementWish>;
 
 export const anySpec: fc.Arbitrary<JobSpec> = fc
-  .tuple(plainRecord(specParts()), anyPlacement)
+  .tuple(plainRecord(specFields()), anyPlacement)
   .map(([spec, placement]) => ({ ...spec, ...placement }));
 
-function specParts() {
+function specFields() {
   return {
     task: anyTask,
     queue: name,

@@ -10,12 +10,12 @@ const CONSTRAINT_RULE = { maxCharacters: 1_000, required: true };
 /** The largest resource amount (one pebibyte), small enough that sums remain exact integers. */
 const AMOUNT_MAX = 2 ** 50;
 const CPUS_MAX = 100_000;
-const MEANT: Readonly<Record<string, string>> = { cpus: 'cpu', gpus: 'gpu', mem: 'memory', ram: 'memory' };
+const CORRECT_NAMES: Readonly<Record<string, string>> = { cpus: 'cpu', gpus: 'gpu', mem: 'memory', ram: 'memory' };
 
 /** Describes what is wrong with a resource's name or amount. Returns undefined if both are valid. */
 export function resourceProblem(name: string, amount: unknown): string | undefined {
   if (!/^[A-Za-z][\w./-]{0,63}$/.test(name)) return 'needs a name of up to 64 letters, digits, ".", "_", "-" or "/"';
-  if (Object.hasOwn(MEANT, name)) return `is called ${MEANT[name]}`;
+  if (Object.hasOwn(CORRECT_NAMES, name)) return `is called ${CORRECT_NAMES[name]}`;
   const number = typeof amount === 'number' ? amount : NaN;
   if (number === 0) return undefined;
   if (name === 'cpu') {
@@ -43,8 +43,8 @@ const resources =
       const problem = resourceProblem(name, amount);
       if (problem !== undefined) violations.add(prefix, `${field}[${shown(name)}]`, problem);
     }
-    const said = given.filter(([, amount]) => amount !== 0);
-    return said.length === 0 ? undefined : Object.fromEntries(said);
+    const nonZero = given.filter(([, amount]) => amount !== 0);
+    return nonZero.length === 0 ? undefined : Object.fromEntries(nonZero);
   };
 
 export const wantedResources = resources(DEMANDS_MAX);

@@ -54,15 +54,15 @@ const named = (error: unknown) => {
 };
 
 describe('the table of errors', () => {
-  it.each(refusals)('tells a refused command: %j', (refusal, expected) => {
+  it.each(refusals)('describes a refused command: %j', (refusal, expected) => {
     expect(named(new CommandRefusedError(refusal))).toBe(expected);
   });
 
-  it.each(requests)('tells a refused request: %j', (refusal, expected) => {
+  it.each(requests)('describes a refused request: %j', (refusal, expected) => {
     expect(named(new RequestRefusedError(refusal))).toBe(expected);
   });
 
-  it.each(contracts)('tells what breaks the contract, and keeps to itself what is no answer: %j', (facts, expected) => {
+  it.each(contracts)('describes contract errors, except internal ones: %j', (facts, expected) => {
     expect(named(new ContractError(facts, 'm'))).toBe(expected);
   });
 
@@ -100,7 +100,7 @@ describe('the table of errors', () => {
     );
   });
 
-  it('tells without a leader what the members say is wrong with them, and what to do about it', () => {
+  it('explains why no member can lead, and what to do about it', () => {
     const unfit = { c3: 'clock', c1: 'diskFull', c2: 'constructor' };
     const described = describeError(new RequestRefusedError({ code: 'noLeader', retryAfterMs: 100, unfit }));
     expect(described?.metadata).toEqual({ unfit: 'c1=diskFull,c2=constructor,c3=clock' });
@@ -112,8 +112,8 @@ describe('the table of errors', () => {
 
   it.each([
     ['unknownTarget', '', /no coordinator c2 with a vote: .*lists them/],
-    ['unfitTarget', 'diskFull', /c2 can't lead now \(its disk is full, free some space\): mend that, or choose/],
-    ['unfitTarget', '', /c2 can't lead now: mend that, or choose/],
+    ['unfitTarget', 'diskFull', /c2 can't lead now \(its disk is full, free some space\): fix that, or choose/],
+    ['unfitTarget', '', /c2 can't lead now: fix that, or choose/],
     ['busy', '', /wait for its end/],
   ] as const)('tells why a transfer is refused, and what to do next: %s %s', (because, why, text) => {
     const facts = { code: 'transferRefused', because, targetId: 'c2', why } as const;

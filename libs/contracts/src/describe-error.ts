@@ -162,7 +162,7 @@ function describeAccess(refusal: Extract<CommandRefusal, { readonly code: Access
       return status(
         'UNAUTHENTICATED',
         'TOKEN_INVALID',
-        'This needs a valid token, and the request had none when its turn came: ask an admin for one.',
+        'This needs a valid token, and the request had none when it was applied: ask an admin for one.',
       );
     case 'wrongQueue':
       return status(
@@ -226,7 +226,7 @@ function describeHold(refusal: Extract<CommandRefusal, { readonly code: 'held' |
     return status('FAILED_PRECONDITION', 'CLUSTER_HELD', message);
   }
   const until = new Date(refusal.untilMs).toISOString();
-  const message = `Workers of the cluster before may still run jobs until ${until}: release it then.`;
+  const message = `Workers of the previous cluster may still run jobs until ${until}: release it then.`;
   return status('FAILED_PRECONDITION', 'HELD_UNTIL', message, { metadata: { untilMs: String(refusal.untilMs) } });
 }
 
@@ -249,7 +249,7 @@ function describeRequestRefusal(refusal: RequestRefusal): StatusDescription {
       return status(
         'NOT_FOUND',
         'QUEUE_UNKNOWN',
-        `Queue ${refusal.queue} has no jobs, and nothing is set of it: look for its name with "synod queue list".`,
+        `Queue ${refusal.queue} has no jobs and no settings: look for its name with "synod queue list".`,
         { metadata: { queue: refusal.queue } },
       );
     case 'jobRetired':
@@ -263,7 +263,7 @@ function describeRequestRefusal(refusal: RequestRefusal): StatusDescription {
       return status(
         'OUT_OF_RANGE',
         'CURSOR_OUTDATED',
-        'Events behind this cursor are no longer kept: go on from oldestCursor.',
+        'Events after this cursor are no longer kept: continue from oldestCursor.',
         { metadata: { oldestCursor: refusal.oldestCursor } },
       );
     default:
@@ -375,7 +375,7 @@ function transferRefused({
 }: Extract<RequestRefusal, { code: 'transferRefused' }>): StatusDescription {
   const texts: Readonly<Record<typeof because, string>> = {
     unknownTarget: `There is no coordinator ${targetId} with a vote: \`synod cluster status\` lists them.`,
-    unfitTarget: `Coordinator ${targetId} can't lead now${why === '' ? '' : ` (${unfitText(why)})`}: mend that, or choose another one.`,
+    unfitTarget: `Coordinator ${targetId} can't lead now${why === '' ? '' : ` (${unfitText(why)})`}: fix that, or choose another one.`,
     busy: 'Another transfer of leadership is under way: wait for its end.',
   };
   const metadata = { because, targetId, ...(why === '' ? {} : { why }) };
@@ -400,7 +400,7 @@ const UNFIT_TEXTS: Readonly<Record<string, string>> = {
   disk: 'its disk is too slow or fails, look at the disk',
   diskFull: 'its disk is full, free some space',
   eventLoop: 'its process gets too little CPU time, lighten the load of that host',
-  clock: 'its clock is off, mend the time synchronisation of that host',
+  clock: 'its clock is off, fix the time synchronisation of that host',
 };
 
 function unfitText(reason: string): string {
@@ -411,7 +411,7 @@ function jobUnknown(jobId: string): StatusDescription {
   return status(
     'NOT_FOUND',
     'JOB_UNKNOWN',
-    `There is no job ${jobId}: it never was, or its record is no longer kept.`,
+    `There is no job ${jobId}: it never existed, or its record is no longer kept.`,
     {
       metadata: { jobId },
     },

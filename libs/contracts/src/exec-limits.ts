@@ -2,7 +2,7 @@ import type { ExecLimits, Ulimit, UlimitName } from '@synod/jobs';
 import type { WireUlimit } from '@synod/wire';
 import { limitsPolicies } from './enums.js';
 import { CPU_MAX_PERCENT, MEMORY_MIN_BYTES, PIDS_MAX, UMASK_MAX } from '@synod/wire';
-import { integer, messageReader, unsigned, whenSet, word } from './reader.js';
+import { integer, messageReader, unsigned, whenSet, enumValue } from './reader.js';
 import type { Rule } from './reader.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
@@ -24,7 +24,7 @@ const readLimits = messageReader<ExecLimits>('ExecLimits', {
   memoryMaxBytes: memory,
   cpuMaxPercent: integer({ min: 0, max: CPU_MAX_PERCENT, unit: 'percent of a processor' }),
   pidsMax: integer({ min: 0, max: PIDS_MAX }),
-  policy: word(limitsPolicies, 'require'),
+  policy: enumValue(limitsPolicies, 'require'),
 });
 
 /** Returns undefined if the message sets no limit at all. */

@@ -38,4 +38,6 @@ const BODIES: readonly Command[] = [
 ];
 
 // Golden commands for workflows, arrays and resources (feature level 8). Their bytes are in testdata/commands.txt.
-export const GOLDEN_PARTS_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) => golden(body, JSON.stringify(body)));
+export const GOLDEN_CHILD_JOB_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
+  golden(body, JSON.stringify(body)),
+);

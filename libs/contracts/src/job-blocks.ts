@@ -1,7 +1,7 @@
 import { jobRecord, readAll } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
-import { parsed } from './log-damage.js';
+import { parseJsonFrom } from './log-damage.js';
 
 // History stores finished jobs in blocks. A block is one byte of format version, followed by JSON that holds the number
 // of records and their fields by column (see `record/` in `@synod/jobs`).
@@ -27,7 +27,7 @@ export function decodeJobRecords(bytes: Uint8Array): readonly JobRecord[] {
     );
   }
   if (formatVersion === 0) throw damaged('no format version');
-  const block = parsed(bytes, 1, damaged);
+  const block = parseJsonFrom(bytes, 1, damaged);
   const [size, columns] = Array.isArray(block) ? (block as readonly unknown[]) : [];
   if (size === 0) return [];
   if (!Number.isSafeInteger(size) || (size as number) > MAX_RECORDS) throw damaged('no number of records');
@@ -41,6 +41,6 @@ export function decodeJobRecords(bytes: Uint8Array): readonly JobRecord[] {
 /** Larger than any real block. Prevents a corrupt record count from exhausting memory. */
 const MAX_RECORDS = 2 ** 20;
 
-function damaged(part: string, cause?: unknown): ContractError {
-  return new ContractError({ code: 'damagedRecord' }, `Bytes of history are no job records (${part}).`, { cause });
+function damaged(detail: string, cause?: unknown): ContractError {
+  return new ContractError({ code: 'damagedRecord' }, `Bytes of history are no job records (${detail}).`, { cause });
 }

@@ -5,7 +5,7 @@ import { readLabels } from './rules.js';
 import type { TextRule, Violations } from './violations.js';
 
 /** The rule for filter values. Any name is allowed: an unknown queue, for example, simply matches no jobs. */
-export const SOUGHT_RULE: TextRule = { maxCharacters: 1_000 };
+export const FILTER_VALUE_RULE: TextRule = { maxCharacters: 1_000 };
 
 /** Reads job filter fields, either from a JobFilter message or from a list request that has the same fields. */
 export function readFilter(wire: Partial<WireJobFilter>, violations: Violations, prefix = ''): JobFilter {
@@ -15,11 +15,11 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     if (state === undefined) violations.add(prefix, `states[${index}]`, `is not a state of jobs: ${wireState}`);
     else states.push(state);
   }
-  const queue = violations.text(prefix, 'queue', wire.queue, SOUGHT_RULE);
+  const queue = violations.text(prefix, 'queue', wire.queue, FILTER_VALUE_RULE);
   const labels = readLabels(violations, prefix, 'labels', wire.labels);
-  const schedule = violations.text(prefix, 'schedule', wire.schedule, SOUGHT_RULE);
-  const worker = violations.text(prefix, 'worker', wire.worker, SOUGHT_RULE);
-  const text = violations.text(prefix, 'text', wire.text, SOUGHT_RULE).toLowerCase();
+  const schedule = violations.text(prefix, 'schedule', wire.schedule, FILTER_VALUE_RULE);
+  const worker = violations.text(prefix, 'worker', wire.worker, FILTER_VALUE_RULE);
+  const text = violations.text(prefix, 'text', wire.text, FILTER_VALUE_RULE).toLowerCase();
   return {
     states,
     queue,

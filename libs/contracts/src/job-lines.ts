@@ -1,8 +1,8 @@
 import { LINES_MAX, WORDS } from '@synod/wire';
 import type { WireGetJobLinesRequest } from '@synod/wire';
 import { enumCodec } from './enums.js';
-import { SOUGHT_RULE } from './job-filter.js';
-import { word } from './reader.js';
+import { FILTER_VALUE_RULE } from './job-filter.js';
+import { enumValue } from './reader.js';
 import { JOB_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
@@ -23,7 +23,7 @@ export interface LinesQuery {
 }
 
 const DEFAULT_LINES = 200;
-const readStream = word(enumCodec(WORDS.LogStream), undefined);
+const readStream = enumValue(enumCodec(WORDS.LogStream), undefined);
 
 /** Throws `invalidRequest`. */
 export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {
@@ -45,7 +45,7 @@ export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {
     },
     backwards: tail > 0,
     count: tail || limit || DEFAULT_LINES,
-    search: violations.text('', 'search', request.search, SOUGHT_RULE).toLowerCase(),
+    search: violations.text('', 'search', request.search, FILTER_VALUE_RULE).toLowerCase(),
   };
   violations.throwIfAny();
   return query;

@@ -1,6 +1,6 @@
 import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
-import { parsed } from './log-damage.js';
+import { parseJsonFrom } from './log-damage.js';
 
 const FORMAT_VERSION = 1;
 
@@ -17,7 +17,7 @@ export function decodeJobRecord(bytes: Uint8Array): JobRecord {
       `A job record has format ${formatVersion}, which a newer version of this program wrote: run that version.`,
     );
   }
-  const record = parsed(bytes, 1, damagedRecord);
+  const record = parseJsonFrom(bytes, 1, damagedRecord);
   if (!isObject(record) || typeof record.jobId !== 'string') throw damagedRecord('jobId');
   if (!isObject(record.spec) || !Array.isArray(record.attempts)) throw damagedRecord('spec or attempts');
   record.finishedAtMs ??= undefined;
@@ -36,6 +36,6 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function damagedRecord(part: string, cause?: unknown): ContractError {
-  return new ContractError({ code: 'damagedRecord' }, `Bytes of history are no job record (${part}).`, { cause });
+function damagedRecord(detail: string, cause?: unknown): ContractError {
+  return new ContractError({ code: 'damagedRecord' }, `Bytes of history are no job record (${detail}).`, { cause });
 }

@@ -5,7 +5,7 @@ import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
-import { partsToWire } from './child-jobs.js';
+import { childrenToWire } from './child-jobs.js';
 
 /** Converts a job for API responses, with its secrets masked. */
 export function jobToWire(record: JobRecord & { readonly skipped?: true }): WireJobInput {
@@ -30,7 +30,7 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: partName(part), skipped });
-  if (parts !== undefined) wire.parts = partsToWire(parts, task.kind === 'workflow' ? task.steps : undefined);
+  if (parts !== undefined) wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined);
   return Object.assign(wire, originToWire(record));
 }
 

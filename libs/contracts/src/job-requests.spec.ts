@@ -105,15 +105,15 @@ describe('other requests', () => {
   });
 
   it('a submission may say where its jobs come from', () => {
-    const said = (source: { readonly submitter?: string; readonly file?: string }) =>
+    const submitWith = (source: { readonly submitter?: string; readonly file?: string }) =>
       submitJobsFromWire(overTheWire('SubmitJobsRequest', { specs: [SPEC], ...source }));
-    expect(said({ submitter: 'anna@web1' }).source).toEqual({ submitter: 'anna@web1', file: '' });
-    expect(said({})).not.toHaveProperty('source');
+    expect(submitWith({ submitter: 'anna@web1' }).source).toEqual({ submitter: 'anna@web1', file: '' });
+    expect(submitWith({})).not.toHaveProperty('source');
     const bad = { submitter: 'a\nb', file: 'f'.repeat(1_025) };
-    expect(violatedFields(() => said(bad))).toEqual(['submitter', 'file']);
+    expect(violatedFields(() => submitWith(bad))).toEqual(['submitter', 'file']);
   });
 
-  it('WatchEvents goes on behind its cursor', () => {
+  it('WatchEvents continues after its cursor', () => {
     const cursor = cursorToWire({ slot: 2 ** 52, index: 7 });
     const query = watchEventsFromWire(
       overTheWire('WatchEventsRequest', { cursor, jobIds: ['a'], types: ['jobFinished'] }),
@@ -126,7 +126,7 @@ describe('other requests', () => {
     expect(watchEventsFromWire(overTheWire('WatchEventsRequest', {})).after).toBeUndefined();
   });
 
-  it('WatchEvents knows the types of events that there are: another one would be waited for in vain', () => {
+  it('WatchEvents refuses an unknown event type, which would never match', () => {
     const types = [...EVENT_TYPES, 'jobfinished', 'ofANewerCluster', 'nodeChanged'];
     const bad = () => watchEventsFromWire(overTheWire('WatchEventsRequest', { types }));
     expect(violatedFields(bad)).toEqual([0, 1, 2].map((at) => `types[${EVENT_TYPES.length + at}]`));

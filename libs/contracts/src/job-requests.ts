@@ -12,7 +12,7 @@ import type {
   WireWatchEventsRequest,
 } from '@synod/wire';
 import { jobViews } from './enums.js';
-import { readFilter, SOUGHT_RULE } from './job-filter.js';
+import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
 import { readSource } from './job-source.js';
 import type { GivenSource } from './job-source.js';
 import { cursorFromWire } from './cursor.js';
@@ -260,7 +260,7 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
   const parent = violations.text('', 'parent', request.parent, { ...JOB_ID_RULE, required: false });
   const isToken = parent === '' ? parseJobId(before) !== undefined : /^\d{1,7}$/.test(before);
   if (before !== '' && !isToken)
-    violations.add('', 'page_token', 'is none that this list gave: pass on next_page_token unchanged');
+    violations.add('', 'page_token', 'is not a token that this list returned: pass on next_page_token unchanged');
   const summary = jobViews.fromWire(request.view) === 'summary';
   violations.throwIfAny();
   return {
@@ -305,9 +305,9 @@ export function watchEventsFromWire(request: WireWatchEventsRequest): WatchEvent
         `is no type of event here, ${shown(type)}: there are ${EVENT_TYPES.join(', ')}`,
       );
   });
-  const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
-  const schedule = violations.text('', 'schedule', request.schedule, SOUGHT_RULE);
-  const parent = violations.text('', 'parent', request.parent, SOUGHT_RULE);
+  const queue = violations.text('', 'queue', request.queue, FILTER_VALUE_RULE);
+  const schedule = violations.text('', 'schedule', request.schedule, FILTER_VALUE_RULE);
+  const parent = violations.text('', 'parent', request.parent, FILTER_VALUE_RULE);
   const everyMs = violations.integer('', 'every_ms', request.everyMs, {
     min: 100,
     max: 60_000,

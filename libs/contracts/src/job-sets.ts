@@ -8,9 +8,9 @@ import type {
   WireRetryJobsRequest,
 } from '@synod/wire';
 import { enumCodec } from './enums.js';
-import { readFilter, SOUGHT_RULE } from './job-filter.js';
+import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
 import { readChange } from './job-requests.js';
-import { word } from './reader.js';
+import { enumValue } from './reader.js';
 import { JOB_ID_RULE, REASON_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
@@ -20,7 +20,7 @@ import { Violations } from './violations.js';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-const readGrouping = word(enumCodec(WORDS.JobGrouping), undefined);
+const readGrouping = enumValue(enumCodec(WORDS.JobGrouping), undefined);
 
 export interface CountQuery {
   readonly filter: JobFilter;
@@ -56,7 +56,7 @@ export function statsFromWire(request: WireGetStatsRequest, nowMs: number): Stat
   // Allow an extra hour, because the caller's clock may differ from ours.
   if (sinceMs < nowMs - DAY_MS - HOUR_MS)
     violations.add('', 'since_ms', 'is more than 24 hours ago: older figures are not kept');
-  const queue = violations.text('', 'queue', request.queue, SOUGHT_RULE);
+  const queue = violations.text('', 'queue', request.queue, FILTER_VALUE_RULE);
   violations.throwIfAny();
   return { fromMs: Math.floor(Math.min(sinceMs, nowMs) / stepMs) * stepMs, stepMs, queue };
 }

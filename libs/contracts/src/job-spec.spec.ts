@@ -10,7 +10,7 @@ const HTTP = { url: 'http://example.org/' };
 const of = (input: WireJobSpecInput) => () => jobSpecFromWire(wireSpec(input), 'specs[3]');
 
 describe('a job spec', () => {
-  it('is the same after a journey over the wire', () => {
+  it('is the same after a round trip over the wire', () => {
     fc.assert(
       fc.property(anySpec, (spec) => {
         expect(jobSpecFromWire(wireSpec(jobSpecToWire(spec)))).toEqual(spec);

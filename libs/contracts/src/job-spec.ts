@@ -26,7 +26,7 @@ import {
 } from '@synod/wire';
 import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
-import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, word } from './reader.js';
+import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
 import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE } from './rules.js';
 import { unmasked } from './secrets.js';
@@ -66,7 +66,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     workerLabels: (value, violations, prefix, field) =>
       labels(without(NEEDS_PARTS_LABEL, without(NEEDS_SECRETS_LABEL, value)), violations, prefix, field),
     placementKey: text(PLACEMENT_KEY_RULE),
-    mode: word(executionModes, 'oneLiveHolder'),
+    mode: enumValue(executionModes, 'oneLiveHolder'),
     // `readJobSpec` replaces 0 with the queue's default.
     lostAfterMs: integer({ min: LOST_AFTER_MIN_MS, max: LOST_AFTER_MAX_MS, unit: 'ms', fallback: 0 }),
     startToCloseTimeoutMs: integer({ min: 0, max: TIMEOUT_MAX_MS, unit: 'ms' }),
@@ -137,7 +137,7 @@ function checkTogether(spec: JobSpec, prefix: string, violations: Violations): v
     violations.add(prefix, 'delay_ms', 'is given together with run_at_ms: keep one');
   }
   if (runAtMs !== undefined && expiresAtMs !== undefined && expiresAtMs <= runAtMs) {
-    violations.add(prefix, 'expires_at_ms', 'is not behind run_at_ms, so that the job could never start');
+    violations.add(prefix, 'expires_at_ms', 'is not after run_at_ms, so the job could never start');
   }
   if (spec.retry !== undefined && spec.retry.maxAttempts > 1 && spec.mode === 'atMostOnce') {
     violations.add(prefix, 'retry', 'asks to run the job again, which mode AT_MOST_ONCE forbids: keep one of the two');

@@ -47,7 +47,7 @@ const anyLevel3Spec = fc
   .map(([spec, added]): JobSpec => ({ ...spec, mode: 'oneLiveHolder', ...added }));
 
 describe('a job spec of level 3', () => {
-  it('is the same after a journey over the wire, and takes no more bytes than the bound that was checked', () => {
+  it('is the same after a round trip over the wire, and takes no more bytes than the bound that was checked', () => {
     fc.assert(
       fc.property(anyLevel3Spec, (spec) => {
         expect(jobSpecFromWire(wireSpec(jobSpecToWire(spec)))).toEqual(spec);
@@ -140,7 +140,7 @@ describe('settings of a queue', () => {
     placement: 'PLACEMENT_POLICY_SPREAD' as const,
   };
 
-  it('are a command, with as much burst as tokens unless it is said, and come back as they are', () => {
+  it('are a command, with as much burst as tokens by default, and survive a round trip', () => {
     const command = setQueueFromWire({ queue: 'mail', settings, ifRevision: '0' });
     expect(command).toEqual({
       type: 'setQueue',

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { CommandEnvelope, JobSpec, SubmitJobs } from '@synod/jobs';
 import { COMMAND_TYPES } from '@synod/jobs';
 import { anyEnvelope, contractError } from './contracts.spec-support.js';
-import { GOLDEN_PARTS_COMMANDS } from './golden-child-jobs.spec-support.js';
+import { GOLDEN_CHILD_JOB_COMMANDS } from './golden-child-jobs.spec-support.js';
 import { GOLDEN_COMMANDS } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 import { GOLDEN_LEVEL_2_COMMANDS } from './golden-level-2.spec-support.js';
@@ -25,7 +25,7 @@ const GOLDEN = [
   ...GOLDEN_LEVEL_5_COMMANDS,
   ...GOLDEN_LEVEL_7_COMMANDS,
   ...GOLDEN_NOTIFICATION_COMMANDS,
-  ...GOLDEN_PARTS_COMMANDS,
+  ...GOLDEN_CHILD_JOB_COMMANDS,
   ...GOLDEN_STAGING_COMMANDS,
 ];
 /** The recorded output of `encodeCommand` for the golden commands, one per line. */
@@ -126,7 +126,7 @@ describe('a command in the log', () => {
     );
   });
 
-  it('can be stamped anew, without a change to the bytes that were given', () => {
+  it('can be given a new timestamp without changing the original bytes', () => {
     fc.assert(
       fc.property(anyEnvelope, fc.nat({ max: Number.MAX_SAFE_INTEGER }), (envelope, stampMs) => {
         const bytes = encodeCommand(envelope);

@@ -3,7 +3,7 @@ import { COMMAND_VERSION, isCommandType, readOne, unstampedEnvelope, writeOne } 
 import type { CommandEnvelope } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { LOG_ENTRY_MAX_BYTES } from './limits.js';
-import { damagedCommand, parsed, unknownCommand } from './log-damage.js';
+import { damagedCommand, parseJsonFrom, unknownCommand } from './log-damage.js';
 import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-codec.js';
 
 // A command in the log is one byte of format version, a timestamp of 16 decimal digits, and the rest of the envelope as
@@ -56,10 +56,10 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const formatVersion = bytes[0];
   if (formatVersion === undefined || formatVersion === 0) throw damagedCommand('no format version');
   if (formatVersion === RELEASED_FORMAT_VERSION) {
-    return decodeReleasedCommand(parsed(bytes, HEAD_BYTES, damagedCommand), readStamp(bytes));
+    return decodeReleasedCommand(parseJsonFrom(bytes, HEAD_BYTES, damagedCommand), readStamp(bytes));
   }
   if (formatVersion !== FORMAT_VERSION) throw unknownCommand('log format', formatVersion);
-  const columns = parsed(bytes, HEAD_BYTES, damagedCommand);
+  const columns = parseJsonFrom(bytes, HEAD_BYTES, damagedCommand);
   const stampMs = readStamp(bytes);
   stopIfUnknown(columns);
   try {

@@ -1,7 +1,11 @@
 import { ContractError } from './errors.js';
 
 /** Parses the bytes from offset `from` as JSON. On failure, throws the error that `damaged` creates. */
-export function parsed(bytes: Uint8Array, from: number, damaged: (part: string, cause?: unknown) => Error): unknown {
+export function parseJsonFrom(
+  bytes: Uint8Array,
+  from: number,
+  damaged: (detail: string, cause?: unknown) => Error,
+): unknown {
   if (bytes.byteLength < from) throw damaged('too short');
   const text = Buffer.from(bytes.buffer, bytes.byteOffset + from, bytes.byteLength - from).toString('utf8');
   try {
@@ -18,6 +22,6 @@ export function unknownCommand(type: string, version: number): ContractError {
   );
 }
 
-export function damagedCommand(part: string, cause?: unknown): ContractError {
-  return new ContractError({ code: 'damagedCommand' }, `Bytes of the log are no command (${part}).`, { cause });
+export function damagedCommand(detail: string, cause?: unknown): ContractError {
+  return new ContractError({ code: 'damagedCommand' }, `Bytes of the log are no command (${detail}).`, { cause });
 }

@@ -55,24 +55,24 @@ export function notificationSpecFromWire({ spec }: WireSetNotificationRequest): 
   const queue = violations.text('spec', 'queue', spec?.queue, QUEUE_RULE);
   const schedule = violations.text('spec', 'schedule', spec?.schedule, { ...SCHEDULE_ID_RULE, required: false });
   const labels = readLabels(violations, 'spec', 'labels', spec?.labels);
-  const isForSome = queue !== '' || schedule !== '' || Object.keys(labels).length > 0;
-  const given = readTroubles(spec?.on ?? [], violations);
-  const on: readonly Alert[] = given.length > 0 ? given : isForSome ? ['failed', 'late'] : ALERTS;
+  const hasFilter = queue !== '' || schedule !== '' || Object.keys(labels).length > 0;
+  const given = readAlerts(spec?.on ?? [], violations);
+  const on: readonly Alert[] = given.length > 0 ? given : hasFilter ? ['failed', 'late'] : ALERTS;
   const signingKey = violations.text('spec', 'signing_key', spec?.signingKey, KEY_RULE);
   violations.throwIfAny();
   return { to, on, queue, schedule, labels, ...(signingKey === '' ? {} : { signingKey }) };
 }
 
-function readTroubles(given: readonly string[], violations: Violations): readonly Alert[] {
+function readAlerts(given: readonly string[], violations: Violations): readonly Alert[] {
   for (const [index, word] of given.entries()) {
     if (!ALERTS.includes(word as Alert))
       violations.add('spec', `on[${index}]`, `must be one of ${ALERTS.join(', ')}, not ${shown(word)}`);
   }
-  return ALERTS.filter((trouble) => given.includes(trouble));
+  return ALERTS.filter((alert) => given.includes(alert));
 }
 
 function readReceivers(given: readonly string[], violations: Violations): readonly string[] {
-  if (given.length === 0) violations.add('spec', 'to', 'is missing: say who is told, such as mailto:ops@example.org');
+  if (given.length === 0) violations.add('spec', 'to', 'is missing: name a receiver, such as mailto:ops@example.org');
   for (const [index, value] of violations.list('spec', 'to', given, MAX_RECEIVERS).entries()) {
     const problem = receiverProblem(violations.text('spec', `to[${index}]`, value, { maxCharacters: 2_000 }));
     if (problem !== undefined) violations.add('spec', `to[${index}]`, problem);
@@ -87,6 +87,6 @@ function receiverProblem(text: string): string | undefined {
     return 'must be mailto: with one address, slack: with the URL of a Slack webhook, or the http or https URL of a webhook';
   }
   if (text.endsWith(HIDDEN)) return 'is a URL as lists show it, without its secret part: give the whole';
-  const isOfSlack = receiver.kind === 'webhook' && receiver.url.hostname === 'hooks.slack.com';
-  return isOfSlack ? 'is of Slack, which takes only its own format: write slack: before it' : undefined;
+  const isSlackUrl = receiver.kind === 'webhook' && receiver.url.hostname === 'hooks.slack.com';
+  return isSlackUrl ? 'is a Slack webhook, which takes only its own format: write slack: before it' : undefined;
 }

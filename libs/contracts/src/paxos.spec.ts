@@ -89,7 +89,7 @@ function plain(value: unknown): unknown {
 const HEADER = { formatVersion: 1, clusterId: 'c', groupId: 0, from: 'a', to: 'b', storageId: 's' };
 
 describe('a message between replicas', () => {
-  it.each(bodies)('is the same after a journey over the wire: %#', (body) => {
+  it.each(bodies)('is the same after a round trip over the wire: %#', (body) => {
     fc.assert(
       fc.property(header, body, (head, theBody) => {
         const message: Message = { header: head, body: theBody };

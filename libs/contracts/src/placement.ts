@@ -3,7 +3,7 @@ import type { WireJobSpec } from '@synod/wire';
 import { placementPolicies } from './enums.js';
 import { LABEL_NAME_MAX_CHARACTERS } from '@synod/wire';
 import { QUALIFIED_NAME, QUALIFIED_NAME_FORM } from './rules.js';
-import { word } from './reader.js';
+import { enumValue } from './reader.js';
 import { pathOf } from './violations.js';
 import type { Violations } from './violations.js';
 
@@ -52,7 +52,7 @@ export function readGivenPlacement(wire: WirePlacement, prefix: string, violatio
   return options === undefined ? { policy } : { policy, options };
 }
 
-const readPolicy = word(placementPolicies, undefined);
+const readPolicy = enumValue(placementPolicies, undefined);
 
 /** Reads the options of `policy`. Returns undefined if none is set, in which case the defaults apply. */
 function readOptions(

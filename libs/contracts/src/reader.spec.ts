@@ -27,7 +27,7 @@ describe('a message read by rules', () => {
     expect(fields).toEqual(['settings.rate.tokens', 'settings.rate.per_ms', 'settings.rate.burst']);
   });
 
-  it('can not be made for a field of which no type says enough', () => {
+  it('can not be created if a field needs a rule and has none', () => {
     expect(() => messageReader('ExecTask', {})).toThrow('ExecTask.args needs a rule');
   });
 });

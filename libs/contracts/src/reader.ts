@@ -84,7 +84,7 @@ export const base64 =
   (value, violations, prefix, field) =>
     base64FromBytes(violations.bytes(prefix, field, value, maxBytes));
 
-export const word =
+export const enumValue =
   <Word extends string, Unspecified extends string | undefined>(
     codec: EnumCodec<string, Word>,
     unspecified: Unspecified,
@@ -136,7 +136,8 @@ const RULES: Readonly<Record<string, Rule<unknown>>> = {
 };
 
 function ruleOf(message: string, { name, type, kind, repeated, isMap, optional }: FieldShape): Rule<unknown> {
-  const rule = kind === 'enum' ? word(enumCodec<string, string>(WORDS[type as keyof typeof WORDS]), '') : RULES[type];
+  const rule =
+    kind === 'enum' ? enumValue(enumCodec<string, string>(WORDS[type as keyof typeof WORDS]), '') : RULES[type];
   if (rule === undefined || repeated || isMap) throw new TypeError(`${message}.${name} needs a rule`);
   return optional ? whenSet(rule, undefined) : orNone(rule);
 }

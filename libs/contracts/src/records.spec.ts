@@ -42,7 +42,7 @@ import {
 const REF = { jobId: 'j1', attempt: 2, fencingToken: { generation: 1, counter: 9 } };
 const AT = { cursor: 'c', timeMs: 5 };
 
-describe('journeys over the wire', () => {
+describe('round trips over the wire', () => {
   it('keep attempt reports', () => {
     fc.assert(
       fc.property(anyReport, (report) => {
@@ -65,7 +65,7 @@ describe('journeys over the wire', () => {
     expect(attemptRefFromWire(overTheWire('AttemptRef', attemptRefToWire(REF)))).toEqual(REF);
   });
 
-  it('keep what a worker says of itself', () => {
+  it('keep worker descriptions', () => {
     fc.assert(
       fc.property(anyWorker, (worker) => {
         expect(workerDescriptionFromHello(overTheWire('Hello', workerDescriptionToHello(worker)))).toEqual(worker);
@@ -157,7 +157,7 @@ describe('workers and nodes', () => {
     expect(violatedFields(() => heldFromHello(bad))).toEqual(['hello.held[0].job_id']);
   });
 
-  it('a worker that was never heard has no age', () => {
+  it('a worker that never sent a heartbeat has no heartbeat age', () => {
     const description = workerDescriptionFromHello(
       overTheWire('Hello', { workerId: 'w', incarnation: 1, capacity: 1 }),
     );
@@ -300,12 +300,12 @@ describe('events', () => {
       { type: 'evictionRequested', ...attempt },
       { attempt: 2, workerId: 'w1', fencingToken: '281474976710665' },
     ],
-  ])('are told to watchers: %j', (event, fields) => {
+  ])('are sent to watchers: %j', (event, fields) => {
     const wire = eventToWire(event, AT);
     expect(overTheWire('Event', wire ?? {})).toMatchObject({ ...fields, type: event.type, cursor: 'c', timeMs: '5' });
   });
 
-  it('of the node store are not told', () => {
+  it('of the node store are not sent to watchers', () => {
     expect(eventToWire({ type: 'nodeChanged', nodeId: 'n', present: true }, AT)).toBeUndefined();
   });
 

@@ -12,7 +12,7 @@ export class RepeatingJson {
   private value: unknown = null;
   private text = 'null';
   /** A cached serializer for each field or item of the previous value, by position. */
-  private readonly parts: Part[] = [];
+  private readonly members: Member[] = [];
 
   constructor(private readonly usual: UsualValues = {}) {}
 
@@ -26,32 +26,32 @@ export class RepeatingJson {
   }
 
   private writeItems(items: readonly unknown[]): string {
-    return `[${items.map((item, place) => this.part(place, '').json.write(item)).join()}]`;
+    return `[${items.map((item, position) => this.memberAt(position, '').json.write(item)).join()}]`;
   }
 
   private writeFields(fields: Readonly<Record<string, unknown>>): string {
     let text = '';
-    let place = 0;
+    let position = 0;
     for (const name in fields) {
       const value = fields[name];
       if (value === undefined) continue;
-      const { label, laterLabel, usual, json } = this.part(place++, name);
+      const { label, laterLabel, usual, json } = this.memberAt(position++, name);
       if (value !== usual) text += (text === '' ? label : laterLabel) + json.write(value);
     }
     return `{${text}}`;
   }
 
-  private part(place: number, name: string): Part {
-    const known = this.parts[place];
+  private memberAt(position: number, name: string): Member {
+    const known = this.members[position];
     if (known?.name === name) return known;
     const label = `${JSON.stringify(name)}:`;
     const usual = Object.hasOwn(this.usual, name) ? this.usual[name] : undefined;
     const json = new RepeatingJson(typeof usual === 'object' ? usual : {});
-    return (this.parts[place] = { name, label, laterLabel: `,${label}`, usual, json });
+    return (this.members[position] = { name, label, laterLabel: `,${label}`, usual, json });
   }
 }
 
-interface Part {
+interface Member {
   readonly name: string;
   readonly label: string;
   readonly laterLabel: string;

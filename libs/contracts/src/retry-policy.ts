@@ -12,12 +12,12 @@ import {
   RETRY_ATTEMPTS_DEFAULT,
   RETRY_ATTEMPTS_MAX,
 } from '@synod/wire';
-import { integer, messageReader, sortedSet, text, whenSet, word } from './reader.js';
+import { integer, messageReader, sortedSet, text, whenSet, enumValue } from './reader.js';
 import { ERROR_TYPE_RULE } from './rules.js';
 
 export const readRetryPolicy = messageReader<RetryPolicy>('RetryPolicy', {
   maxAttempts: integer({ min: 1, max: RETRY_ATTEMPTS_MAX, fallback: RETRY_ATTEMPTS_DEFAULT }),
-  backoff: word(enumCodec(WORDS.Backoff), 'exponential'),
+  backoff: enumValue(enumCodec(WORDS.Backoff), 'exponential'),
   initialMs: whenSet(integer({ min: 0, max: BACKOFF_INITIAL_MAX_MS, unit: 'ms' }), BACKOFF_INITIAL_DEFAULT_MS),
   maxMs: integer({ min: 1, max: BACKOFF_MAX_MS, fallback: BACKOFF_MAX_DEFAULT_MS, unit: 'ms' }),
   jitterPercent: whenSet(integer({ min: 0, max: 100 }), BACKOFF_JITTER_DEFAULT_PERCENT),

@@ -1,7 +1,7 @@
 import { WORDS } from '@synod/wire';
 import type { WireScheduleSpec, WireTiming } from '@synod/wire';
 import { enumCodec } from './enums.js';
-import { word } from './reader.js';
+import { enumValue } from './reader.js';
 import type { Violations } from './violations.js';
 
 /** A schedule's timing as given in a request: a cron expression or a fixed interval. */
@@ -26,12 +26,12 @@ export interface TimingQuery {
 type Given = Pick<WireScheduleSpec, 'timing' | 'cron' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs'>;
 
 const UNSPECIFIED = 'DST_RULE_UNSPECIFIED';
-const readDst = word(enumCodec(WORDS.DstRule), 'cron');
+const readDst = enumValue(enumCodec(WORDS.DstRule), 'cron');
 
 const MAX_EXPRESSION_CHARACTERS = 1_000;
 const MAX_ZONE_CHARACTERS = 100;
 
-export function saysWhen({ timing, cron, everyMs, ...given }: Given): boolean {
+export function hasTiming({ timing, cron, everyMs, ...given }: Given): boolean {
   return timing !== null || cron !== undefined || everyMs !== undefined || detailOf(given) !== undefined;
 }
 
@@ -48,7 +48,7 @@ export function readWhen(given: Given, path: string, violations: Violations): Ti
   const at = (field: string) => (path === '' ? field : `${path}.${field}`);
   if (cron === undefined && everyMs === undefined) {
     const detail = timing === null ? undefined : detailOf(given);
-    if (detail !== undefined) violations.add('', at(detail), 'belongs into timing, as that says when');
+    if (detail !== undefined) violations.add('', at(detail), 'belongs inside timing, since timing is given');
     const names = {
       expression: at('timing.cron.expression'),
       timeZone: at('timing.cron.time_zone'),
@@ -60,17 +60,17 @@ export function readWhen(given: Given, path: string, violations: Violations): Ti
   }
   const own = { expression: at('cron'), timeZone: at('time_zone'), dst: at('dst') };
   const names = { ...own, everyMs: at('every_ms'), offsetMs: at('offset_ms') };
-  if (timing !== null) violations.add('', at('timing'), 'says when once more: leave it out');
+  if (timing !== null) violations.add('', at('timing'), 'is given together with cron or every_ms: leave it out');
   const isCron = cron !== undefined;
   const stray = isCron ? { everyMs, offsetMs } : { timeZone, dst: dst === UNSPECIFIED ? undefined : dst };
   for (const [name, value] of Object.entries(stray)) {
     if (value === undefined) continue;
     violations.add('', names[name as keyof typeof stray], `does not go with ${isCron ? 'cron' : 'every_ms'}: give one`);
   }
-  const said: WireTiming = isCron
+  const nested: WireTiming = isCron
     ? { cron: { expression: cron, timeZone: timeZone ?? '', dst }, interval: null }
     : { cron: null, interval: { everyMs: everyMs ?? '0', offsetMs: offsetMs ?? '0' } };
-  return { timing: readTiming(said, path, names, violations), names };
+  return { timing: readTiming(nested, path, names, violations), names };
 }
 
 function readTiming(wire: WireTiming | null, path: string, names: TimingNames, violations: Violations): TimingFields {

@@ -28,8 +28,8 @@ import { enumCodec, overlapPolicies } from './enums.js';
 import { jobSpecToWire, readJobSpec } from './job-spec.js';
 import { PAGE_DEFAULT_JOBS, PAGE_MAX_JOBS } from '@synod/wire';
 import { readSource } from './job-source.js';
-import { word } from './reader.js';
-import { readWhen, saysWhen } from './schedule-timing.js';
+import { enumValue } from './reader.js';
+import { readWhen, hasTiming } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
@@ -37,8 +37,8 @@ import { Violations } from './violations.js';
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`
 // with all violations. A timing is only split into fields here; the code that computes firing times validates it.
 
-const readCatchUp = word(enumCodec(WORDS.CatchUpPolicy), 'latest');
-const readOverlap = word(overlapPolicies, undefined);
+const readCatchUp = enumValue(enumCodec(WORDS.CatchUpPolicy), 'latest');
+const readOverlap = enumValue(overlapPolicies, undefined);
 
 const DAY_MS = 86_400_000;
 const PREVIEW_DEFAULT = 10;
@@ -194,7 +194,7 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
   const count = violations.integer('', 'count', request.count, rule);
   const afterMs = request.afterMs === undefined ? undefined : violations.unsigned('', 'after_ms', request.afterMs);
   const hasId = request.scheduleId !== '';
-  if (hasId === saysWhen(request)) {
+  if (hasId === hasTiming(request)) {
     violations.add('', 'timing', 'or schedule_id has to be given, one of the two');
     violations.throwIfAny();
   }

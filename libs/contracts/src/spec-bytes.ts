@@ -27,10 +27,10 @@ function savedBytes({ task, onFailure }: JobSpec): number {
 function boundOf(value: object): number {
   let bytes = PUNCTUATION_BYTES;
   for (const name in value) {
-    const part = (value as Readonly<Record<string, unknown>>)[name];
+    const field = (value as Readonly<Record<string, unknown>>)[name];
     bytes += PUNCTUATION_BYTES;
-    if (typeof part === 'string') bytes += (name.length + part.length) * ESCAPED_BYTES;
-    else bytes += name.length + (typeof part === 'object' && part !== null ? boundOf(part) : NUMBER_BYTES);
+    if (typeof field === 'string') bytes += (name.length + field.length) * ESCAPED_BYTES;
+    else bytes += name.length + (typeof field === 'object' && field !== null ? boundOf(field) : NUMBER_BYTES);
   }
   return bytes;
 }

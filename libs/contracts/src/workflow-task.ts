@@ -175,19 +175,19 @@ export function checkArray(
   prefix: string,
   violations: Violations,
 ): void {
-  const isFoundOut = isLoop || broadcast === true;
-  if (array === undefined || isFoundOut === (array.size === 0)) return;
+  const isSizeDerived = isLoop || broadcast === true;
+  if (array === undefined || isSizeDerived === (array.size === 0)) return;
   violations.add(
     prefix,
     'array.size',
-    isFoundOut ? 'follows from forEach or broadcast: leave it out' : `must be from 1 to ${ARRAY_MAX_SIZE}`,
+    isSizeDerived ? 'follows from forEach or broadcast: leave it out' : `must be from 1 to ${ARRAY_MAX_SIZE}`,
   );
 }
 
 /** A workflow has no attempts of its own, so settings for attempts are rejected. They belong on its steps. */
 export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
   const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
-  const ofAttempts = {
+  const attemptSettings = {
     retry,
     array,
     broadcast,
@@ -199,7 +199,7 @@ export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: str
     mode: mode !== 'oneLiveHolder',
     placement: placement !== 'leastLoaded',
   };
-  for (const [field, value] of Object.entries(ofAttempts)) {
+  for (const [field, value] of Object.entries(attemptSettings)) {
     if (value) violations.add(prefix, field, 'is not for a workflow as a whole: give it to its steps');
   }
   for (const [field, name] of [

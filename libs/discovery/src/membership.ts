@@ -6,7 +6,7 @@ interface Watcher {
   readonly kind: NodeKind | undefined;
   readonly listener: (nodes: readonly NodeRecord[]) => void;
   /** The JSON of the membership last sent to this watcher, or undefined before the first notification. */
-  told: string | undefined;
+  lastSent: string | undefined;
 }
 
 /** Holds the last known nodes of each kind, and notifies watchers only when the nodes really change. */
@@ -17,13 +17,13 @@ export class Membership {
   /** Replaces the nodes of one kind. */
   setKind(kind: NodeKind, nodes: readonly NodeRecord[]): void {
     this.byKind.set(kind, newestOfEach(nodes.filter((node) => node.kind === kind)));
-    this.tellAll();
+    this.notifyAll();
   }
 
   /** Replaces all nodes. */
   setAll(nodes: readonly NodeRecord[]): void {
     for (const kind of NODE_KINDS) this.byKind.set(kind, newestOfEach(nodes.filter((node) => node.kind === kind)));
-    this.tellAll();
+    this.notifyAll();
   }
 
   nodes(kind: NodeKind | undefined): readonly NodeRecord[] {
@@ -37,9 +37,9 @@ export class Membership {
   }
 
   watch(kind: NodeKind | undefined, listener: (nodes: readonly NodeRecord[]) => void): () => void {
-    const watcher: Watcher = { kind, listener, told: undefined };
+    const watcher: Watcher = { kind, listener, lastSent: undefined };
     this.watchers.add(watcher);
-    this.tell(watcher);
+    this.notify(watcher);
     return () => this.watchers.delete(watcher);
   }
 
@@ -51,16 +51,16 @@ export class Membership {
     return kind === undefined ? NODE_KINDS.every((each) => this.byKind.has(each)) : this.byKind.has(kind);
   }
 
-  private tellAll(): void {
-    for (const watcher of [...this.watchers]) if (this.watchers.has(watcher)) this.tell(watcher);
+  private notifyAll(): void {
+    for (const watcher of [...this.watchers]) if (this.watchers.has(watcher)) this.notify(watcher);
   }
 
-  private tell(watcher: Watcher): void {
+  private notify(watcher: Watcher): void {
     if (!this.known(watcher.kind)) return;
     const nodes = this.nodes(watcher.kind);
     const text = JSON.stringify(nodes);
-    if (text === watcher.told) return;
-    watcher.told = text;
+    if (text === watcher.lastSent) return;
+    watcher.lastSent = text;
     watcher.listener(nodes);
   }
 }

@@ -7,7 +7,7 @@ import { mergeNodeStores } from './merge-node-stores.js';
 import { incarnationOutdated } from './node-store.js';
 
 /** A fake store whose membership, health and renewals the test controls. */
-function puppet(renew: (node: NodeRecord) => Promise<void> = () => Promise.resolve()) {
+function fakeStore(renew: (node: NodeRecord) => Promise<void> = () => Promise.resolve()) {
   let inner: DriverContext | undefined;
   const removed: string[] = [];
   const store = new DrivenNodeStore('puppet', testModules(new VirtualClock()), (context) => {
@@ -27,8 +27,8 @@ describe('several node stores as one', () => {
   const facts = (nodes: readonly NodeRecord[]) => nodes.map(({ nodeId, incarnation }) => [nodeId, incarnation]);
 
   it('is the union by nodeId, of which the newest incarnation counts', () => {
-    const a = puppet();
-    const b = puppet();
+    const a = fakeStore();
+    const b = fakeStore();
     const merged = mergeNodeStores([a.store, b.store]);
     a.membership.setAll([testNode({ nodeId: 'x', incarnation: 2 }), testNode({ nodeId: 'y' })]);
     b.membership.setAll([testNode({ nodeId: 'x', incarnation: 1 }), testNode({ nodeId: 'z' })]);
@@ -39,35 +39,35 @@ describe('several node stores as one', () => {
     ]);
   });
 
-  it('tells watchers when all have answered, or those that are unhealthy have not; then each change once', () => {
-    const a = puppet();
-    const b = puppet();
-    const told: unknown[] = [];
-    mergeNodeStores([a.store, b.store]).watch(undefined, (nodes) => told.push(nodes.map(({ nodeId }) => nodeId)));
+  it('notifies watchers once all healthy stores have answered; then each change once', () => {
+    const a = fakeStore();
+    const b = fakeStore();
+    const reported: unknown[] = [];
+    mergeNodeStores([a.store, b.store]).watch(undefined, (nodes) => reported.push(nodes.map(({ nodeId }) => nodeId)));
     a.membership.setAll([testNode({ nodeId: 'x' })]);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     b.health.failed('watch', 'down');
-    expect(told).toEqual([['x']]);
+    expect(reported).toEqual([['x']]);
     b.membership.setAll([testNode({ nodeId: 'x' })]);
-    expect(told).toEqual([['x']]);
+    expect(reported).toEqual([['x']]);
     b.membership.setAll([testNode({ nodeId: 'x' }), testNode({ nodeId: 'y' })]);
-    expect(told).toEqual([['x'], ['x', 'y']]);
+    expect(reported).toEqual([['x'], ['x', 'y']]);
   });
 
-  it('a registration is made when one healthy store took it; an unhealthy one is not waited for', async () => {
-    const hanging = puppet(() => new Promise(() => undefined));
+  it('a registration succeeds when one healthy store accepts it; an unhealthy one is not waited for', async () => {
+    const hanging = fakeStore(() => new Promise(() => undefined));
     hanging.health.failed('watch', 'frozen');
-    await mergeNodeStores([puppet().store, hanging.store]).renew(testNode());
-    const failing = puppet(() => Promise.reject(new Error('down')));
-    await mergeNodeStores([puppet().store, failing.store]).register(testNode());
+    await mergeNodeStores([fakeStore().store, hanging.store]).renew(testNode());
+    const failing = fakeStore(() => Promise.reject(new Error('down')));
+    await mergeNodeStores([fakeStore().store, failing.store]).register(testNode());
     await expect(mergeNodeStores([failing.store, failing.store]).renew(testNode())).rejects.toMatchObject({
       code: 'storeUnavailable',
     });
   });
 
   it('a refusal by one takes the registration out of the others too', async () => {
-    const taking = puppet();
-    const refusing = puppet((node) => Promise.reject(incarnationOutdated(node, 9)));
+    const taking = fakeStore();
+    const refusing = fakeStore((node) => Promise.reject(incarnationOutdated(node, 9)));
     await expect(mergeNodeStores([taking.store, refusing.store]).register(testNode())).rejects.toMatchObject({
       facts: { code: 'incarnationOutdated', newest: 9 },
     });
@@ -76,21 +76,21 @@ describe('several node stores as one', () => {
   });
 
   it('is unhealthy while one of them is', () => {
-    const a = puppet();
-    const b = puppet();
+    const a = fakeStore();
+    const b = fakeStore();
     const merged = mergeNodeStores([a.store, b.store]);
-    const told: boolean[] = [];
-    merged.onHealth(({ healthy }) => told.push(healthy));
+    const reported: boolean[] = [];
+    merged.onHealth(({ healthy }) => reported.push(healthy));
     a.health.failed('watch', 'down');
     b.health.failed('watch', 'down too');
     a.health.recovered('watch');
     expect(merged.health()).toMatchObject({ healthy: false, reason: 'down too' });
     b.health.recovered('watch');
-    expect(told).toEqual([false, true]);
+    expect(reported).toEqual([false, true]);
   });
 
   it('one store is itself', () => {
-    const { store } = puppet();
+    const { store } = fakeStore();
     expect(mergeNodeStores([store])).toBe(store);
   });
 });

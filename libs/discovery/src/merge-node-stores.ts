@@ -19,10 +19,10 @@ class MergedNodeStore implements NodeStore {
   constructor(private readonly stores: readonly NodeStore[]) {}
 
   async register(node: NodeRecord, onOutdated: (error: DiscoveryError) => void = () => undefined): Promise<void> {
-    let told = false;
+    let isReported = false;
     const outdatedIn = (error: DiscoveryError): void => {
-      if (told) return;
-      told = true;
+      if (isReported) return;
+      isReported = true;
       void this.deregister(node.nodeId, node.incarnation).catch(() => undefined);
       onOutdated(error);
     };
@@ -47,23 +47,23 @@ class MergedNodeStore implements NodeStore {
   }
 
   watch(kind: NodeKind | undefined, listener: (nodes: readonly NodeRecord[]) => void): () => void {
-    let told: string | undefined;
+    let lastSent: string | undefined;
     const known = new Map<NodeStore, readonly NodeRecord[]>();
-    const tell = (store: NodeStore, nodes: readonly NodeRecord[]): void => {
+    const notify = (store: NodeStore, nodes: readonly NodeRecord[]): void => {
       known.set(store, nodes);
       // Wait for each healthy store's first result, but don't let a store that is down hide what the others know.
       const awaited = this.stores.some((each) => !known.has(each) && each.health().healthy);
       const merged = newestOfEach([...known.values()].flat());
       const text = JSON.stringify(merged);
-      if (awaited || text === told) return;
-      told = text;
+      if (awaited || text === lastSent) return;
+      lastSent = text;
       listener(merged);
     };
     const ends = this.stores.flatMap((store) => [
-      store.watch(kind, (nodes) => tell(store, nodes)),
+      store.watch(kind, (nodes) => notify(store, nodes)),
       store.onHealth(() => {
         const [first] = known.keys();
-        if (first !== undefined) tell(first, known.get(first) ?? []);
+        if (first !== undefined) notify(first, known.get(first) ?? []);
       }),
     ]);
     const end = (): void => {

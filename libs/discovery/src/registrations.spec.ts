@@ -52,21 +52,21 @@ describe('keeping registrations alive', () => {
     expect(health.get()).toEqual({ healthy: true });
   });
 
-  it('a refusal is final: told once when it was accepted before, to the caller alone when not', async () => {
+  it('a refusal is final: reported once through onOutdated after an earlier success, otherwise only to the caller', async () => {
     let outdated = false;
     const { clock, health, calls, registrations } = setUp(() =>
       outdated ? Promise.reject(incarnationOutdated(testNode(), 2)) : Promise.resolve(),
     );
-    const told: string[] = [];
-    await registrations.add(testNode(), ({ code }) => told.push(code));
+    const reported: string[] = [];
+    await registrations.add(testNode(), ({ code }) => reported.push(code));
     outdated = true;
     await advance(clock, 60_000, 100);
-    expect(told).toEqual(['incarnationOutdated']);
+    expect(reported).toEqual(['incarnationOutdated']);
     expect(calls).toHaveLength(2);
-    await expect(registrations.add(testNode(), ({ code }) => told.push(code))).rejects.toMatchObject({
+    await expect(registrations.add(testNode(), ({ code }) => reported.push(code))).rejects.toMatchObject({
       code: 'incarnationOutdated',
     });
-    expect(told).toHaveLength(1);
+    expect(reported).toHaveLength(1);
     expect(health.get()).toEqual({ healthy: true });
   });
 

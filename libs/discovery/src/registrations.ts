@@ -84,7 +84,7 @@ export class Registrations {
   private forget(registration: Registration): void {
     registration.cancelTimer();
     if (this.byId.get(registration.node.nodeId) === registration) this.byId.delete(registration.node.nodeId);
-    this.health.recovered(part(registration));
+    this.health.recovered(componentOf(registration));
   }
 
   private attempt(registration: Registration): Promise<DiscoveryError | undefined> {
@@ -113,7 +113,7 @@ export class Registrations {
   private succeeded(registration: Registration): void {
     registration.accepted = true;
     registration.failures = 0;
-    this.health.recovered(part(registration));
+    this.health.recovered(componentOf(registration));
     this.schedule(registration, (registration.node.ttlMs / 3) * (1 - fraction(this.modules.random) / 10));
   }
 
@@ -126,7 +126,7 @@ export class Registrations {
     }
     registration.failures += 1;
     this.health.failed(
-      part(registration),
+      componentOf(registration),
       error.facts.code === 'storeUnavailable' ? error.facts.reason : error.message,
     );
     const longestMs = Math.max(FIRST_RETRY_MS, registration.node.ttlMs / 3);
@@ -139,6 +139,6 @@ export class Registrations {
   }
 }
 
-function part(registration: Registration): string {
+function componentOf(registration: Registration): string {
   return `renewal of ${registration.node.nodeId}`;
 }

@@ -25,14 +25,14 @@ export class HealthTracker {
     return () => this.listeners.delete(listener);
   }
 
-  failed(part: string, reason: string): void {
-    this.failing.set(part, reason);
+  failed(component: string, reason: string): void {
+    this.failing.set(component, reason);
     this.update();
   }
 
   /** Records that a component works again or has been stopped. */
-  recovered(part: string): void {
-    if (this.failing.delete(part)) this.update();
+  recovered(component: string): void {
+    if (this.failing.delete(component)) this.update();
   }
 
   /** Freezes the health status, so that components stopping during shutdown are not reported as a recovery. */

@@ -23,7 +23,7 @@ function setUp(...records: readonly ScheduleRecord[]) {
 }
 
 describe('what is due', () => {
-  it('is each time behind what is decided, up to now, and whether there is more', () => {
+  it('is each time after the last decided one, up to now, and whether there is more', () => {
     const { due, view } = setUp(record('a', { decidedThroughMs: 1_500 }));
     expect(due.settle(view, 10)).toBe(false);
     expect(due.nextFireMs).toBe(2_000);

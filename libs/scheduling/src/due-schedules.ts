@@ -87,7 +87,7 @@ export class DueSchedules {
       this.upcoming.delete(upcoming.scheduleId);
       const record = view.schedule(upcoming.scheduleId);
       // Skip a stale entry: the schedule was deleted, or it changed and is waiting in `unsettled`.
-      if (record === undefined || record.paused || !isSeen(record, upcoming)) continue;
+      if (record === undefined || record.paused || !isCurrent(record, upcoming)) continue;
       const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
       room -= one.nominalMs.length;
       due.push(one);
@@ -123,7 +123,7 @@ export class DueSchedules {
   }
 }
 
-function isSeen(record: ScheduleRecord, { revision, afterMs }: Upcoming): boolean {
+function isCurrent(record: ScheduleRecord, { revision, afterMs }: Upcoming): boolean {
   return record.revision === revision && record.decidedThroughMs === afterMs;
 }
 

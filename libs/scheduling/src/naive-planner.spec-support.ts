@@ -7,7 +7,7 @@ export interface NaiveModules {
   readonly view: JobsView;
   readonly eligible: (workerId: string) => boolean;
   readonly outstanding: readonly ProposedAssignment[];
-  readonly firstOfEquals: number;
+  readonly tieBreakIndex: number;
 }
 
 /** The policies that don't depend on earlier plans. The other policies are tested by their properties instead. */
@@ -35,7 +35,7 @@ export function naivePlan(modules: NaiveModules, limit: number): ProposedAssignm
 }
 
 function choose(
-  { view, eligible, outstanding, firstOfEquals }: NaiveModules,
+  { view, eligible, outstanding, tieBreakIndex }: NaiveModules,
   plan: readonly ProposedAssignment[],
   readyClass: ReadyClass,
   job: ReadyJob,
@@ -45,7 +45,7 @@ function choose(
   const taken = [...outstanding, ...plan];
   const loadOf = (worker: WorkerRecord) =>
     worker.activeAttempts + taken.filter((it) => it.workerId === worker.workerId).length;
-  const rank = (worker: WorkerRecord) => (workers.indexOf(worker) - firstOfEquals + workers.length) % workers.length;
+  const rank = (worker: WorkerRecord) => (workers.indexOf(worker) - tieBreakIndex + workers.length) % workers.length;
   const relative = (worker: WorkerRecord) => (loadOf(worker) + 1) / worker.capacity;
   const fitting = workers.filter(
     (worker) =>

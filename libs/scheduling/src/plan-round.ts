@@ -18,7 +18,7 @@ export interface WorkerLoads {
   /**
    * The index of the worker that wins ties. The following workers come next, wrapping around at the end of the list.
    */
-  readonly firstOfEquals: number;
+  readonly tieBreakIndex: number;
 }
 
 /** The state of the workers during one plan. */
@@ -27,27 +27,27 @@ export interface PlanRound extends WorkerLoads {
   /** All workers, sorted by id. Worker indexes throughout the planner refer to this list. */
   readonly workers: readonly WorkerRecord[];
   readonly workersRevision: number;
-  readonly placeOf: ReadonlyMap<string, number>;
+  readonly indexById: ReadonlyMap<string, number>;
   /** Whether the planner's caller considers the worker eligible for new work. The answer is cached for the plan. */
-  readonly accepts: (place: number) => boolean;
+  readonly accepts: (workerIndex: number) => boolean;
   /**
    * Whether the worker has the `wanted` resources free, after held and reserved ones. Once false, it stays false for
    * the plan.
    */
-  readonly hasFree: (place: number, wanted: Resources) => boolean;
+  readonly hasFree: (workerIndex: number, wanted: Resources) => boolean;
   /** Returns the hash ring of all online workers. */
   readonly ring: () => Ring;
   /** Returns one queue's active attempts plus reservations, by worker index. */
   readonly queueLoads: (queue: string) => Int32Array;
 }
 
-export function hasRoom(round: WorkerLoads, place: number): boolean {
-  return (round.loads[place] as number) < (round.capacities[place] as number);
+export function hasRoom(round: WorkerLoads, workerIndex: number): boolean {
+  return (round.loads[workerIndex] as number) < (round.capacities[workerIndex] as number);
 }
 
 /** Whether the worker has room and is eligible. The caller has already checked that the worker fits the job. */
-export function isFree(round: PlanRound, place: number): boolean {
-  return hasRoom(round, place) && round.accepts(place);
+export function isFree(round: PlanRound, workerIndex: number): boolean {
+  return hasRoom(round, workerIndex) && round.accepts(workerIndex);
 }
 
 /**
@@ -55,13 +55,13 @@ export function isFree(round: PlanRound, place: number): boolean {
  * capacity. Results can be compared exactly, because equal fractions of small integers give identical floating-point
  * values.
  */
-export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads, place: number): number {
-  const load = loads[place] as number;
-  if (load === 0 && trials[place] === 1) return 1 / (capacities[place] as number);
-  return (load + 1) / (weights[place] as number);
+export function relativeLoad({ loads, capacities, weights, trials }: WorkerLoads, workerIndex: number): number {
+  const load = loads[workerIndex] as number;
+  if (load === 0 && trials[workerIndex] === 1) return 1 / (capacities[workerIndex] as number);
+  return (load + 1) / (weights[workerIndex] as number);
 }
 
-/** The worker's rank for breaking ties: its distance from `firstOfEquals`, wrapping around at the end of the list. */
-export function turnOf({ loads, firstOfEquals }: WorkerLoads, place: number): number {
-  return place >= firstOfEquals ? place - firstOfEquals : place - firstOfEquals + loads.length;
+/** The worker's rank for breaking ties: its distance from `tieBreakIndex`, wrapping around at the end of the list. */
+export function turnOf({ loads, tieBreakIndex }: WorkerLoads, workerIndex: number): number {
+  return workerIndex >= tieBreakIndex ? workerIndex - tieBreakIndex : workerIndex - tieBreakIndex + loads.length;
 }

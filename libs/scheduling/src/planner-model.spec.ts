@@ -23,7 +23,7 @@ describe('planner against one that looks at everything', () => {
         const cluster = new Cluster();
         const planner = new Planner();
         let outstanding: (readonly ProposedAssignment[])[] = [];
-        let firstOfEquals = 0;
+        let tieBreakIndex = 0;
         cluster.newestLevel();
         for (let at = 0; at < 12; at += 1) openShaped(cluster, at, at);
         for (const it of steps) {
@@ -34,7 +34,7 @@ describe('planner against one that looks at everything', () => {
             case 'plan': {
               const eligible = (workerId: string) => workerId !== `w${it.deaf}`;
               const expected = naivePlan(
-                { view: cluster.machine, eligible, outstanding: outstanding.flat(), firstOfEquals },
+                { view: cluster.machine, eligible, outstanding: outstanding.flat(), tieBreakIndex },
                 it.limit,
               );
               const plan = planner.plan(cluster.machine, eligible, it.limit);
@@ -42,7 +42,7 @@ describe('planner against one that looks at everything', () => {
               const workers = cluster.machine.workers();
               const last = plan.at(-1)?.workerId;
               const place = workers.findIndex((worker) => worker.workerId === last);
-              if (place >= 0) firstOfEquals = (place + 1) % workers.length;
+              if (place >= 0) tieBreakIndex = (place + 1) % workers.length;
               outstanding.push(plan);
               planned += plan.length;
               break;

@@ -113,7 +113,7 @@ describe('planner', () => {
     expect(next[0]?.workerId).not.toBe(plan[0]?.workerId);
   });
 
-  it('is not confused by proposals of a leadership before', () => {
+  it('is not confused by proposals from an earlier leadership', () => {
     const cluster = new Cluster();
     cluster.open('w1', { capacity: 1 });
     cluster.open('w2', { capacity: 1 });
@@ -184,32 +184,35 @@ describe('planner', () => {
     },
   );
 
-  it.each(['offline', 'unheard'])('cluster (N=100 workers, 50 %s): jobs that each lost make no plan dearer', (how) => {
-    const cluster = new Cluster();
-    const ids = Array.from({ length: 100 }, (_, index) => `w${index}`);
-    const dead = new Set(ids.slice(0, 50));
-    for (const workerId of ids) cluster.open(workerId);
-    cluster.submit(100, { maxLostAttempts: 10 });
-    cluster.assign(new Planner().plan(cluster.machine, (workerId) => dead.has(workerId), 100));
-    for (const workerId of dead) {
-      const attempts = cluster.machine.activeAttempts(workerId);
-      cluster.command({ type: 'loseAttempts', attempts, reason: '' });
-      if (how === 'offline') cluster.close(workerId);
-    }
-    let looks = 0;
-    const workers = cluster.machine.workers().map((worker) => {
-      return Object.defineProperty({ ...worker }, 'state', { get: () => ((looks += 1), worker.state) });
-    });
-    const view = new Proxy(cluster.machine, {
-      get: (machine, name) => {
-        if (name === 'workers') return () => workers;
-        const value: unknown = Reflect.get(machine, name, machine);
-        return typeof value === 'function' ? (value.bind(machine) as unknown) : value;
-      },
-    });
-    expect(new Planner().plan(view, (workerId) => !dead.has(workerId), 100)).toHaveLength(100);
-    expect(looks).toBeLessThan(1_000);
-  });
+  it.each(['offline', 'unheard'])(
+    'cluster (N=100 workers, 50 %s): jobs that each of them lost do not slow down a plan',
+    (how) => {
+      const cluster = new Cluster();
+      const ids = Array.from({ length: 100 }, (_, index) => `w${index}`);
+      const dead = new Set(ids.slice(0, 50));
+      for (const workerId of ids) cluster.open(workerId);
+      cluster.submit(100, { maxLostAttempts: 10 });
+      cluster.assign(new Planner().plan(cluster.machine, (workerId) => dead.has(workerId), 100));
+      for (const workerId of dead) {
+        const attempts = cluster.machine.activeAttempts(workerId);
+        cluster.command({ type: 'loseAttempts', attempts, reason: '' });
+        if (how === 'offline') cluster.close(workerId);
+      }
+      let looks = 0;
+      const workers = cluster.machine.workers().map((worker) => {
+        return Object.defineProperty({ ...worker }, 'state', { get: () => ((looks += 1), worker.state) });
+      });
+      const view = new Proxy(cluster.machine, {
+        get: (machine, name) => {
+          if (name === 'workers') return () => workers;
+          const value: unknown = Reflect.get(machine, name, machine);
+          return typeof value === 'function' ? (value.bind(machine) as unknown) : value;
+        },
+      });
+      expect(new Planner().plan(view, (workerId) => !dead.has(workerId), 100)).toHaveLength(100);
+      expect(looks).toBeLessThan(1_000);
+    },
+  );
 
   it('sees workers come, go and change', () => {
     const cluster = new Cluster();
@@ -233,7 +236,7 @@ describe('planner', () => {
 });
 
 describe('leastLoaded', () => {
-  it('prefers the smallest part of the capacity in use', () => {
+  it('prefers the smallest fraction of capacity in use', () => {
     const cluster = new Cluster();
     cluster.open('large', { capacity: 8 });
     cluster.open('small', { capacity: 2 });

@@ -30,7 +30,7 @@ export interface PlannerOptions {
  * How many assignments to make between calls to `shouldContinue`. Each takes a few microseconds, even with the slowest
  * policy and 2,000 workers.
  */
-const ASSIGNMENTS_PER_LOOK = 16;
+const ASSIGNMENTS_PER_CHECK = 16;
 
 /**
  * Proposes which ready job runs on which worker: state in, plan out. The state machine may refuse any assignment.
@@ -45,14 +45,14 @@ export class Planner {
   private readonly reservations = new Reservations();
   private readonly pools = new WorkerPools();
   private ring: WorkerRing;
-  private placeOf: ReadonlyMap<string, number> = new Map();
+  private indexById: ReadonlyMap<string, number> = new Map();
   private lastView: PlannerView | undefined = undefined;
   private workersRevision = -1;
   private roundNumber = 0;
   /**
    * The index of the worker after the last one chosen. It wins ties, so equally loaded workers take turns across plans.
    */
-  private firstOfEquals = 0;
+  private tieBreakIndex = 0;
   /** The per-queue loads of the current plan. */
   private queueLoads: QueueLoads | undefined = undefined;
 
@@ -78,7 +78,7 @@ export class Planner {
     view: PlannerView,
     eligible: (workerId: string) => boolean,
     limit: number,
-    goesOn: () => boolean = () => true,
+    shouldContinue: () => boolean = () => true,
   ): ProposedAssignment[] {
     const plan: ProposedAssignment[] = [];
     if (limit <= 0 || view.readyCount() === 0) return plan;
@@ -96,13 +96,13 @@ export class Planner {
         merge.dropClass();
         continue;
       }
-      const place = this.place(round, readyClass, job);
-      if (place === undefined) {
+      const workerIndex = this.chooseWorker(round, readyClass, job);
+      if (workerIndex === undefined) {
         merge.dropClass();
         continue;
       }
-      plan.push(this.reserve(round, readyClass, job, place));
-      if (plan.length % ASSIGNMENTS_PER_LOOK === 0 && !goesOn()) break;
+      plan.push(this.reserve(round, readyClass, job, workerIndex));
+      if (plan.length % ASSIGNMENTS_PER_CHECK === 0 && !shouldContinue()) break;
       merge.advance();
     }
     this.pools.dropUnused(round.roundNumber);
@@ -131,27 +131,27 @@ export class Planner {
     const { workersRevision } = view;
     if (this.workersRevision !== workersRevision) {
       this.workersRevision = workersRevision;
-      this.placeOf = new Map(workers.map((worker, place) => [worker.workerId, place]));
+      this.indexById = new Map(workers.map((worker, workerIndex) => [worker.workerId, workerIndex]));
       this.pools.workersChanged(workers);
     }
-    assert(this.placeOf.size === workers.length, 'workers come and go with a new workersRevision');
-    const accepts = memoize(workers.length, (place) => eligible((workers[place] as WorkerRecord).workerId));
+    assert(this.indexById.size === workers.length, 'workers come and go with a new workersRevision');
+    const accepts = memoize(workers.length, (workerIndex) => eligible((workers[workerIndex] as WorkerRecord).workerId));
     const ring = () => this.ring.current(workers, workersRevision);
-    const { roundNumber, placeOf, firstOfEquals } = this;
-    const loads = loadsOf(workers, placeOf, this.reservations, this.options.speeds);
-    const queueLoads = new QueueLoads(view, placeOf, this.reservations);
+    const { roundNumber, indexById, tieBreakIndex } = this;
+    const loads = loadsOf(workers, indexById, this.reservations, this.options.speeds);
+    const queueLoads = new QueueLoads(view, indexById, this.reservations);
     this.queueLoads = queueLoads;
     return {
       roundNumber,
       workers,
       workersRevision,
-      placeOf,
+      indexById,
       ...loads,
-      firstOfEquals,
+      tieBreakIndex,
       accepts,
       ring,
       queueLoads: (queue) => queueLoads.of(queue),
-      hasFree: (place, wanted) => this.reservations.hasFree(workers[place] as WorkerRecord, wanted),
+      hasFree: (workerIndex, wanted) => this.reservations.hasFree(workers[workerIndex] as WorkerRecord, wanted),
     };
   }
 
@@ -160,7 +160,7 @@ export class Planner {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
 
-  private place(round: PlanRound, readyClass: ReadyClass, job: ReadyJob): number | undefined {
+  private chooseWorker(round: PlanRound, readyClass: ReadyClass, job: ReadyJob): number | undefined {
     const placement = placementOf(job, this.lastView?.queuePlacement(readyClass.queue));
     const { jobId, revision, placementKey } = job;
     const placed = { jobId, revision, queue: readyClass.queue, placementKey };
@@ -171,18 +171,18 @@ export class Planner {
     return elsewhere ?? this.pools.of(round, readyClass).choose(round, placement, placed);
   }
 
-  private reserve(round: PlanRound, readyClass: ReadyClass, job: ReadyJob, place: number): ProposedAssignment {
+  private reserve(round: PlanRound, readyClass: ReadyClass, job: ReadyJob, workerIndex: number): ProposedAssignment {
     const { queue, resources, constraints } = readyClass;
-    const { workerId, incarnation: workerIncarnation } = round.workers[place] as WorkerRecord;
+    const { workerId, incarnation: workerIncarnation } = round.workers[workerIndex] as WorkerRecord;
     let proposed: ProposedAssignment = { jobId: job.jobId, jobRevision: job.revision, workerId, workerIncarnation };
     if (resources !== undefined || constraints !== undefined) {
       const { policy } = placementOf(job, this.lastView?.queuePlacement(queue));
-      proposed = { ...proposed, choice: { policy, ...this.pools.of(round, readyClass).scores(round, place) } };
+      proposed = { ...proposed, choice: { policy, ...this.pools.of(round, readyClass).scores(round, workerIndex) } };
     }
     this.reservations.add(proposed, queue, resources);
-    this.queueLoads?.placed(queue, place);
-    round.loads[place] = (round.loads[place] as number) + 1;
-    this.firstOfEquals = place + 1 === round.workers.length ? 0 : place + 1;
+    this.queueLoads?.placed(queue, workerIndex);
+    round.loads[workerIndex] = (round.loads[workerIndex] as number) + 1;
+    this.tieBreakIndex = workerIndex + 1 === round.workers.length ? 0 : workerIndex + 1;
     return proposed;
   }
 
@@ -198,9 +198,9 @@ export class Planner {
  * Whether the worker could be chosen at all. There is no need to avoid a dead worker explicitly, and doing so is
  * expensive: each set of avoided workers needs its own pool of all the other workers.
  */
-function isOpen({ workers, placeOf, accepts }: PlanRound, workerId: string): boolean {
-  const place = placeOf.get(workerId);
-  if (place === undefined) return false;
-  const { state, scheduling } = workers[place] as WorkerRecord;
-  return state === 'online' && scheduling === 'active' && accepts(place);
+function isOpen({ workers, indexById, accepts }: PlanRound, workerId: string): boolean {
+  const workerIndex = indexById.get(workerId);
+  if (workerIndex === undefined) return false;
+  const { state, scheduling } = workers[workerIndex] as WorkerRecord;
+  return state === 'online' && scheduling === 'active' && accepts(workerIndex);
 }

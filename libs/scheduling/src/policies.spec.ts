@@ -77,7 +77,7 @@ const world = fc.record({
 });
 
 describe.each(PLACEMENT_POLICIES)('placement by %s', (policy) => {
-  it('picks only workers that fit, are open, heard and have room, and leaves no job that one of them could take', () => {
+  it('picks only workers that fit, are active, reachable and have room, and leaves no job that one of them could take', () => {
     fc.assert(
       fc.property(world, ({ workers, batches, limit, withOptions }) => {
         const cluster = new Cluster();
@@ -151,7 +151,7 @@ describe('roundRobin', () => {
     expect(chosen).toEqual(['w000', 'w001', 'w002', 'w000', 'w002', 'w000', 'w002']);
   });
 
-  it('goes on behind the last one when workers come and go', () => {
+  it('continues after the last one when workers come and go', () => {
     const cluster = clusterOf([9, 9, 9]);
     const planner = new Planner();
     expect(oneByOne(cluster, planner, 2, specOf('roundRobin', false))).toEqual(['w000', 'w001']);
@@ -204,7 +204,7 @@ describe('weightedRoundRobin', () => {
 });
 
 describe('leastLoaded with measured speed', () => {
-  it('fills a slow worker to the same part of what it gets done', () => {
+  it('fills a slow worker to the same fraction of its effective capacity', () => {
     const cluster = clusterOf([100, 100]);
     const planner = new Planner({ speeds: { slowWorkers: () => [slowWorker('w001', false)] } });
     cluster.submit(50, specOf('leastLoaded', false));

@@ -6,7 +6,7 @@ import type { SpeedView } from './worker-speeds.js';
 /** Builds the per-worker arrays for a plan. A worker's load is its active attempts plus its reservations. */
 export function loadsOf(
   workers: readonly WorkerRecord[],
-  placeOf: ReadonlyMap<string, number>,
+  indexById: ReadonlyMap<string, number>,
   reservations: Reservations,
   speeds: SpeedView | undefined,
 ): Pick<PlanRound, 'loads' | 'capacities' | 'weights' | 'trials'> {
@@ -14,21 +14,21 @@ export function loadsOf(
   const capacities = new Int32Array(workers.length);
   const weights = new Float64Array(workers.length);
   const trials = new Uint8Array(workers.length);
-  for (let place = 0; place < workers.length; place += 1) {
-    const worker = workers[place] as WorkerRecord;
-    loads[place] = worker.activeAttempts;
-    capacities[place] = worker.capacity;
-    weights[place] = worker.capacity;
+  for (let workerIndex = 0; workerIndex < workers.length; workerIndex += 1) {
+    const worker = workers[workerIndex] as WorkerRecord;
+    loads[workerIndex] = worker.activeAttempts;
+    capacities[workerIndex] = worker.capacity;
+    weights[workerIndex] = worker.capacity;
   }
   for (const [workerId, reserved] of reservations.counts()) {
-    const place = placeOf.get(workerId);
-    if (place !== undefined) loads[place] = (loads[place] as number) + reserved;
+    const workerIndex = indexById.get(workerId);
+    if (workerIndex !== undefined) loads[workerIndex] = (loads[workerIndex] as number) + reserved;
   }
   for (const { workerId, speed, trial } of speeds?.slowWorkers() ?? []) {
-    const place = placeOf.get(workerId);
-    if (place === undefined) continue;
-    weights[place] = (capacities[place] as number) * speed;
-    trials[place] = trial ? 1 : 0;
+    const workerIndex = indexById.get(workerId);
+    if (workerIndex === undefined) continue;
+    weights[workerIndex] = (capacities[workerIndex] as number) * speed;
+    trials[workerIndex] = trial ? 1 : 0;
   }
   return { loads, capacities, weights, trials };
 }
@@ -41,17 +41,17 @@ export class QueueLoads {
 
   constructor(
     private readonly view: Pick<JobsView, 'activeInQueue'>,
-    private readonly placeOf: ReadonlyMap<string, number>,
+    private readonly indexById: ReadonlyMap<string, number>,
     private readonly reservations: Reservations,
   ) {}
 
   of(queue: string): Int32Array {
     const known = this.byQueue.get(queue);
     if (known !== undefined) return known;
-    const loads = new Int32Array(this.placeOf.size);
+    const loads = new Int32Array(this.indexById.size);
     const add = (workerId: string, count: number): void => {
-      const place = this.placeOf.get(workerId);
-      if (place !== undefined) loads[place] = (loads[place] as number) + count;
+      const workerIndex = this.indexById.get(workerId);
+      if (workerIndex !== undefined) loads[workerIndex] = (loads[workerIndex] as number) + count;
     };
     for (const [workerId, count] of this.view.activeInQueue(queue)) add(workerId, count);
     for (const workerId of this.reservations.workersOf(queue)) add(workerId, 1);
@@ -60,17 +60,17 @@ export class QueueLoads {
   }
 
   /** Records that the plan assigned a job of this queue to the worker. */
-  placed(queue: string, place: number): void {
+  placed(queue: string, workerIndex: number): void {
     const loads = this.byQueue.get(queue);
-    if (loads !== undefined) loads[place] = (loads[place] as number) + 1;
+    if (loads !== undefined) loads[workerIndex] = (loads[workerIndex] as number) + 1;
   }
 }
 
 /** Caches a predicate so that it is evaluated at most once per worker index. */
-export function memoize(size: number, ask: (place: number) => boolean): (place: number) => boolean {
+export function memoize(size: number, ask: (workerIndex: number) => boolean): (workerIndex: number) => boolean {
   const answers = new Int8Array(size);
-  return (place) => {
-    if (answers[place] === 0) answers[place] = ask(place) ? 1 : -1;
-    return answers[place] === 1;
+  return (workerIndex) => {
+    if (answers[workerIndex] === 0) answers[workerIndex] = ask(workerIndex) ? 1 : -1;
+    return answers[workerIndex] === 1;
   };
 }

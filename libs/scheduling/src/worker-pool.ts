@@ -3,7 +3,7 @@ import type { Placement, WorkerChoice, WorkerNeeds } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
 import { isFree, relativeLoad } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
-import { makeStrategy, strategyKey } from './policies/strategies.js';
+import { createStrategy, strategyKey } from './policies/strategies.js';
 import type { PlacedJob, PlacementStrategy } from './policies/strategy.js';
 
 interface KeptStrategy {
@@ -44,32 +44,32 @@ export class WorkerPool {
     if (this.workersRevision === round.workersRevision) return;
     this.workersRevision = round.workersRevision;
     const fitting: number[] = [];
-    for (const [place, worker] of round.workers.entries()) {
+    for (const [workerIndex, worker] of round.workers.entries()) {
       const isOpen = worker.state === 'online' && worker.scheduling === 'active' && !this.without.has(worker.workerId);
-      if (isOpen && workerFits(worker, this.needs)) fitting.push(place);
+      if (isOpen && workerFits(worker, this.needs)) fitting.push(workerIndex);
     }
     this.fitting = fitting;
   }
 
   /** Returns the index of the worker that the policy chooses, or undefined if no worker has room. */
   choose(round: PlanRound, placement: Placement, job: PlacedJob): number | undefined {
-    const place = this.strategyOf(round, placement).choose(job);
+    const workerIndex = this.strategyOf(round, placement).choose(job);
     assert(
-      place === undefined || isFree(round, place),
+      workerIndex === undefined || isFree(round, workerIndex),
       'a policy chooses a worker that has room',
       () => placement.policy,
     );
-    return place;
+    return workerIndex;
   }
 
   /** Scores the chosen worker and the least loaded alternatives. Call it before adding the job to the worker's load. */
   scores(round: PlanRound, chosen: number): Omit<WorkerChoice, 'policy'> {
     const narrowed = this.narrowed(round);
-    const others = this.fitting.filter((place) => place !== chosen && isFree(narrowed, place));
+    const others = this.fitting.filter((workerIndex) => workerIndex !== chosen && isFree(narrowed, workerIndex));
     others.sort((left, right) => relativeLoad(round, left) - relativeLoad(round, right));
-    const scores = [chosen, ...others.slice(0, OTHERS_SCORED)].map((place) => ({
-      workerId: round.workers[place]?.workerId ?? '',
-      loadPercent: Math.round(100 * relativeLoad(round, place)),
+    const scores = [chosen, ...others.slice(0, OTHERS_SCORED)].map((workerIndex) => ({
+      workerId: round.workers[workerIndex]?.workerId ?? '',
+      loadPercent: Math.round(100 * relativeLoad(round, workerIndex)),
     }));
     return { candidates: others.length + 1, scores };
   }
@@ -81,7 +81,7 @@ export class WorkerPool {
   private narrowed(round: PlanRound): PlanRound {
     const { resources } = this.needs;
     if (resources === undefined) return round;
-    return { ...round, accepts: (place) => round.accepts(place) && round.hasFree(place, resources) };
+    return { ...round, accepts: (workerIndex) => round.accepts(workerIndex) && round.hasFree(workerIndex, resources) };
   }
 
   private strategyOf(round: PlanRound, placement: Placement): PlacementStrategy {
@@ -89,7 +89,7 @@ export class WorkerPool {
     let kept = this.strategies.get(key);
     if (kept === undefined) {
       this.dropUnused();
-      kept = { strategy: makeStrategy(placement), roundNumber: -1 };
+      kept = { strategy: createStrategy(placement), roundNumber: -1 };
       this.strategies.set(key, kept);
     }
     if (kept.roundNumber !== round.roundNumber) {

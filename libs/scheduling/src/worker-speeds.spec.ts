@@ -57,7 +57,7 @@ describe('measured speed of workers', () => {
     expect(fleet.slow()).toEqual({});
   });
 
-  it('asks for a trial of a slow worker that was not heard of for a second', () => {
+  it('asks for a trial of a slow worker that has had no sample for a second', () => {
     const fleet = new Fleet();
     fleet.run(5_000, { w1: 1, w2: 5 });
     expect(fleet.speeds.slowWorkers(fleet.nowMs).map(({ trial }) => trial)).toEqual([false]);

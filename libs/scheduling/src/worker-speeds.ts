@@ -41,16 +41,16 @@ const FLOOR_MS = 5;
 const MAX_RATIO = 8;
 /** The time window of a worker's moving average, followed by the bounds on one sample's weight in that average. */
 const WINDOW_MS = 2_000;
-const MIN_PART = 1 / 32;
-const MAX_PART = 1 / 4;
+const MIN_SAMPLE_WEIGHT = 1 / 32;
+const MAX_SAMPLE_WEIGHT = 1 / 4;
 /**
  * The maximum weight of a sample that is faster than the worker's average. A slow worker gets only one attempt every
  * second or few seconds, so each must count for more if the worker is to recover within half a minute. Overestimating a
  * slow worker's speed costs little.
  */
-const MAX_PART_OF_BETTER = 1 / 2;
+const MAX_FASTER_SAMPLE_WEIGHT = 1 / 2;
 /** The weight of one sample in a task's mean duration, once there are many samples. */
-const TASK_PART = 1 / 64;
+const TASK_SAMPLE_WEIGHT = 1 / 64;
 /**
  * A worker becomes slow at `SLOW_FROM` times the usual duration and recovers below `SLOW_UNTIL`. The gap absorbs noise.
  */
@@ -63,7 +63,7 @@ const TRIAL_AFTER_MS = 1_000;
 /** Workers whose last sample is older than this are ignored when computing the usual speed. */
 const STALE_AFTER_MS = 60_000;
 /** How long the result of `slowWorkers` is cached. */
-const ANSWER_MS = 200;
+const CACHE_MS = 200;
 const MAX_TASKS = 1_024;
 const MAX_WORKERS = 20_000;
 
@@ -82,39 +82,39 @@ const MAX_WORKERS = 20_000;
 export class WorkerSpeeds {
   private readonly tasks = new Map<string, TaskMean>();
   private readonly workers = new Map<string, WorkerMean>();
-  private answer: { readonly atMs: number; readonly slow: readonly SlowWorker[] } | undefined;
+  private cached: { readonly atMs: number; readonly slow: readonly SlowWorker[] } | undefined;
 
   observe({ workerId, taskKey, durationMs }: ObservedAttempt, nowMs: number): void {
     if (!(durationMs >= 0)) return;
     const task = this.taskMean(taskKey);
     task.samples += 1;
-    task.meanMs += (durationMs - task.meanMs) * Math.max(TASK_PART, 1 / task.samples);
+    task.meanMs += (durationMs - task.meanMs) * Math.max(TASK_SAMPLE_WEIGHT, 1 / task.samples);
     const ratio = (durationMs + FLOOR_MS) / (task.meanMs + FLOOR_MS);
     const worker = this.workerMean(workerId, nowMs);
     worker.samples += 1;
     const sinceMs = Math.max(0, nowMs - worker.lastMs);
     const change = clamp(ratio) - worker.ratio;
-    const maxPart = change < 0 ? MAX_PART_OF_BETTER : MAX_PART;
-    const part = Math.min(maxPart, Math.max(MIN_PART, sinceMs / (sinceMs + WINDOW_MS)));
-    worker.ratio += change * Math.max(part, 1 / worker.samples);
+    const maxWeight = change < 0 ? MAX_FASTER_SAMPLE_WEIGHT : MAX_SAMPLE_WEIGHT;
+    const weight = Math.min(maxWeight, Math.max(MIN_SAMPLE_WEIGHT, sinceMs / (sinceMs + WINDOW_MS)));
+    worker.ratio += change * Math.max(weight, 1 / worker.samples);
     worker.lastMs = nowMs;
   }
 
   /** Discards a worker's measurements, so that it is measured from scratch after a restart. */
   forget(workerId: string): void {
     this.workers.delete(workerId);
-    this.answer = undefined;
+    this.cached = undefined;
   }
 
   clear(): void {
     this.tasks.clear();
     this.workers.clear();
-    this.answer = undefined;
+    this.cached = undefined;
   }
 
   slowWorkers(nowMs: number): readonly SlowWorker[] {
-    const { answer } = this;
-    if (answer !== undefined && nowMs - answer.atMs < ANSWER_MS) return answer.slow;
+    const { cached } = this;
+    if (cached !== undefined && nowMs - cached.atMs < CACHE_MS) return cached.slow;
     const usual = this.usualRatio(nowMs);
     const slow: SlowWorker[] = [];
     for (const [workerId, worker] of this.workers) {
@@ -124,7 +124,7 @@ export class WorkerSpeeds {
       if (!worker.isSlow) continue;
       slow.push({ workerId, speed: 1 / Math.min(times, MAX_RATIO), trial: nowMs - worker.lastMs >= TRIAL_AFTER_MS });
     }
-    this.answer = { atMs: nowMs, slow };
+    this.cached = { atMs: nowMs, slow };
     return slow;
   }
 

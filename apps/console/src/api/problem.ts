@@ -13,6 +13,6 @@ export function messageOf(error: unknown): string {
 }
 
 /** Whether the error is temporary, so that a retry may succeed. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return error instanceof Problem && [0, 429, 502, 503, 504].includes(error.status);
 }

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { current, findCoordinator, isCutOff } from './coordinators.js';
-import { isPassing, Problem } from './problem.js';
-import { turns } from './turns.js';
+import { isTransient, Problem } from './problem.js';
+import { limitConcurrency } from './limit-concurrency.js';
 
 /**
  * How long a read may go unanswered before the coordinator is probed. A hung coordinator causes no connection error.
@@ -14,7 +14,7 @@ const TIMEOUT_MS = 45_000;
  * Limits concurrent reads, which block while there is no leader. Some of the browser's six connections must stay free
  * for the event stream, probes and the cluster status.
  */
-const inTurn = turns(3);
+const limited = limitConcurrency(3);
 
 /** True if the cluster requires a token and the browser has no valid session. */
 export const needsToken = signal(false);
@@ -34,12 +34,12 @@ export async function read<Answer>(path: string, stop?: AbortSignal, body?: obje
   const stops = stop === undefined ? [] : [stop];
   const ask = (at: string, ends: readonly AbortSignal[]) => {
     const work = () => send<Answer>(at + path, init, ends);
-    return path === '/v1/cluster?brief=true' ? work() : inTurn(work);
+    return path === '/v1/cluster?brief=true' ? work() : limited(work);
   };
   try {
     return await ask(origin, [...stops, left.signal]);
   } catch (error) {
-    if (stop?.aborted || !isPassing(error)) throw error;
+    if (stop?.aborted || !isTransient(error)) throw error;
     const search = findCoordinator();
     // Wait for the search only if there was no response. An error response is reported at once, since the search may
     // stall on a hung member.

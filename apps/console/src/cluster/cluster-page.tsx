@@ -2,21 +2,21 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Cluster, Member } from '../api/types.js';
 import type { Live } from '../live/use-live.js';
-import { Dialog, Opens } from '../components/dialog.js';
+import { Dialog, DialogButton } from '../components/dialog.js';
 import { Card, Facts, Page } from '../components/layout.js';
 import { Ago, Badge } from '../components/marks.js';
 import { number, size, spaced } from '../text/format.js';
 import { Notifications } from './notifications.js';
-import { Verdict } from './health-summary.js';
+import { HealthSummary } from './health-summary.js';
 
 export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
   const { data, error } = cluster;
   return (
     <Page title="Cluster">
-      <Verdict cluster={cluster} />
+      <HealthSummary cluster={cluster} />
       {data && (
         <>
-          {error && <p class="muted">As last heard:</p>}
+          {error && <p class="muted">Last known state:</p>}
           <div class="cards">
             {data.members.map((member) => (
               <MemberCard key={member.id} member={member} base={Number(data.base)} />
@@ -51,16 +51,16 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
   const actions = (
     <>
       {role === 'follower' && !learner && may('transferLeadership') && (
-        <Opens class="small" dialog={dialog}>
+        <DialogButton class="small" dialog={dialog}>
           Make leader
-        </Opens>
+        </DialogButton>
       )}
       <Badge word={learner ? 'learner' : role} />
     </>
   );
   return (
     <Card title={id} actions={actions}>
-      {problem && <p class="note warn">Trouble: {spaced(problem)}</p>}
+      {problem && <p class="note warn">Problem: {spaced(problem)}</p>}
       <Facts
         of={{
           Ballot: ballot && `round ${ballot.round} of ${ballot.nodeId}`,
@@ -73,7 +73,7 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
           'Certificate ends': member.certificateExpiresAtMs && <Ago timeMs={member.certificateExpiresAtMs} />,
           Address: member.address,
           Version: `${member.version}, feature level ${member.featureLevel}`,
-          Stores: member.stores.map((store) => `${store.place}: ${store.problem || 'well'}`).join('; '),
+          Stores: member.stores.map((store) => `${store.place}: ${store.problem || 'healthy'}`).join('; '),
         }}
       />
     </Card>

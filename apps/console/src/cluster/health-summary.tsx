@@ -2,8 +2,8 @@ import { isCutOff } from '../api/coordinators.js';
 import type { Cluster } from '../api/types.js';
 import type { Live } from '../live/use-live.js';
 
-const WELL = 'all well: ';
-const TITLES = { good: 'The cluster is well', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
+const HEALTHY_PREFIX = 'all well: ';
+const TITLES = { good: 'The cluster is healthy', warn: 'The cluster needs a look', bad: 'The cluster does not serve' };
 
 /**
  * The cluster's health as a colour tone. An error overrides the last response, because a cluster that requires tokens
@@ -11,10 +11,10 @@ const TITLES = { good: 'The cluster is well', warn: 'The cluster needs a look', 
  */
 export function toneOfCluster({ data, error }: Live<Cluster>): keyof typeof TITLES | undefined {
   if (error !== undefined || data?.leaderId === '') return 'bad';
-  return data && (data.verdict.startsWith(WELL) ? 'good' : 'warn');
+  return data && (data.verdict.startsWith(HEALTHY_PREFIX) ? 'good' : 'warn');
 }
 
-export function Verdict({ cluster }: { cluster: Live<Cluster> }) {
+export function HealthSummary({ cluster }: { cluster: Live<Cluster> }) {
   const tone = toneOfCluster(cluster);
   if (isCutOff.value) return null;
   if (tone === undefined)
@@ -26,7 +26,7 @@ export function Verdict({ cluster }: { cluster: Live<Cluster> }) {
   return (
     <div class={`note verdict ${tone}`}>
       <strong role="status">{TITLES[tone]}</strong>
-      <p>{cluster.error ?? cluster.data?.verdict.replace(WELL, '')}</p>
+      <p>{cluster.error ?? cluster.data?.verdict.replace(HEALTHY_PREFIX, '')}</p>
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { Table, type Column } from '../components/table.js';
 import { counted, spaced } from '../text/format.js';
 
 const COLUMNS: readonly Column<NotificationList['notifications'][number]>[] = [
-  { title: 'Name', look: 'lead', cell: ({ name }) => <strong>{name}</strong> },
+  { title: 'Name', variant: 'lead', cell: ({ name }) => <strong>{name}</strong> },
   { title: 'To', cell: ({ spec }) => spec?.to.join(', ') },
   {
     title: 'Open incidents',
@@ -36,7 +36,7 @@ export function Notifications() {
             rows={notifications}
             columns={COLUMNS}
             keyOf={({ name }) => name}
-            empty="Nobody is told when something fails. Notifications are set in job files."
+            empty="Nobody is notified when something fails. Notifications are set in job files."
           />
         )}
       </Loaded>

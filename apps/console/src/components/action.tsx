@@ -1,7 +1,7 @@
 import type { ComponentChildren as Children } from 'preact';
 import { useState } from 'preact/hooks';
 import { messageOf } from '../api/problem.js';
-import { tell } from './toast.js';
+import { showToast } from './toast.js';
 
 /** An asynchronous user action. If it resolves to a string, that string is shown as a toast. */
 export type Work = () => Promise<unknown>;
@@ -13,7 +13,7 @@ export function useWork(work: Work) {
     setState({ isBusy: true });
     try {
       const outcome = await work();
-      if (typeof outcome === 'string') tell(outcome);
+      if (typeof outcome === 'string') showToast(outcome);
       setState({ isBusy: false });
     } catch (error) {
       setState({ isBusy: false, error: messageOf(error) });
@@ -27,6 +27,6 @@ export function useWork(work: Work) {
  * the focus.
  */
 export function Action({ run, ...others }: { run: Work; class?: string | undefined; children: Children }) {
-  const { start, isBusy } = useWork(() => run().catch((error: unknown) => tell(messageOf(error), 'bad')));
+  const { start, isBusy } = useWork(() => run().catch((error: unknown) => showToast(messageOf(error), 'bad')));
   return <button {...others} type="button" aria-disabled={isBusy} onClick={start} />;
 }

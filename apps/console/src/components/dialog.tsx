@@ -5,7 +5,7 @@ import { messageOf } from '../api/problem.js';
 import { useWork, type Work } from './action.js';
 import { Field, Form } from './fields.js';
 import { Failure } from './layout.js';
-import { tell } from './toast.js';
+import { showToast } from './toast.js';
 
 const open = signal<VNode | null>(null);
 
@@ -21,7 +21,7 @@ export function closeDialog(): void {
  * A button that opens a dialog. The dialog keeps the props that it had at the click, including any revision, even if
  * the page refreshes.
  */
-export function Opens({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
+export function DialogButton({ dialog, ...others }: { dialog: VNode; class?: string; children: Children }) {
   return <button {...others} type="button" aria-haspopup="dialog" onClick={() => (open.value = dialog)} />;
 }
 
@@ -46,7 +46,7 @@ export function Dialog({ title, confirm, run, isDangerous, children }: Props) {
   };
   const { start, isBusy, error } = useWork(async () => {
     const outcome = await run?.().catch((thrown: unknown) => {
-      if (dialog.current === null) tell(messageOf(thrown), 'bad');
+      if (dialog.current === null) showToast(messageOf(thrown), 'bad');
       throw thrown;
     });
     close();

@@ -19,7 +19,7 @@ export function useFields<Name extends string>(initial: Readonly<Record<Name, st
 }
 
 /** Debounces a value: returns it as it was when the user last paused typing. */
-export function useSettled<Value>(value: Value): Value {
+export function useDebounced<Value>(value: Value): Value {
   const [settled, setSettled] = useState(value);
   useEffect(() => {
     const timer = setTimeout(() => setSettled(value), TYPING_PAUSE_MS);

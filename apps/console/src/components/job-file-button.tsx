@@ -1,4 +1,4 @@
-import { Dialog, Opens } from './dialog.js';
+import { Dialog, DialogButton } from './dialog.js';
 
 interface Props {
   readonly name: string;
@@ -6,7 +6,7 @@ interface Props {
 }
 
 export function JobFileButton(props: Props) {
-  return <Opens dialog={<JobFile {...props} />}>Job file</Opens>;
+  return <DialogButton dialog={<JobFile {...props} />}>Job file</DialogButton>;
 }
 
 function JobFile({ name, write }: Props) {

@@ -80,9 +80,15 @@ export function Loaded<Data>({
 }
 
 /** A list of names and values that omits empty values. The `figures` variant shows them large and side by side. */
-export function Facts({ of, look = 'facts' }: { of: Readonly<Record<string, Children>>; look?: 'facts' | 'figures' }) {
+export function Facts({
+  of,
+  variant = 'facts',
+}: {
+  of: Readonly<Record<string, Children>>;
+  variant?: 'facts' | 'figures';
+}) {
   return (
-    <dl class={look}>
+    <dl class={variant}>
       {Object.entries(of)
         .filter(([, value]) => Boolean(value))
         .map(([name, value]) => (

@@ -11,7 +11,7 @@ export interface Column<Row> {
    * The column's style. On a phone each row becomes a block: `lead` is its first line, `bare` has no title, and `extra`
    * is hidden.
    */
-  readonly look?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
+  readonly variant?: 'lead' | 'lead wide' | 'bare' | 'extra' | 'number' | 'buttons';
 }
 
 interface Props<Row> {
@@ -30,8 +30,8 @@ export function Table<Row>({ label, rows, columns, keyOf, empty }: Props<Row>) {
       <table aria-label={label}>
         <thead>
           <tr>
-            {columns.map(({ title, look }) => (
-              <th key={title} scope="col" class={look}>
+            {columns.map(({ title, variant }) => (
+              <th key={title} scope="col" class={variant}>
                 {title}
               </th>
             ))}
@@ -40,8 +40,8 @@ export function Table<Row>({ label, rows, columns, keyOf, empty }: Props<Row>) {
         <tbody>
           {rows.slice(0, shown).map((row, index) => (
             <tr key={keyOf(row, index)}>
-              {columns.map(({ title, cell, look }) => (
-                <td key={title} class={look} data-title={title}>
+              {columns.map(({ title, cell, variant }) => (
+                <td key={title} class={variant} data-title={title}>
                   {cell(row) || null}
                 </td>
               ))}

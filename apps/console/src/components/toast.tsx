@@ -6,7 +6,7 @@ const message = signal<{ text: string; tone: 'good' | 'bad' } | undefined>(undef
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** Shows the result of an action. Success messages disappear after a few seconds; errors stay until dismissed. */
-export function tell(text: string, tone: 'good' | 'bad' = 'good'): void {
+export function showToast(text: string, tone: 'good' | 'bad' = 'good'): void {
   clearTimeout(timer);
   message.value = { text, tone };
   if (tone === 'good') timer = setTimeout(dismiss, SHOWN_MS);

@@ -3,7 +3,7 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job } from '../api/types.js';
 import { Action } from '../components/action.js';
-import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { jobFile } from '../text/job-file.js';
@@ -18,8 +18,8 @@ export function JobActions({ job }: { job: Job }) {
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
   };
   const resubmit = async () => {
-    const made = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});
-    navigate(path`/jobs/${made.jobId}`);
+    const created = await change<{ jobId: string }>('POST', `${at}:resubmit`, {});
+    navigate(path`/jobs/${created.jobId}`);
     return 'This is the new job.';
   };
   const resubmitDialog = (
@@ -45,12 +45,12 @@ export function JobActions({ job }: { job: Job }) {
           {state === 'waiting' ? 'Run now' : 'Retry'}
         </Action>
       )}
-      {may('resubmitJob', spec?.queue) && <Opens dialog={resubmitDialog}>Resubmit</Opens>}
+      {may('resubmitJob', spec?.queue) && <DialogButton dialog={resubmitDialog}>Resubmit</DialogButton>}
       {spec && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
       {!hasEnded(job) && may('cancelJob', spec?.queue) && (
-        <Opens class="bad" dialog={cancelDialog}>
+        <DialogButton class="bad" dialog={cancelDialog}>
           Cancel
-        </Opens>
+        </DialogButton>
       )}
     </>
   );

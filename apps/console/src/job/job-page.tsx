@@ -9,7 +9,7 @@ import { parameter } from '../shell/router.js';
 import { outcomeOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { decoded, pairs, size } from '../text/format.js';
-import { FailedPart, PartList, Progress } from '../workflow/child-jobs.js';
+import { FailedChildOutput, ChildJobList, Progress } from '../workflow/child-jobs.js';
 import { Attempts } from './attempts.js';
 import { JobActions } from './job-actions.js';
 
@@ -45,8 +45,8 @@ function Details({ job }: { job: Job }) {
       <div class="columns">
         <div class="stack">
           {(state === 'waiting' || state === 'ready') && <WhyItWaits jobId={jobId} />}
-          {parts && parts.failed > 0 && <FailedPart parent={jobId} />}
-          {parts && <PartList parent={jobId} />}
+          {parts && parts.failed > 0 && <FailedChildOutput parent={jobId} />}
+          {parts && <ChildJobList parent={jobId} />}
           {shown && (
             <Output
               key={`${jobId} ${shown.attempt}`}
@@ -105,7 +105,7 @@ function Origin({ job }: { job: Job }) {
     <Card title="Where it came from">
       <Facts
         of={{
-          'Part of': job.parent && <LinkTo section="jobs" id={job.parent} />,
+          'Parent job': job.parent && <LinkTo section="jobs" id={job.parent} />,
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
           'For the time': job.nominalMs && timeOf(job.nominalMs),
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,

@@ -4,7 +4,7 @@ import { change, read } from '../api/requests.js';
 import type { BulkResult } from '../api/types.js';
 import type { Live } from '../live/use-live.js';
 import { Dialog } from '../components/dialog.js';
-import { Field, useFields, useSettled } from '../components/fields.js';
+import { Field, useFields, useDebounced } from '../components/fields.js';
 import { Loaded } from '../components/layout.js';
 import { counted, number } from '../text/format.js';
 import { filterBody, type JobFilter } from './job-filter.js';
@@ -26,7 +26,7 @@ export function BulkDialog({ verb, filter, ids, onDone }: Props) {
   const at = `/v1/jobs:${verb.toLowerCase()}`;
   const [{ reason, priority, queue }, bind] = useFields({ reason: '', priority: '', queue: '' });
   const changes = { ...(priority !== '' && { priority: Number(priority) }), ...(queue !== '' && { queue }) };
-  const settled = useSettled(changes);
+  const settled = useDebounced(changes);
   const isComplete = verb !== 'Change' || Object.keys(settled).length > 0;
   // A retry without a state filter covers only failed jobs. Widen it when the user explicitly selected jobs, which may
   // be cancelled or waiting.

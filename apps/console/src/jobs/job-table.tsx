@@ -8,12 +8,12 @@ import { taskOf } from '../text/jobs.js';
 import { number } from '../text/format.js';
 
 const COLUMNS: readonly Column<Job>[] = [
-  { title: 'State', look: 'bare', cell: ({ state }) => <Badge word={state} /> },
-  { title: 'Id', look: 'extra', cell: ({ jobId }) => <span class="mono muted whole">{jobId}</span> },
+  { title: 'State', variant: 'bare', cell: ({ state }) => <Badge word={state} /> },
+  { title: 'Id', variant: 'extra', cell: ({ jobId }) => <span class="mono muted whole">{jobId}</span> },
   { title: 'Queue', cell: ({ spec }) => <span class="name">{spec?.queue || 'default'}</span> },
   {
     title: 'Schedule',
-    look: 'extra',
+    variant: 'extra',
     cell: ({ scheduleId }) =>
       scheduleId && (
         <span class="name">
@@ -21,11 +21,11 @@ const COLUMNS: readonly Column<Job>[] = [
         </span>
       ),
   },
-  { title: 'Worker', look: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
-  { title: 'Submitted', look: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
+  { title: 'Worker', variant: 'extra', cell: ({ attempts }) => <span class="name">{attempts.at(-1)?.workerId}</span> },
+  { title: 'Submitted', variant: 'bare', cell: ({ submittedAtMs }) => <Ago timeMs={submittedAtMs} /> },
   {
     title: 'Took',
-    look: 'number',
+    variant: 'number',
     cell: ({ attempts }) => {
       const last = attempts.at(-1);
       return last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />;
@@ -66,7 +66,7 @@ export function JobTable({ jobs, empty, selection }: Props) {
       rows={jobs}
       keyOf={({ jobId }) => jobId}
       empty={empty}
-      columns={[{ title: 'Job', look: 'lead wide', cell }, ...COLUMNS]}
+      columns={[{ title: 'Job', variant: 'lead wide', cell }, ...COLUMNS]}
     />
   );
 }

@@ -3,7 +3,7 @@ import { withQuery } from '../api/paths.js';
 import { may } from '../api/session.js';
 import type { JobList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Opens } from '../components/dialog.js';
+import { DialogButton } from '../components/dialog.js';
 import { toggled } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
 import { address, here, parameter } from '../shell/router.js';
@@ -40,14 +40,18 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
           Select none
         </button>
       ) : (
-        <Opens class="small" dialog={<CountDialog filter={filter} />}>
+        <DialogButton class="small" dialog={<CountDialog filter={filter} />}>
           Count
-        </Opens>
+        </DialogButton>
       )}
       {verbs.map((verb) => (
-        <Opens key={verb} class="small" dialog={<BulkDialog verb={verb} filter={filter} ids={ids} onDone={clear} />}>
+        <DialogButton
+          key={verb}
+          class="small"
+          dialog={<BulkDialog verb={verb} filter={filter} ids={ids} onDone={clear} />}
+        >
           {verb} {ids.length > 0 ? 'selected' : 'all'}
-        </Opens>
+        </DialogButton>
       ))}
     </>
   );

@@ -1,7 +1,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { current, findCoordinator } from '../api/coordinators.js';
 import { needsToken } from '../api/requests.js';
-import { StreamHub, WISH_EVERY_MS, type News } from './stream-hub.js';
+import { StreamHub, RENEW_EVERY_MS, type StreamUpdate } from './stream-hub.js';
 import type { Topic } from './topics.js';
 
 const TICK_MS = 1_000;
@@ -45,12 +45,12 @@ function listenAlone(): void {
 }
 
 function listen(port: MessagePort): void {
-  port.onmessage = ({ data: { isOpen, topics } }: MessageEvent<News>) => {
+  port.onmessage = ({ data: { isOpen, topics } }: MessageEvent<StreamUpdate>) => {
     isStreaming.value = isOpen;
     if (!isOpen) void findCoordinator();
     for (const listener of listeners) listener(topics);
   };
-  const wish = () => port.postMessage(isWatching.value ? current.value : '');
-  effect(wish);
-  setInterval(wish, WISH_EVERY_MS);
+  const renewSubscription = () => port.postMessage(isWatching.value ? current.value : '');
+  effect(renewSubscription);
+  setInterval(renewSubscription, RENEW_EVERY_MS);
 }

@@ -1,4 +1,4 @@
-import { StreamHub, WISH_EVERY_MS, type News } from './stream-hub.js';
+import { StreamHub, RENEW_EVERY_MS, type StreamUpdate } from './stream-hub.js';
 import { TOPICS } from './topics.js';
 
 describe('stream hub', () => {
@@ -22,21 +22,21 @@ describe('stream hub', () => {
   afterEach(() => jest.useRealTimers().restoreAllMocks());
 
   function tab(origin: string) {
-    const news: News[] = [];
-    const port = { postMessage: (it: News) => news.push(it), onmessage: (_: { data: string }) => undefined };
+    const update: StreamUpdate[] = [];
+    const port = { postMessage: (it: StreamUpdate) => update.push(it), onmessage: (_: { data: string }) => undefined };
     hub.connect(port as unknown as MessagePort);
     port.onmessage({ data: origin });
-    return { news, wish: (data: string) => port.onmessage({ data }) };
+    return { update, renewSubscription: (data: string) => port.onmessage({ data }) };
   }
 
-  it('tells all tabs of a flood of events once, from one stream, wherever its chunks end', async () => {
+  it('notifies all tabs of a flood of events once, from one stream, wherever its chunks end', async () => {
     const tabs = [tab('http://a'), tab('http://a')];
     await jest.advanceTimersByTimeAsync(200);
     streams[0]?.send(`${'event: jobFinished\ndata: {"scheduleId":""}\n\n'.repeat(1_000)}event: wor`);
     streams[0]?.send('kerChanged\ndata: {}\n\n');
     await jest.advanceTimersByTimeAsync(200);
     expect(open()).toEqual(['a']);
-    for (const { news } of tabs) expect(news.map(({ topics }) => topics)).toEqual([TOPICS, ['jobs', 'workers']]);
+    for (const { update } of tabs) expect(update.map(({ topics }) => topics)).toEqual([TOPICS, ['jobs', 'workers']]);
   });
 
   it('takes a slower stream while events are left out, and only then', async () => {
@@ -54,18 +54,18 @@ describe('stream hub', () => {
   });
 
   it('moves with its tabs, and ends when none is looked at', () => {
-    const { wish } = tab('http://a');
-    wish('http://b');
+    const { renewSubscription } = tab('http://a');
+    renewSubscription('http://b');
     expect(open()).toEqual(['b']);
-    wish('');
+    renewSubscription('');
     expect(open()).toEqual([]);
   });
 
   it('replaces a stream that fell silent, and forgets a tab that did', async () => {
-    const { news } = tab('http://a');
+    const { update } = tab('http://a');
     await jest.advanceTimersByTimeAsync(45_000);
-    expect(news.map(({ isOpen }) => isOpen)).toEqual([true, false, true]);
-    await jest.advanceTimersByTimeAsync(3 * WISH_EVERY_MS);
+    expect(update.map(({ isOpen }) => isOpen)).toEqual([true, false, true]);
+    await jest.advanceTimersByTimeAsync(3 * RENEW_EVERY_MS);
     expect(open()).toEqual([]);
   });
 });

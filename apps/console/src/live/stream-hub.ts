@@ -3,7 +3,7 @@ import { topicReader, TOPICS, type Topic } from './topics.js';
 /**
  * How often a tab renews its subscription. A tab that misses three renewals is assumed to have crashed and is dropped.
  */
-export const WISH_EVERY_MS = 20_000;
+export const RENEW_EVERY_MS = 20_000;
 const GATHER_MS = 100;
 const RECONNECT_MS = 1_000;
 /** A stream that is silent for this long is considered broken. Coordinators send a keepalive comment every 15 s. */
@@ -12,14 +12,14 @@ const SILENCE_MS = 40_000;
 /** How long to use a slower, cheaper event stream after a flood of events. */
 const FLOOD_MS = 15_000;
 
-export interface News {
+export interface StreamUpdate {
   readonly isOpen: boolean;
   readonly topics: readonly Topic[];
 }
 
 /** Shares one event stream among any number of tabs, and closes it while no tab is watching. */
 export class StreamHub {
-  private readonly tabs = new Map<MessagePort, { origin: string; heardAtMs: number }>();
+  private readonly tabs = new Map<MessagePort, { origin: string; renewedAtMs: number }>();
   private readonly gathered = new Set<Topic>();
   private stream: { url: string; stop: AbortController; isOpen: boolean } | undefined;
   private floodAtMs = -Infinity;
@@ -32,16 +32,16 @@ export class StreamHub {
     port.onmessage = ({ data: origin }: MessageEvent<string>) => {
       const before = this.tabs.get(port)?.origin;
       this.tabs.delete(port);
-      if (origin !== '') this.tabs.set(port, { origin, heardAtMs: Date.now() });
+      if (origin !== '') this.tabs.set(port, { origin, renewedAtMs: Date.now() });
       this.settle();
       if (before === undefined && this.stream?.isOpen)
-        port.postMessage({ isOpen: true, topics: TOPICS } satisfies News);
+        port.postMessage({ isOpen: true, topics: TOPICS } satisfies StreamUpdate);
     };
   }
 
   private settle(): void {
-    for (const [port, { heardAtMs }] of this.tabs)
-      if (Date.now() - heardAtMs > 3 * WISH_EVERY_MS) this.tabs.delete(port);
+    for (const [port, { renewedAtMs }] of this.tabs)
+      if (Date.now() - renewedAtMs > 3 * RENEW_EVERY_MS) this.tabs.delete(port);
     const every = Date.now() - this.floodAtMs < FLOOD_MS ? '5s' : '500ms';
     const wanted = [...this.tabs.values()].map(({ origin }) => `${origin}/v1/events?every=${every}`);
     if (this.stream !== undefined && wanted.includes(this.stream.url)) return;
@@ -62,24 +62,28 @@ export class StreamHub {
     }).catch(() => undefined);
     if (this.stream !== stream) return;
     this.stream = undefined;
-    this.tell();
+    this.notifyTabs();
     setTimeout(() => this.settle(), RECONNECT_MS);
   }
 
   private gather(topics: readonly Topic[]): void {
-    if (this.gathered.size === 0 && topics.length > 0) setTimeout(() => this.tell(), GATHER_MS);
+    if (this.gathered.size === 0 && topics.length > 0) setTimeout(() => this.notifyTabs(), GATHER_MS);
     for (const topic of topics) this.gathered.add(topic);
   }
 
-  private tell(): void {
-    const news: News = { isOpen: this.stream !== undefined, topics: [...this.gathered] };
+  private notifyTabs(): void {
+    const update: StreamUpdate = { isOpen: this.stream !== undefined, topics: [...this.gathered] };
     this.gathered.clear();
-    for (const port of this.tabs.keys()) port.postMessage(news);
+    for (const port of this.tabs.keys()) port.postMessage(update);
   }
 }
 
 /** Reads server-sent events and reports their topics until the stream ends, fails or goes silent. */
-async function readEvents(url: string, stop: AbortController, tell: (topics: readonly Topic[]) => void): Promise<void> {
+async function readEvents(
+  url: string,
+  stop: AbortController,
+  onTopics: (topics: readonly Topic[]) => void,
+): Promise<void> {
   const watch = () => setTimeout(() => stop.abort(), SILENCE_MS);
   let silence = watch();
   try {
@@ -90,13 +94,13 @@ async function readEvents(url: string, stop: AbortController, tell: (topics: rea
     });
     if (!ok || body === null) return;
     // Anything may have changed while disconnected, so report every topic. This is why no cursor is needed.
-    tell(TOPICS);
+    onTopics(TOPICS);
     const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     const topicsOf = topicReader();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       clearTimeout(silence);
       silence = watch();
-      tell(topicsOf(chunk.value));
+      onTopics(topicsOf(chunk.value));
     }
   } finally {
     clearTimeout(silence);

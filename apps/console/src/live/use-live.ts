@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { current } from '../api/coordinators.js';
-import { isPassing, messageOf } from '../api/problem.js';
+import { isTransient, messageOf } from '../api/problem.js';
 import { changesSent, read } from '../api/requests.js';
 import { isWatching, onChanges } from './changes.js';
 import { Pacer, type Pace } from './pacer.js';
@@ -41,10 +41,10 @@ export function useLive<Data>(
         data = await load(stop.signal);
       } catch (thrown) {
         error = thrown;
-        if (!isPassing(error)) data = undefined;
+        if (!isTransient(error)) data = undefined;
       }
       if (!stop.signal.aborted) setState({ key, data, error: error === undefined ? undefined : messageOf(error) });
-      return !isPassing(error);
+      return !isTransient(error);
     };
     const pacer = new Pacer(refresh, { busyMs, idleMs });
     let origin = current.peek();
@@ -72,7 +72,7 @@ export function useLive<Data>(
 }
 
 /** Like `useLive`, for a read-only POST request. An undefined body fetches nothing. */
-export function useAsked<Data>(path: string, body: object | undefined, topics: readonly Topic[] = []): Live<Data> {
+export function useLivePost<Data>(path: string, body: object | undefined, topics: readonly Topic[] = []): Live<Data> {
   return useLive(body && path + JSON.stringify(body), topics, {
     idleMs: Infinity,
     load: (stop) => read<Data>(path, stop, body),

@@ -28,7 +28,7 @@ export function LineList({ view, window, marked, extend, showAround, onMoved }: 
     sticks: false,
   });
   const lines = linesOf(window);
-  const look = (element: HTMLElement) => {
+  const trackScroll = (element: HTMLElement) => {
     const { scrollTop, scrollHeight, clientHeight } = element;
     const all = [...element.querySelectorAll<HTMLElement>('.line')];
     const index = all.findIndex((row) => row.offsetTop + row.offsetHeight > scrollTop);
@@ -46,7 +46,7 @@ export function LineList({ view, window, marked, extend, showAround, onMoved }: 
     else if (sticks) element.scrollTop = element.scrollHeight;
     else if (row?.isConnected)
       element.scrollTop += row.offsetTop - rowTop - (element.scrollTop === 0 ? CONTEXT_PIXELS : 0);
-    look(element);
+    trackScroll(element);
   }, [window]);
   const rows = useMemo(
     () =>
@@ -64,7 +64,7 @@ export function LineList({ view, window, marked, extend, showAround, onMoved }: 
       aria-live="off"
       aria-label="Lines"
       tabIndex={0}
-      onScroll={(event) => look(event.currentTarget)}
+      onScroll={(event) => trackScroll(event.currentTarget)}
     >
       {window.isTruncated && !window.hasEarlier && <p class="empty">Earlier output is no longer kept.</p>}
       {rows}

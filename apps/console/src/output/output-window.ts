@@ -10,18 +10,18 @@ export const MAX_LINES = 800;
 
 export type Stream = 'stdout' | 'stderr';
 /** A position in the output, as a byte offset into each stream. */
-export type Place = Readonly<Record<Stream, number>>;
+export type OutputPosition = Readonly<Record<Stream, number>>;
 
 interface Stretch {
   readonly lines: readonly Line[];
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: OutputPosition;
+  readonly to: OutputPosition;
 }
 
 /** A contiguous range of lines from an attempt's output. */
 export interface OutputWindow {
   readonly stretches: readonly Stretch[];
-  readonly size: Place;
+  readonly size: OutputPosition;
   readonly hasEarlier: boolean;
   readonly hasLater: boolean;
   readonly hasEnded: boolean;
@@ -35,7 +35,7 @@ export function linesOf({ stretches }: Pick<OutputWindow, 'stretches'>): Line[] 
   return stretches.flatMap(({ lines }) => lines);
 }
 
-export function edgeOf({ stretches }: OutputWindow, direction: Direction): Place | undefined {
+export function edgeOf({ stretches }: OutputWindow, direction: Direction): OutputPosition | undefined {
   return direction === 'earlier' ? stretches[0]?.from : stretches.at(-1)?.to;
 }
 
@@ -43,7 +43,7 @@ export function edgeOf({ stretches }: OutputWindow, direction: Direction): Place
  * Builds the query for one page of lines. Without a position it reads backwards from the end, or forwards from the
  * start.
  */
-export function queryFrom(place: Place | undefined, direction: Direction): Query {
+export function queryFrom(place: OutputPosition | undefined, direction: Direction): Query {
   return {
     stdoutPosition: place?.stdout,
     stderrPosition: place?.stderr,

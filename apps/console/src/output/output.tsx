@@ -6,12 +6,12 @@ import { Choice, Field, Form } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
 import { size } from '../text/format.js';
 import { LineList } from './line-list.js';
-import { edgeOf, type Place } from './output-window.js';
+import { edgeOf, type OutputPosition } from './output-window.js';
 import { useOutput, type View } from './use-output.js';
 
 const STREAMS = { '': 'Both', stdout: 'stdout', stderr: 'stderr' };
 const STEPS = 1_000;
-const NOWHERE: Place = { stdout: 0, stderr: 0 };
+const NOWHERE: OutputPosition = { stdout: 0, stderr: 0 };
 
 /** The output viewer for one attempt. It opens at the last lines. */
 export function Output({ jobId, attempt, title }: { jobId: string; attempt: number; title: string }) {
@@ -20,7 +20,7 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
   const [sight, setSight] = useState<{ top?: Line | undefined; isAtBottom: boolean }>({ isAtBottom: true });
   const { shown, error, extend, isSearching, isFollowing } = useOutput(jobId, attempt, view, sight.isAtBottom);
   const sizes = shown?.window.size ?? NOWHERE;
-  const bytes = ({ stdout, stderr }: Place) =>
+  const bytes = ({ stdout, stderr }: OutputPosition) =>
     (view.stream === 'stderr' ? 0 : stdout) + (view.stream === 'stdout' ? 0 : stderr);
   const type = (text: string) => {
     setTyped(text);
@@ -73,12 +73,12 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt: numb
           />
         )}
       </Loaded>
-      <Places share={share} sizes={sizes} go={(at) => setView({ ...view, at })} />
+      <PositionSlider share={share} sizes={sizes} go={(at) => setView({ ...view, at })} />
     </Card>
   );
 }
 
-function Places({ share, sizes, go }: { share: number; sizes: Place; go: (at: View['at']) => void }) {
+function PositionSlider({ share, sizes, go }: { share: number; sizes: OutputPosition; go: (at: View['at']) => void }) {
   // While focused, the slider shows the chosen value. Otherwise it would snap back in short output, where adjacent
   // steps reach the same line.
   const [chosen, setChosen] = useState<number | undefined>(undefined);

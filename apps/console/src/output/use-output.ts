@@ -1,11 +1,11 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
-import { isPassing, messageOf } from '../api/problem.js';
+import { isTransient, messageOf } from '../api/problem.js';
 import { read } from '../api/requests.js';
 import type { Lines } from '../api/types.js';
 import { isWatching } from '../live/changes.js';
 import { edgeOf, extended, linesOf, PAGE_LINES, queryFrom, windowOf } from './output-window.js';
-import type { Direction, OutputWindow, Place } from './output-window.js';
+import type { Direction, OutputWindow, OutputPosition } from './output-window.js';
 
 const POLL_MS = 1_000;
 
@@ -14,7 +14,7 @@ export interface View {
   /** `stdout`, `stderr`, or an empty string for both. */
   readonly stream: string;
   readonly search: string;
-  readonly at: 'start' | 'end' | Place;
+  readonly at: 'start' | 'end' | OutputPosition;
 }
 
 interface State {
@@ -31,7 +31,7 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
   const window = state.shown?.view === view ? state.shown.window : undefined;
 
   const run = (
-    work: (ask: (from: Place | undefined, direction: Direction) => Promise<Lines>) => Promise<OutputWindow>,
+    work: (ask: (from: OutputPosition | undefined, direction: Direction) => Promise<Lines>) => Promise<OutputWindow>,
   ) => {
     stop.current.abort();
     const { signal } = (stop.current = new AbortController());
@@ -71,7 +71,7 @@ export function useOutput(jobId: string, attempt: number, view: View, isAtBottom
   const isFollowing = window !== undefined && !window.hasEnded && !window.hasLater && isAtBottom && isWatching.value;
   useEffect(() => {
     const hasFailed = state.error !== undefined;
-    if (state.isBusy || (hasFailed && !(isPassing(state.error) && isWatching.peek()))) return undefined;
+    if (state.isBusy || (hasFailed && !(isTransient(state.error) && isWatching.peek()))) return undefined;
     const next = () => (window === undefined ? open() : isSearching ? extend(onwards) : isFollowing && follow(window));
     const timer = setTimeout(next, isSearching && !hasFailed ? 0 : POLL_MS);
     return () => clearTimeout(timer);

@@ -16,7 +16,7 @@ import { counted } from '../text/format.js';
 const BACKLOG_MS = 5 * MINUTE_MS;
 const MOST_LISTED = 5;
 
-type Trouble = readonly [word: string, text: Children];
+type Alert = readonly [word: string, text: Children];
 
 /**
  * The overview card that lists the newest failure, late or failing schedules, unsent notifications and stuck queues.
@@ -26,15 +26,15 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const failure = useLive(stats.data && `failure ${failedId}`, [], { load: (stop) => newestFailure(failedId, stop) });
   const schedules = useSchedules({ busyMs: 15_000 });
   const notified = useLive<NotificationList>(may('listNotifications') ? '/v1/notifications' : undefined, []);
-  const troubles = [
-    ...(schedules.data ?? []).flatMap(ofSchedule),
-    ...(notified.data?.notifications ?? []).flatMap(ofNotification),
-    ...(queues.data?.queues ?? []).flatMap(ofQueue),
+  const alerts = [
+    ...(schedules.data ?? []).flatMap(scheduleAlerts),
+    ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
+    ...(queues.data?.queues ?? []).flatMap(queueAlerts),
   ];
-  const list = (some: readonly Trouble[]) => (
+  const list = (some: readonly Alert[]) => (
     <ul class="list">
       {some.map(([word, text]) => (
-        <li class="trouble">
+        <li class="attention-item">
           <Badge word={word} />
           <span>{text}</span>
         </li>
@@ -45,14 +45,14 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
     <Card title="Needs attention">
       {failure.data && <NewestFailure job={failure.data} />}
       <Failure text={schedules.error ?? queues.error} />
-      {troubles.length > 0 && list(troubles.slice(0, MOST_LISTED))}
-      {troubles.length > MOST_LISTED && (
+      {alerts.length > 0 && list(alerts.slice(0, MOST_LISTED))}
+      {alerts.length > MOST_LISTED && (
         <details>
-          <summary>{troubles.length - MOST_LISTED} more</summary>
-          {list(troubles.slice(MOST_LISTED))}
+          <summary>{alerts.length - MOST_LISTED} more</summary>
+          {list(alerts.slice(MOST_LISTED))}
         </details>
       )}
-      {troubles.length === 0 && schedules.data && queues.data && (
+      {alerts.length === 0 && schedules.data && queues.data && (
         <p class="empty">No schedule is late, and no queue is stuck.</p>
       )}
     </Card>
@@ -84,7 +84,7 @@ function NewestFailure({ job }: { job: Job }) {
   );
 }
 
-function ofSchedule({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Trouble[] {
+function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Alert[] {
   if (lateSinceMs === undefined && toneOf(lastResult?.state) !== 'bad') return [];
   const success = lastSuccessMs ? (
     <>
@@ -103,7 +103,7 @@ function ofSchedule({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Sche
   ];
 }
 
-function ofQueue({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Trouble[] {
+function queueAlerts({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Alert[] {
   if (ready === 0 || (!paused && Number(oldestReadyMs) < BACKLOG_MS)) return [];
   return [
     [
@@ -116,7 +116,7 @@ function ofQueue({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Trouble[
   ];
 }
 
-function ofNotification({ name, unsent }: NotificationList['notifications'][number]): Trouble[] {
+function notificationAlerts({ name, unsent }: NotificationList['notifications'][number]): Alert[] {
   const failed = unsent.filter(({ failedTries }) => failedTries > 0).length;
   return failed === 0
     ? []

@@ -1,5 +1,5 @@
 import type { Cluster, QueueList } from '../api/types.js';
-import { Verdict } from '../cluster/health-summary.js';
+import { HealthSummary } from '../cluster/health-summary.js';
 import { NewestJobs } from '../jobs/job-table.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { Facts, Page } from '../components/layout.js';
@@ -13,7 +13,7 @@ export function OverviewPage({ cluster }: { cluster: Live<Cluster> }) {
   return (
     <Page title="Overview">
       <div class="columns even">
-        <Verdict cluster={cluster} />
+        <HealthSummary cluster={cluster} />
         {queues.data && <UnderWay {...queues.data} />}
       </div>
       <div class="columns even">
@@ -37,7 +37,7 @@ function UnderWay({ queues }: QueueList) {
   return (
     <div class="card">
       <Facts
-        look="figures"
+        variant="figures"
         of={{ Running: link('running', 'assigned'), Ready: link('ready'), Waiting: link('waiting') }}
       />
     </div>

@@ -66,7 +66,7 @@ function Chart({ points, total, partial }: Stats) {
   return (
     <>
       <Facts
-        look="figures"
+        variant="figures"
         of={{
           Succeeded: number(succeeded),
           Failed: number(failed + expired),

@@ -1,5 +1,5 @@
 import type { Placement } from '../api/types.js';
-import { useAsked } from '../live/use-live.js';
+import { useLivePost } from '../live/use-live.js';
 import { Field, Form, useFields } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
 import { Badge, Meter } from '../components/marks.js';
@@ -11,15 +11,15 @@ import { WhatIf } from './what-if.js';
 const RING_PLACES = 720;
 
 const PREFERRED: readonly Column<Placement['preferred'][number]>[] = [
-  { title: 'Falls to, in order', look: 'lead', cell: ({ workerId }) => workerId },
-  { title: 'Now', look: 'bare', cell: ({ verdict }) => <Badge word={verdict} /> },
+  { title: 'Falls to, in order', variant: 'lead', cell: ({ workerId }) => workerId },
+  { title: 'Now', variant: 'bare', cell: ({ verdict }) => <Badge word={verdict} /> },
   { title: 'Busy', cell: (it) => <Meter used={it.activeAttempts} of={it.capacity} /> },
 ];
 
 export function PlacementPage() {
   const asked = { key: parameter('key') || 'customer-1', queue: parameter('queue'), handler: parameter('handler') };
   const [form, bind] = useFields(asked);
-  const live = useAsked<Placement>('/v1/placement:show', { ...asked, ringPlaces: RING_PLACES }, ['workers', 'jobs']);
+  const live = useLivePost<Placement>('/v1/placement:show', { ...asked, ringPlaces: RING_PLACES }, ['workers', 'jobs']);
   return (
     <Page title="Placement">
       <div class="columns even">

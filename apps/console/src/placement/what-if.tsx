@@ -1,5 +1,5 @@
 import type { Simulation } from '../api/types.js';
-import { useAsked } from '../live/use-live.js';
+import { useLivePost } from '../live/use-live.js';
 import { Field, Form, Select, useFields } from '../components/fields.js';
 import { Card, Facts, Loaded } from '../components/layout.js';
 import { Badge } from '../components/marks.js';
@@ -9,14 +9,14 @@ import { number, percent } from '../text/format.js';
 import { POLICIES } from './policies.js';
 
 const EFFECTS: readonly Column<Simulation['workers'][number]>[] = [
-  { title: 'Worker', look: 'lead', cell: ({ workerId }) => workerId },
-  { title: 'Change', look: 'bare', cell: ({ change }) => <Badge word={change} /> },
+  { title: 'Worker', variant: 'lead', cell: ({ workerId }) => workerId },
+  { title: 'Change', variant: 'bare', cell: ({ change }) => <Badge word={change} /> },
   { title: 'Share of keys', cell: (it) => `${percent(it.shareBefore)} → ${percent(it.shareAfter)}` },
   { title: 'Next jobs', cell: (it) => `${number(it.jobsBefore)} → ${number(it.jobsAfter)}` },
 ];
 
 const MOVES: readonly Column<Simulation['moves'][number]>[] = [
-  { title: 'Key', look: 'lead', cell: ({ key }) => <code>{key}</code> },
+  { title: 'Key', variant: 'lead', cell: ({ key }) => <code>{key}</code> },
   { title: 'From', cell: ({ from }) => from || 'nobody' },
   { title: 'To', cell: ({ to }) => to || 'nobody' },
 ];
@@ -31,7 +31,7 @@ export function WhatIf({ queue, suggestions }: { queue: string; suggestions: rea
     remove: asked.remove.split(/[\s,]+/).filter(Boolean),
     placement: asked.policy || undefined,
   };
-  const live = useAsked<Simulation>('/v1/placement:simulate', isAsked ? request : undefined);
+  const live = useLivePost<Simulation>('/v1/placement:simulate', isAsked ? request : undefined);
   return (
     <Card title="What a change would move">
       <Form class="fields narrow" submit={() => navigate(here(form))}>
@@ -69,7 +69,7 @@ function Effects(it: Simulation) {
   return (
     <>
       <div role="status">
-        <Facts look="figures" of={figures} />
+        <Facts variant="figures" of={figures} />
       </div>
       <Table label="Effect on workers" rows={it.workers} columns={EFFECTS} keyOf={({ workerId }) => workerId} />
       {it.moves.length > 0 && <Table label="Keys that move" rows={it.moves} columns={MOVES} keyOf={({ key }) => key} />}

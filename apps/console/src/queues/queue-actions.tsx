@@ -5,7 +5,7 @@ import type { Queue } from '../api/types.js';
 import { BulkDialog } from '../jobs/bulk-dialog.js';
 import { filterOf } from '../jobs/job-filter.js';
 import { Action } from '../components/action.js';
-import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { queueFile } from '../text/job-file.js';
 import { QueueEditor } from './queue-editor.js';
@@ -23,7 +23,7 @@ export function PauseOrResume({ queue, paused }: Queue) {
       No more of its jobs start. Those that run go on.
     </ReasonDialog>
   );
-  return <Opens dialog={dialog}>Pause</Opens>;
+  return <DialogButton dialog={dialog}>Pause</DialogButton>;
 }
 
 export function QueueActions({ queue }: { queue: Queue }) {
@@ -38,13 +38,13 @@ export function QueueActions({ queue }: { queue: Queue }) {
   return (
     <>
       <PauseOrResume {...queue} />
-      {deadLetters > 0 && may('retryJobs', name) && <Opens dialog={retryDialog}>Retry failed jobs</Opens>}
-      {may('setQueue', name) && <Opens dialog={<QueueEditor queue={queue} />}>Edit</Opens>}
+      {deadLetters > 0 && may('retryJobs', name) && <DialogButton dialog={retryDialog}>Retry failed jobs</DialogButton>}
+      {may('setQueue', name) && <DialogButton dialog={<QueueEditor queue={queue} />}>Edit</DialogButton>}
       <JobFileButton name={name} write={() => queueFile(queue)} />
       {revision !== '0' && may('resetQueue', name) && (
-        <Opens class="bad" dialog={resetDialog}>
+        <DialogButton class="bad" dialog={resetDialog}>
           Reset
-        </Opens>
+        </DialogButton>
       )}
     </>
   );

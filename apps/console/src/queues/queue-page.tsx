@@ -50,7 +50,7 @@ function Standing({ settings, ...it }: Queue) {
   return (
     <>
       <Facts
-        look="figures"
+        variant="figures"
         of={{
           Running: number(it.running),
           Ready: number(it.ready),

@@ -1,7 +1,7 @@
 import { may } from '../api/session.js';
 import type { Queue, QueueList } from '../api/types.js';
 import { useLive } from '../live/use-live.js';
-import { Opens } from '../components/dialog.js';
+import { DialogButton } from '../components/dialog.js';
 import { Loaded, Page } from '../components/layout.js';
 import { Badge, LinkTo, Meter } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
@@ -11,10 +11,10 @@ import { PauseOrResume } from './queue-actions.js';
 import { QueueEditor } from './queue-editor.js';
 
 const COLUMNS: readonly Column<Queue>[] = [
-  { title: 'Queue', look: 'lead', cell: ({ queue }) => <LinkTo section="queues" id={queue} /> },
+  { title: 'Queue', variant: 'lead', cell: ({ queue }) => <LinkTo section="queues" id={queue} /> },
   {
     title: 'State',
-    look: 'bare',
+    variant: 'bare',
     cell: ({ paused, pauseReason }) => (
       <>
         <Badge word={paused ? 'paused' : 'active'} /> {pauseReason}
@@ -26,11 +26,11 @@ const COLUMNS: readonly Column<Queue>[] = [
     cell: ({ running, settings }) =>
       settings?.maxRunning ? <Meter used={running} of={settings.maxRunning} /> : number(running),
   },
-  { title: 'Ready', look: 'number', cell: ({ ready }) => number(ready) },
-  { title: 'Oldest ready', look: 'number', cell: ({ oldestReadyMs }) => oldestReadyMs && roughly(oldestReadyMs) },
-  { title: 'Waiting', look: 'number', cell: ({ waiting }) => number(waiting) },
-  { title: 'Dead letters', look: 'number', cell: ({ deadLetters }) => number(deadLetters) },
-  { title: 'Actions', look: 'buttons', cell: (queue) => <PauseOrResume {...queue} /> },
+  { title: 'Ready', variant: 'number', cell: ({ ready }) => number(ready) },
+  { title: 'Oldest ready', variant: 'number', cell: ({ oldestReadyMs }) => oldestReadyMs && roughly(oldestReadyMs) },
+  { title: 'Waiting', variant: 'number', cell: ({ waiting }) => number(waiting) },
+  { title: 'Dead letters', variant: 'number', cell: ({ deadLetters }) => number(deadLetters) },
+  { title: 'Actions', variant: 'buttons', cell: (queue) => <PauseOrResume {...queue} /> },
 ];
 
 export function QueuesPage() {
@@ -40,9 +40,9 @@ export function QueuesPage() {
       title="Queues"
       actions={
         may('setQueue') && (
-          <Opens class="primary" dialog={<QueueEditor />}>
+          <DialogButton class="primary" dialog={<QueueEditor />}>
             New queue
-          </Opens>
+          </DialogButton>
         )
       }
     >

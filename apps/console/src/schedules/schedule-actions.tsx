@@ -2,9 +2,9 @@ import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Schedule, Triggered } from '../api/types.js';
-import { useAsked } from '../live/use-live.js';
+import { useLivePost } from '../live/use-live.js';
 import { Action } from '../components/action.js';
-import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { Field, Select, useFields } from '../components/fields.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { Failure } from '../components/layout.js';
@@ -54,19 +54,19 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   return (
     <>
       {can('trigger') && (
-        <Opens class="primary" dialog={triggerDialog}>
+        <DialogButton class="primary" dialog={triggerDialog}>
           Run now
-        </Opens>
+        </DialogButton>
       )}
       {paused && can('resume') && <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>}
-      {!paused && can('pause') && <Opens dialog={pauseDialog}>Pause</Opens>}
-      {can('backfill') && <Opens dialog={<Backfill scheduleId={scheduleId} />}>Backfill</Opens>}
-      {can('set') && <Opens dialog={<ScheduleEditor schedule={schedule} />}>Edit</Opens>}
+      {!paused && can('pause') && <DialogButton dialog={pauseDialog}>Pause</DialogButton>}
+      {can('backfill') && <DialogButton dialog={<Backfill scheduleId={scheduleId} />}>Backfill</DialogButton>}
+      {can('set') && <DialogButton dialog={<ScheduleEditor schedule={schedule} />}>Edit</DialogButton>}
       <JobFileButton name={scheduleId} write={() => scheduleFile(schedule)} />
       {can('delete') && (
-        <Opens class="bad" dialog={deleteDialog}>
+        <DialogButton class="bad" dialog={deleteDialog}>
           Delete
-        </Opens>
+        </DialogButton>
       )}
     </>
   );
@@ -80,7 +80,7 @@ function Backfill({ scheduleId }: { scheduleId: string }) {
   });
   const fromMs = Date.parse(from);
   const toMs = Date.parse(to);
-  const preview = useAsked<{ nominalMs: string[] }>(
+  const preview = useLivePost<{ nominalMs: string[] }>(
     '/v1/schedules:preview',
     fromMs > 0 ? { scheduleId, afterMs: fromMs - 1, count: MOST_PREVIEWED } : undefined,
   );

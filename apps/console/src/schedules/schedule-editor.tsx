@@ -5,7 +5,7 @@ import { change } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Schedule } from '../api/types.js';
 import { Dialog } from '../components/dialog.js';
-import { Choice, Field, Select, useFields, useSettled, type Bound } from '../components/fields.js';
+import { Choice, Field, Select, useFields, useDebounced, type Bound } from '../components/fields.js';
 import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { formOf, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
@@ -76,7 +76,7 @@ function When({ form, bind }: { form: ScheduleForm; bind: (name: keyof ScheduleF
           <Field label="Offset" placeholder="none" {...bind('offset')} />
         </div>
       )}
-      <div class="preview">{previewOf(useSettled(form))}</div>
+      <div class="preview">{previewOf(useDebounced(form))}</div>
     </>
   );
 }

@@ -9,7 +9,7 @@ import { taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { number } from '../text/format.js';
 import { ScheduleActions } from './schedule-actions.js';
-import { CATCH_UPS, OVERLAPS, reasonOf, standingOf, timingOf } from './schedule-text.js';
+import { CATCH_UPS, OVERLAPS, reasonOf, statusOf, timingOf } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
 
@@ -18,12 +18,12 @@ const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill' };
 const LEDGER: readonly Column<Decision>[] = [
   {
     title: 'Nominal time',
-    look: 'lead',
+    variant: 'lead',
     cell: ({ fromMs, throughMs }) => timeOf(fromMs) + (throughMs === fromMs ? '' : ` to ${timeOf(throughMs)}`),
   },
   {
     title: 'Became',
-    look: 'bare',
+    variant: 'bare',
     cell: ({ outcome, count }) => (
       <>
         <Badge word={outcome} />
@@ -33,13 +33,13 @@ const LEDGER: readonly Column<Decision>[] = [
   },
   {
     title: 'Why',
-    look: 'bare',
+    variant: 'bare',
     cell: ({ origin = 'timer', reason }) =>
       [ORIGINS[origin], origin !== 'timer' && reason === 'due' ? '' : reasonOf(reason)].filter(Boolean).join('; '),
   },
   {
     title: 'Job',
-    look: 'bare',
+    variant: 'bare',
     cell: ({ jobId }) =>
       jobId && (
         <span class="whole">
@@ -54,7 +54,7 @@ export function SchedulePage({ scheduleId }: { scheduleId: string }) {
   return (
     <Page
       title={scheduleId}
-      badge={live.data && <Badge word={standingOf(live.data)} />}
+      badge={live.data && <Badge word={statusOf(live.data)} />}
       actions={live.data && <ScheduleActions schedule={live.data} />}
     >
       <Loaded from={live}>

@@ -47,7 +47,7 @@ export function timingOf(spec: ScheduleSpec | undefined): string {
   return `every ${exactly(interval.everyMs)}${interval.offsetMs === '0' ? '' : `, offset ${exactly(interval.offsetMs)}`}`;
 }
 
-export function standingOf({ lateSinceMs, paused, nextNominalMs }: Schedule): string {
+export function statusOf({ lateSinceMs, paused, nextNominalMs }: Schedule): string {
   if (lateSinceMs !== undefined) return 'late';
   return paused ? 'paused' : nextNominalMs === undefined ? 'ended' : 'active';
 }

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { path } from '../api/paths.js';
 import { may } from '../api/session.js';
 import type { Schedule } from '../api/types.js';
-import { Opens } from '../components/dialog.js';
+import { DialogButton } from '../components/dialog.js';
 import { Field } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
@@ -10,14 +10,14 @@ import { Table, type Column } from '../components/table.js';
 import { taskOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 import { ScheduleEditor } from './schedule-editor.js';
-import { standingOf, timingOf } from './schedule-text.js';
+import { statusOf, timingOf } from './schedule-text.js';
 import { Timelines } from './timelines.js';
 import { useSchedules } from './use-schedules.js';
 
 const COLUMNS: readonly Column<Schedule>[] = [
-  { title: 'Schedule', look: 'lead', cell: ({ scheduleId }) => <LinkTo section="schedules" id={scheduleId} /> },
-  { title: 'State', look: 'bare', cell: (it) => <Badge word={standingOf(it)} /> },
-  { title: 'When', look: 'bare', cell: ({ spec }) => <code>{timingOf(spec)}</code> },
+  { title: 'Schedule', variant: 'lead', cell: ({ scheduleId }) => <LinkTo section="schedules" id={scheduleId} /> },
+  { title: 'State', variant: 'bare', cell: (it) => <Badge word={statusOf(it)} /> },
+  { title: 'When', variant: 'bare', cell: ({ spec }) => <code>{timingOf(spec)}</code> },
   {
     title: 'Last result',
     cell: ({ lastResult: last }) =>
@@ -43,9 +43,9 @@ export function SchedulesPage() {
       title="Schedules"
       actions={
         may('setSchedule') && (
-          <Opens class="primary" dialog={<ScheduleEditor />}>
+          <DialogButton class="primary" dialog={<ScheduleEditor />}>
             New schedule
-          </Opens>
+          </DialogButton>
         )
       }
     >

@@ -76,11 +76,11 @@ function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs
 
 function chip({ fromMs, word, count, jobId }: CalendarTime) {
   const text = `${shortClockOf(fromMs)} ${spaced(word)}${count > 1 ? ` × ${number(count)}` : ''}`;
-  const look = `chip ${toneOf(word)}`;
+  const className = `chip ${toneOf(word)}`;
   return jobId === '' ? (
-    <span class={look}>{text}</span>
+    <span class={className}>{text}</span>
   ) : (
-    <a class={look} href={path`/jobs/${jobId}`}>
+    <a class={className} href={path`/jobs/${jobId}`}>
       {text}
     </a>
   );

@@ -5,7 +5,7 @@ import { needsToken, read } from '../api/requests.js';
 import { caller } from '../api/session.js';
 import type { Caller, Cluster } from '../api/types.js';
 import { ClusterPage } from '../cluster/cluster-page.js';
-import { toneOfCluster, Verdict } from '../cluster/health-summary.js';
+import { toneOfCluster, HealthSummary } from '../cluster/health-summary.js';
 import { JobPage } from '../job/job-page.js';
 import { JobsPage } from '../jobs/jobs-page.js';
 import { useLive, type Live } from '../live/use-live.js';
@@ -38,7 +38,9 @@ function Console() {
       <Header tone={toneOfCluster(cluster)} />
       <main id="content">
         <CutOff />
-        {toneOfCluster(cluster) === 'bad' && !['/', '/cluster'].includes(pathname) && <Verdict cluster={cluster} />}
+        {toneOfCluster(cluster) === 'bad' && !['/', '/cluster'].includes(pathname) && (
+          <HealthSummary cluster={cluster} />
+        )}
         <Guarded key={pathname} pathname={pathname} cluster={cluster} />
         <OpenDialog />
         <Toast />

@@ -50,7 +50,7 @@ export function Header({ tone = 'good' }: { tone: Tone | undefined }) {
         {shown.map(([name, to]) => (
           <a key={to} href={`/${to}`} aria-current={to === section ? 'page' : undefined}>
             {name}
-            {to === 'cluster' && tone !== 'good' && <i class={`dot ${tone}`} role="img" aria-label="has trouble" />}
+            {to === 'cluster' && tone !== 'good' && <i class={`dot ${tone}`} role="img" aria-label="has a problem" />}
           </a>
         ))}
       </nav>

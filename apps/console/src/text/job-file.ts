@@ -93,12 +93,12 @@ function httpFields({ expectedStatuses, body, ...others }: NonNullable<JobSpec['
 
 /** Drops a message's empty fields, and converts the rest to the names and units of job files. */
 function fieldsOf(message: object = {}): Fields {
-  const told = Object.entries(message as Fields).filter(([name, value]) => {
+  const present = Object.entries(message as Fields).filter(([name, value]) => {
     if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
     return ZERO_COUNTS.includes(name) || Boolean(name.endsWith('Ms') ? Number(value) : value);
   });
   return Object.fromEntries(
-    told.map(([name, value]) => [NAMES[name] ?? name.replace(/Ms$/, ''), valueOf(name, value)]),
+    present.map(([name, value]) => [NAMES[name] ?? name.replace(/Ms$/, ''), valueOf(name, value)]),
   );
 }
 

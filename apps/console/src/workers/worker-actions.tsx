@@ -3,7 +3,7 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Worker } from '../api/types.js';
 import { Action } from '../components/action.js';
-import { Dialog, Opens, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
 import { parseDuration } from '../text/durations.js';
 
@@ -23,8 +23,10 @@ export function WorkerActions({ workerId, state, scheduling }: Worker) {
   return (
     <>
       {scheduling !== 'active' && <Action run={() => set(workerId, { scheduling: 'active' })}>Take back</Action>}
-      {state === 'online' && scheduling === 'active' && <Opens dialog={cordon}>Cordon</Opens>}
-      {state === 'online' && scheduling !== 'draining' && <Opens dialog={<Drain workerId={workerId} />}>Drain</Opens>}
+      {state === 'online' && scheduling === 'active' && <DialogButton dialog={cordon}>Cordon</DialogButton>}
+      {state === 'online' && scheduling !== 'draining' && (
+        <DialogButton dialog={<Drain workerId={workerId} />}>Drain</DialogButton>
+      )}
     </>
   );
 }
@@ -40,7 +42,7 @@ function Drain({ workerId }: { workerId: string }) {
         <Field
           label="Move jobs after"
           placeholder="never"
-          hint="Such as 10m: what still runs then starts anew elsewhere."
+          hint="Such as 10m: what still runs then restarts elsewhere."
           {...bind('after')}
         />
       </div>

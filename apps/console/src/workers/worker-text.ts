@@ -8,7 +8,7 @@ import { counted } from '../text/format.js';
  */
 const SILENT_MS = 4_000;
 
-export function standingOf({ state, scheduling, activeAttempts }: Worker): string | undefined {
+export function statusOf({ state, scheduling, activeAttempts }: Worker): string | undefined {
   if (state !== 'online' || scheduling === 'active') return state;
   return scheduling === 'draining' && activeAttempts === 0 ? 'drained' : scheduling;
 }
@@ -22,7 +22,7 @@ export function whyAvoided(worker: Worker): string {
     const eviction = evictAtMs && activeAttempts > 0 ? `; what runs is moved at ${timeOf(evictAtMs)}` : '';
     return `Gets no jobs: ${worker.schedulingReason || 'no reason was given'}${eviction}`;
   }
-  if (Number(heardAgoMs) > SILENT_MS) return `Not heard for ${roughly(heardAgoMs)}`;
+  if (Number(heardAgoMs) > SILENT_MS) return `No heartbeat for ${roughly(heardAgoMs)}`;
   return activeAttempts >= worker.capacity ? 'Gets no jobs: all its capacity is in use' : '';
 }
 

@@ -9,12 +9,12 @@ import { Table, type Column } from '../components/table.js';
 import { parameter } from '../shell/router.js';
 import { number, pairs, size } from '../text/format.js';
 import { WorkerActions } from './worker-actions.js';
-import { rankOf, standingOf, whyAvoided } from './worker-text.js';
+import { rankOf, statusOf, whyAvoided } from './worker-text.js';
 
 const COLUMNS: readonly Column<Worker>[] = [
   {
     title: 'Worker',
-    look: 'lead',
+    variant: 'lead',
     cell: ({ workerId, host, version }) => (
       <>
         <a href={withQuery('/jobs', { worker: workerId })}>{workerId}</a>
@@ -24,10 +24,10 @@ const COLUMNS: readonly Column<Worker>[] = [
   },
   {
     title: 'State',
-    look: 'bare',
+    variant: 'bare',
     cell: (it) => (
       <>
-        <Badge word={standingOf(it)} />
+        <Badge word={statusOf(it)} />
         <small>{whyAvoided(it)}</small>
       </>
     ),
@@ -46,14 +46,14 @@ const COLUMNS: readonly Column<Worker>[] = [
       </>
     ),
   },
-  { title: 'Actions', look: 'buttons', cell: (it) => <WorkerActions {...it} /> },
+  { title: 'Actions', variant: 'buttons', cell: (it) => <WorkerActions {...it} /> },
 ];
 
 export function WorkersPage() {
   const live = useLive<WorkerList>('/v1/workers?includeGone=true', ['workers', 'jobs'], { idleMs: 10_000 });
   const [text, setText] = useState(parameter('find'));
   const matches = (it: Worker) =>
-    [it.workerId, it.host, standingOf(it), pairs(it.labels), ...it.handlers]
+    [it.workerId, it.host, statusOf(it), pairs(it.labels), ...it.handlers]
       .join(' ')
       .toLowerCase()
       .includes(text.toLowerCase());

@@ -17,8 +17,8 @@ const FILTERS = { '': 'All', 'assigned,running': 'Running', 'failed,expired': 'F
 
 const COLUMNS: readonly Column<Job>[] = [
   {
-    title: 'Part',
-    look: 'lead',
+    title: 'Child job',
+    variant: 'lead',
     cell: ({ parent = '', part = '' }) => (
       <a class="mono" href={path`/jobs/${parent}.${part}`}>
         {part}
@@ -27,7 +27,7 @@ const COLUMNS: readonly Column<Job>[] = [
   },
   {
     title: 'State',
-    look: 'bare',
+    variant: 'bare',
     cell: (job) => (
       <>
         <Badge word={stateOf(job)} /> {job.state !== 'succeeded' && outcomeOf(job)}
@@ -38,7 +38,7 @@ const COLUMNS: readonly Column<Job>[] = [
   // A job summary contains only the last attempt, so that is the first element of `attempts`.
   {
     title: 'Took',
-    look: 'number',
+    variant: 'number',
     cell: ({ attempts: [last] }) => last?.startedAtMs && <Took fromMs={last.startedAtMs} toMs={last.finishedAtMs} />,
   },
 ];
@@ -82,24 +82,24 @@ export function Progress({ jobId, parts }: { jobId: string; parts: Parts }) {
  * Shows the output of a failed child job. A parent has no output of its own, and this is what a user needs to see when
  * it fails.
  */
-export function FailedPart({ parent, prefix = '' }: { parent: string; prefix?: string }) {
+export function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const live = useLive<JobList>(withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 }), [
     'jobs',
   ]);
   const job = live.data?.jobs[0];
-  if (job?.parts) return <FailedPart parent={job.jobId} prefix={`${job.part}.`} />;
+  if (job?.parts) return <FailedChildOutput parent={job.jobId} prefix={`${job.part}.`} />;
   const attempt = job?.attempts.at(-1)?.attempt;
   return job && attempt ? (
     <Output
       key={`${job.jobId} ${attempt}`}
       jobId={job.jobId}
       attempt={attempt}
-      title={`Output of part ${prefix}${job.part}`}
+      title={`Output of child job ${prefix}${job.part}`}
     />
   ) : null;
 }
 
-export function PartList({ parent }: { parent: string }) {
+export function ChildJobList({ parent }: { parent: string }) {
   const states = parameter('states');
   const pageToken = parameter('pageToken');
   const live = useLive<JobList>(
@@ -108,7 +108,7 @@ export function PartList({ parent }: { parent: string }) {
   );
   return (
     <Card
-      title="Parts"
+      title="Child jobs"
       actions={
         <Choice
           label="States"
@@ -121,9 +121,9 @@ export function PartList({ parent }: { parent: string }) {
       <Loaded from={live}>
         {({ jobs, nextPageToken }) => (
           <>
-            <Table label="Parts" rows={jobs} columns={COLUMNS} keyOf={({ part = '' }) => part} empty="None." />
-            {pageToken && <a href={here({ pageToken: '' })}>First parts</a>}
-            {nextPageToken && <a href={here({ pageToken: nextPageToken })}>Further parts</a>}
+            <Table label="Child jobs" rows={jobs} columns={COLUMNS} keyOf={({ part = '' }) => part} empty="None." />
+            {pageToken && <a href={here({ pageToken: '' })}>First child jobs</a>}
+            {nextPageToken && <a href={here({ pageToken: nextPageToken })}>Further child jobs</a>}
           </>
         )}
       </Loaded>

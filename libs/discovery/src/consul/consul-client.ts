@@ -95,7 +95,7 @@ export class ConsulClient {
   private readonly watching: Consul;
   private readonly host: string;
   private readonly timeoutMs: number;
-  private readonly turnstile = new ConcurrencyLimiter(MAX_CONNECTIONS);
+  private readonly limiter = new ConcurrencyLimiter(MAX_CONNECTIONS);
   /**
    * Lists all checks on this Consul agent. Callers share requests, because a registry has thousands of checks and needs
    * the list for each.
@@ -104,7 +104,7 @@ export class ConsulClient {
   /** The contexts of requests in flight, which `close` cancels. */
   private readonly open = new Set<EventEmitter>();
   /** When a request last finished with anything other than a timeout. */
-  private heardAtMs = -Infinity;
+  private lastResponseAtMs = -Infinity;
   private closed = false;
 
   constructor(private readonly options: ConsulOptions) {
@@ -231,10 +231,11 @@ export class ConsulClient {
    */
   private async ask(call: (common: object) => Promise<unknown>): Promise<Answer> {
     const askedAtMs = performance.now();
-    const leave = await this.turnstile.enter();
+    const leave = await this.limiter.enter();
     try {
-      const silentMs = performance.now() - Math.max(askedAtMs, this.heardAtMs);
-      if (silentMs > this.timeoutMs && !this.closed) throw storeUnavailable('consul', this.late(this.timeoutMs));
+      const silentMs = performance.now() - Math.max(askedAtMs, this.lastResponseAtMs);
+      if (silentMs > this.timeoutMs && !this.closed)
+        throw storeUnavailable('consul', this.timeoutMessage(this.timeoutMs));
       return await this.request(call, this.timeoutMs);
     } finally {
       leave();
@@ -251,7 +252,7 @@ export class ConsulClient {
     this.open.delete(context);
     if (this.closed) throw storeClosed();
     const failure = types.isNativeError(answer) ? (answer as Failure) : undefined;
-    if (failure?.isTimeout !== true) this.heardAtMs = performance.now();
+    if (failure?.isTimeout !== true) this.lastResponseAtMs = performance.now();
     if (failure !== undefined) throw storeUnavailable('consul', this.reasonOf(failure, timeoutMs), failure);
     return answer as Answer;
   }
@@ -259,17 +260,17 @@ export class ConsulClient {
   private reasonOf({ statusCode, response, isTimeout, code, message }: Failure, timeoutMs: number): string {
     const { host } = this;
     if (statusCode !== undefined) {
-      const said = textOf(response?.body).trim().slice(0, MAX_TEXT_CHARACTERS);
-      return `Consul answered ${statusCode}${said === '' ? '' : `: ${said}`}${HINTS[statusCode] ?? ''}`;
+      const detail = textOf(response?.body).trim().slice(0, MAX_TEXT_CHARACTERS);
+      return `Consul answered ${statusCode}${detail === '' ? '' : `: ${detail}`}${HINTS[statusCode] ?? ''}`;
     }
-    if (isTimeout === true) return this.late(timeoutMs);
+    if (isTimeout === true) return this.timeoutMessage(timeoutMs);
     if (code === 'ECONNREFUSED') return `nothing listens at ${host}`;
     if (code === 'ECONNRESET') return `${host} closed the connection without an answer${TOO_MANY}`;
     if (/wrong version number/.test(message)) return `${host} does not speak https: is its address http://${host}?`;
     return /SELF_SIGNED|UNABLE_TO/.test(code ?? '') ? `${message}; check --consul-ca` : message;
   }
 
-  private late(timeoutMs: number): string {
+  private timeoutMessage(timeoutMs: number): string {
     return `${this.host} did not answer within ${Math.ceil(timeoutMs)} ms`;
   }
 }

@@ -70,8 +70,8 @@ describe('node store on a Consul that misbehaves', () => {
     expect(seen).toEqual([null, '7', '9', null, '5', null, '6']);
   });
 
-  it('an answer of servers without a leader, a refusal or a failure changes no membership and is said', async () => {
-    const told: string[][] = [];
+  it('an answer of servers without a leader, a refusal or a failure changes no membership and is reported', async () => {
+    const reported: string[][] = [];
     const bad = [
       { headers: { 'x-consul-knownleader': 'false' } },
       { headers: { 'x-consul-results-filtered-by-acls': 'true' } },
@@ -86,10 +86,10 @@ describe('node store on a Consul that misbehaves', () => {
       if (!health.healthy) reasons.push(health.reason);
       return bad[asked - 2] ?? { body: entries(testNode()) };
     };
-    open().watch('worker', (nodes) => told.push(nodes.map(({ nodeId }) => nodeId)));
+    open().watch('worker', (nodes) => reported.push(nodes.map(({ nodeId }) => nodeId)));
     await healthIs(false);
     await healthIs(true);
-    expect(told).toEqual([['w1']]);
+    expect(reported).toEqual([['w1']]);
     expect(reasons).toEqual([
       'Consul has no leader',
       'the token may not read all services',
@@ -131,7 +131,7 @@ describe('node store on a Consul that misbehaves', () => {
     ]);
   });
 
-  it('an older incarnation that was left on the Consul agent is taken away; a newer one, there or elsewhere, is yielded to', async () => {
+  it('an older incarnation that was left on the Consul agent is removed; a newer one, there or elsewhere, wins', async () => {
     const check = (incarnation: number, Status: string) => ({
       [`service:${incarnation}`]: { ServiceID: `synod-worker:w1:${incarnation}`, ServiceName: 'synod-worker', Status },
     });
@@ -167,7 +167,7 @@ describe('node store on a Consul that misbehaves', () => {
     await store.close();
   });
 
-  it('a Consul that is not there is said to be not there', async () => {
+  it('a Consul that is not listening is reported as such', async () => {
     // Use the local port of a client socket: no other process can take it, and nothing listens on it.
     const client = connect(Number(new URL(consul.url).port), '127.0.0.1');
     await once(client, 'connect');
@@ -184,7 +184,7 @@ describe('node store on a Consul that misbehaves', () => {
     [429, 'Your IP is issuing too many concurrent connections', expect.stringContaining('http_max_conns_per_client')],
     [502, '', 'Consul answered 502'],
     [200, '<html>Welcome</html>', expect.stringMatching(/^127\.0\.0\.1:\d+ does not answer as Consul does$/)],
-  ])('what Consul says with status %i is said whole, with what to do', async (status, body, reason: unknown) => {
+  ])('a Consul error with status %i is reported in full, with advice', async (status, body, reason: unknown) => {
     consul.script = () => ({ status, body });
     await expect(open().register(testNode())).rejects.toMatchObject({ facts: { code: 'storeUnavailable', reason } });
   });
@@ -205,7 +205,7 @@ describe('node store on a Consul that misbehaves', () => {
     );
   });
 
-  it('registrations that take longer than the time-out in all succeed, and news come meanwhile', async () => {
+  it('registrations that take longer than the time-out in all succeed, and watches get updates meanwhile', async () => {
     consul.answerMs = 40;
     open({ requestTimeoutMs: 1_000 }).watch('worker', () => undefined);
     const nodes = Array.from({ length: 200 }, (_, index) => testNode({ nodeId: `w${index}` }));
@@ -216,7 +216,7 @@ describe('node store on a Consul that misbehaves', () => {
     expect(paths.lastIndexOf('/v1/health/service/synod-worker')).toBeGreaterThan(100);
   });
 
-  it('a Consul that answers nobody is unavailable for those too who wait for a connection', async () => {
+  it('a Consul that answers nobody also fails the requests that wait for a connection', async () => {
     open({ requestTimeoutMs: 300 });
     consul.script = () => undefined;
     const all = Array.from({ length: 20 }, (_, index) => store.renew(testNode({ nodeId: `w${index}` })));

@@ -41,7 +41,7 @@ export function createConsulNodeStore(options: ConsulNodeStoreOptions, modules: 
 }
 
 /** A node that this process registered, and when it last checked other hosts for a newer incarnation. */
-interface Made {
+interface Registered {
   readonly node: NodeRecord;
   readonly verifiedAtMs: number;
 }
@@ -50,12 +50,12 @@ interface Made {
  * The most registrations to remember, since a registry relays for many hosts. A forgotten node is simply registered
  * again.
  */
-const MAX_MADE = 20_000;
+const MAX_REGISTERED = 20_000;
 
 class ConsulDriver implements StoreDriver {
   private readonly client: ConsulClient;
   private readonly prefix: string;
-  private readonly made = new Map<string, Made>();
+  private readonly registered = new Map<string, Registered>();
   private readonly watches = new Map<NodeKind, ServiceWatch>();
 
   constructor(
@@ -67,14 +67,14 @@ class ConsulDriver implements StoreDriver {
   }
 
   async renew(node: NodeRecord): Promise<void> {
-    const known = this.made.get(node.nodeId);
+    const known = this.registered.get(node.nodeId);
     const seen = this.context.membership.find(node.nodeId);
     if (seen !== undefined && seen.incarnation > node.incarnation) await this.giveUp(node, seen.incarnation);
     const renewed =
       known !== undefined &&
       sameNode(known.node, node) &&
       (await this.client.pass(serviceId(this.prefix, node.kind, node.nodeId, node.incarnation)));
-    if (!renewed) await this.make(node);
+    if (!renewed) await this.createRegistration(node);
     else if (this.nowMs() - known.verifiedAtMs > (this.options.verifyIntervalMs ?? DEFAULT_VERIFY_INTERVAL_MS)) {
       await this.verify(node);
       this.remember(node);
@@ -82,7 +82,7 @@ class ConsulDriver implements StoreDriver {
   }
 
   async remove(nodeId: string, incarnation: number): Promise<void> {
-    this.made.delete(nodeId);
+    this.registered.delete(nodeId);
     for (const kind of NODE_KINDS) {
       for (const { id } of await this.client.localServices(serviceName(this.prefix, kind))) {
         const found = incarnationOfId(id, this.prefix, kind, nodeId);
@@ -105,7 +105,7 @@ class ConsulDriver implements StoreDriver {
     return Promise.resolve();
   }
 
-  private async make(node: NodeRecord): Promise<void> {
+  private async createRegistration(node: NodeRecord): Promise<void> {
     const older = await this.verify(node);
     const deregisterAfterMs = this.options.deregisterAfterMs ?? DEFAULT_DEREGISTER_AFTER_MS;
     await this.client.register(nodeToService(this.prefix, node), { ttlMs: node.ttlMs, deregisterAfterMs });
@@ -144,7 +144,7 @@ class ConsulDriver implements StoreDriver {
   }
 
   private async giveUp(node: NodeRecord, newest: number): Promise<never> {
-    this.made.delete(node.nodeId);
+    this.registered.delete(node.nodeId);
     await this.client
       .deregister(serviceId(this.prefix, node.kind, node.nodeId, node.incarnation))
       .catch(() => undefined);
@@ -152,10 +152,10 @@ class ConsulDriver implements StoreDriver {
   }
 
   private remember(node: NodeRecord): void {
-    this.made.delete(node.nodeId);
-    this.made.set(node.nodeId, { node, verifiedAtMs: this.nowMs() });
-    const [oldest] = this.made.keys();
-    if (this.made.size > MAX_MADE && oldest !== undefined) this.made.delete(oldest);
+    this.registered.delete(node.nodeId);
+    this.registered.set(node.nodeId, { node, verifiedAtMs: this.nowMs() });
+    const [oldest] = this.registered.keys();
+    if (this.registered.size > MAX_REGISTERED && oldest !== undefined) this.registered.delete(oldest);
   }
 
   private nowMs(): number {

@@ -5,7 +5,7 @@ import type { ConsulService } from './consul-client.js';
 
 /** Consul allows 64 metadata entries per service, with values of up to 512 characters. */
 const MAX_VALUE_CHARS = 512;
-const MAX_LABEL_PARTS = 50;
+const MAX_LABEL_CHUNKS = 50;
 
 /** The Consul service name for a kind of node, such as `synod-worker`. */
 export function serviceName(prefix: string, kind: NodeKind): string {
@@ -45,28 +45,28 @@ export function nodeToService(prefix: string, node: NodeRecord): ConsulService {
       capacity: String(node.capacity),
       version: node.version.slice(0, MAX_VALUE_CHARS),
       ttlMs: String(node.ttlMs),
-      ...labelParts(node),
+      ...labelChunks(node),
     },
   };
 }
 
-function labelParts(node: NodeRecord): Record<string, string> {
+function labelChunks(node: NodeRecord): Record<string, string> {
   // Consul's limit is in bytes, so escape non-ASCII characters to make each character one byte.
   const text = JSON.stringify(node.labels).replace(
     /[\u0080-\uffff]/g,
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
   const count = Math.ceil(text.length / MAX_VALUE_CHARS);
-  if (count > MAX_LABEL_PARTS) {
-    const most = MAX_VALUE_CHARS * MAX_LABEL_PARTS;
+  if (count > MAX_LABEL_CHUNKS) {
+    const most = MAX_VALUE_CHARS * MAX_LABEL_CHUNKS;
     const message = `node ${node.nodeId}: its labels have more than the ${most} characters that Consul can hold; use fewer or shorter ones`;
     throw new DiscoveryError({ code: 'nodeInvalid', field: 'labels' }, message);
   }
-  const parts = Array.from({ length: count }, (_, index) => [
+  const chunks = Array.from({ length: count }, (_, index) => [
     labelKey(index),
     text.slice(index * MAX_VALUE_CHARS, (index + 1) * MAX_VALUE_CHARS),
   ]);
-  return Object.fromEntries(parts) as Record<string, string>;
+  return Object.fromEntries(chunks) as Record<string, string>;
 }
 
 /** Converts a Consul service to a node. Returns undefined if Synod didn't register the service. */

@@ -49,7 +49,7 @@ export class ServiceWatch {
   private async query(): Promise<void> {
     const { kind, prefix, waitMs } = this.settings;
     const { health, membership, modules } = this.context;
-    const part = `watch of ${kind}`;
+    const component = `watch of ${kind}`;
     try {
       const name = serviceName(prefix, kind);
       // After a failure, use index 0 so that the query doesn't block and recovery is noticed immediately.
@@ -59,7 +59,7 @@ export class ServiceWatch {
       this.index = answer.index < this.index ? 0n : answer.index;
       this.failures = 0;
       this.answered = true;
-      health.recovered(part);
+      health.recovered(component);
       const nodes = answer.services.map((service) => serviceToNode(service, kind));
       membership.setKind(
         kind,
@@ -70,7 +70,7 @@ export class ServiceWatch {
       if (this.closed) return;
       const { facts, message } = asDiscoveryError('consul', caught);
       this.failures += 1;
-      health.failed(part, facts.code === 'storeUnavailable' ? facts.reason : message);
+      health.failed(component, facts.code === 'storeUnavailable' ? facts.reason : message);
       this.again(backoffMs(this.failures, FIRST_RETRY_MS, LONGEST_RETRY_MS, modules.random));
     }
   }

@@ -1,7 +1,7 @@
 import { settled } from '../discovery.spec-support.js';
 import { shareRuns } from './share-runs.js';
 
-it('who calls while a run is under way shares the next one; a failed run is that of its callers alone', async () => {
+it('callers that arrive during a run share the next one; a failed run rejects only its own callers', async () => {
   const runs: { resolve: (value: number) => void; reject: (error: Error) => void }[] = [];
   const shared = shareRuns(() => new Promise<number>((resolve, reject) => runs.push({ resolve, reject })));
   const first = [shared(), shared()];

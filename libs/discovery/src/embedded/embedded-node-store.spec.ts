@@ -19,7 +19,7 @@ describe('embedded node store', () => {
     expect(ids(group, 2)).toEqual(['w1', 'w2']);
   });
 
-  it('the leader ends a node that was unheard for its ttl, within a sweep, by one command', async () => {
+  it('the leader removes a node that was not renewed within its ttl, within a sweep, by one command', async () => {
     const time = clock();
     const group = new FakeGroup(2, testModules(time));
     await group.at(1).renew(testNode({ ttlMs: 3_000 }));
@@ -30,7 +30,7 @@ describe('embedded node store', () => {
     expect(group.log.slice(1)).toEqual([{ type: 'deregisterNode', nodeId: 'w1', incarnation: 1, cause: 'expired' }]);
   });
 
-  it('a new leader counts all as heard when it began to lead', async () => {
+  it('a new leader treats all nodes as renewed when it takes over', async () => {
     const time = clock();
     const group = new FakeGroup(2, testModules(time));
     await group.at(0).renew(testNode({ ttlMs: 3_000 }));
@@ -77,7 +77,7 @@ describe('embedded node store', () => {
     expect(ids(group)).toEqual([]);
   });
 
-  it('after close nothing is swept, relayed or told', async () => {
+  it('after close nothing is swept, relayed or reported', async () => {
     const time = clock();
     const group = new FakeGroup(1, testModules(time));
     await group.at(0).register(testNode());

@@ -101,11 +101,11 @@ class EmbeddedDriver implements StoreDriver {
 
   private sweep(): void {
     this.liveness.update(this.applied, this.replicated.leading());
-    this.relayHeard();
+    this.relayRenewals();
     for (const node of this.liveness.expired()) void this.expire(node);
   }
 
-  private relayHeard(): void {
+  private relayRenewals(): void {
     if (this.toRelay.size === 0) return;
     const renewals = [...this.toRelay.values()].map(({ nodeId, incarnation }) => ({ nodeId, incarnation }));
     this.toRelay.clear();

@@ -34,7 +34,7 @@ export class MembershipStream {
     this.closed = true;
     this.cancelTimer();
     this.stream?.cancel();
-    this.context.health.recovered(this.part());
+    this.context.health.recovered(this.component());
   }
 
   private async follow(): Promise<void> {
@@ -49,7 +49,7 @@ export class MembershipStream {
       for await (const { nodes } of messagesOf<WireWatchNodesResponse>(stream)) {
         if (this.closed) return;
         this.failures = 0;
-        this.context.health.recovered(this.part());
+        this.context.health.recovered(this.component());
         this.take(nodes.map((node) => nodeFromWire(node)));
       }
     } catch (error) {
@@ -60,7 +60,7 @@ export class MembershipStream {
     rotation.leave(address);
     this.failures += 1;
     // Report an outage only after every server has failed in a row.
-    if (this.failures >= rotation.size) this.context.health.failed(this.part(), `${address}: ${reason}`);
+    if (this.failures >= rotation.size) this.context.health.failed(this.component(), `${address}: ${reason}`);
     const { random, timers } = this.context.modules;
     const round = Math.ceil(this.failures / rotation.size);
     this.cancelTimer = timers.after(
@@ -74,7 +74,7 @@ export class MembershipStream {
     else this.context.membership.setKind(this.kind, nodes);
   }
 
-  private part(): string {
+  private component(): string {
     return `watch of ${this.kind ?? 'all'}`;
   }
 }

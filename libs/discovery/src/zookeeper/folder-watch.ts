@@ -19,7 +19,7 @@ const PAUSE_MS = 20;
 export class FolderWatch {
   /** The folder's entries by name. The value is undefined for an entry that is not a valid registration. */
   private known = new Map<string, NodeRecord | undefined>();
-  private looking = false;
+  private isRefreshing = false;
   /** True if the folder changed after the current read began, so another read is needed. */
   private changedMeanwhile = false;
   private failures = 0;
@@ -33,11 +33,11 @@ export class FolderWatch {
   ) {}
 
   changed(path: string): void {
-    if (path === this.settings.folder) this.lookIn(PAUSE_MS * (1 + fraction(this.context.modules.random)));
+    if (path === this.settings.folder) this.scheduleRefresh(PAUSE_MS * (1 + fraction(this.context.modules.random)));
   }
 
-  look(): void {
-    this.lookIn(0);
+  refresh(): void {
+    this.scheduleRefresh(0);
   }
 
   close(): void {
@@ -45,34 +45,34 @@ export class FolderWatch {
     this.cancelNext();
   }
 
-  private lookIn(delayMs: number): void {
+  private scheduleRefresh(delayMs: number): void {
     this.changedMeanwhile = true;
-    if (this.looking || this.closed) return;
+    if (this.isRefreshing || this.closed) return;
     this.cancelNext();
-    this.cancelNext = this.context.modules.timers.after(delayMs, () => void this.lookOnce());
+    this.cancelNext = this.context.modules.timers.after(delayMs, () => void this.refreshOnce());
   }
 
-  private async lookOnce(): Promise<void> {
+  private async refreshOnce(): Promise<void> {
     const { health, membership, modules } = this.context;
-    const part = `watch of ${this.settings.kind}`;
-    this.looking = true;
+    const component = `watch of ${this.settings.kind}`;
+    this.isRefreshing = true;
     this.changedMeanwhile = false;
     let pauseMs = PAUSE_MS;
     try {
       await this.readAll();
       if (this.closed) return;
       this.failures = 0;
-      health.recovered(part);
+      health.recovered(component);
       membership.setKind(this.settings.kind, this.inOrder());
     } catch (caught) {
       const { facts, message } = asDiscoveryError('zookeeper', caught);
       this.failures += 1;
       this.changedMeanwhile = true;
-      health.failed(part, facts.code === 'storeUnavailable' ? facts.reason : message);
+      health.failed(component, facts.code === 'storeUnavailable' ? facts.reason : message);
       pauseMs = backoffMs(this.failures, FIRST_RETRY_MS, LONGEST_RETRY_MS, modules.random);
     }
-    this.looking = false;
-    if (this.changedMeanwhile) this.lookIn(pauseMs);
+    this.isRefreshing = false;
+    if (this.changedMeanwhile) this.scheduleRefresh(pauseMs);
   }
 
   private async readAll(): Promise<void> {

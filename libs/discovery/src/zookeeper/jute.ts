@@ -2,42 +2,42 @@
 // or -1 for null.
 
 export class JuteWriter {
-  private readonly parts: Buffer[] = [];
+  private readonly chunks: Buffer[] = [];
 
   int(value: number): this {
     const bytes = Buffer.allocUnsafe(4);
     bytes.writeInt32BE(value);
-    this.parts.push(bytes);
+    this.chunks.push(bytes);
     return this;
   }
 
   long(value: bigint): this {
     const bytes = Buffer.allocUnsafe(8);
     bytes.writeBigInt64BE(value);
-    this.parts.push(bytes);
+    this.chunks.push(bytes);
     return this;
   }
 
   bool(value: boolean): this {
-    this.parts.push(Buffer.from([value ? 1 : 0]));
+    this.chunks.push(Buffer.from([value ? 1 : 0]));
     return this;
   }
 
   /** Writes length-prefixed bytes. A string is encoded as UTF-8. */
   bytes(value: string | Buffer): this {
     const bytes = Buffer.from(value);
-    this.int(bytes.length).parts.push(bytes);
+    this.int(bytes.length).chunks.push(bytes);
     return this;
   }
 
   /** Returns the written bytes as a complete message, prefixed with its length. */
   message(): Buffer {
-    const body = Buffer.concat(this.parts);
+    const body = Buffer.concat(this.chunks);
     return new JuteWriter().bytes(body).body();
   }
 
   body(): Buffer {
-    return Buffer.concat(this.parts);
+    return Buffer.concat(this.chunks);
   }
 }
 

@@ -21,10 +21,10 @@ export class ZooKeeperClient {
   async createEphemeral(path: string, data: string): Promise<void> {
     let code = await this.create(path, data, EPHEMERAL);
     if (code === CODE.noNode) {
-      await this.makeFolder(path.slice(0, path.lastIndexOf('/')));
+      await this.createFolder(path.slice(0, path.lastIndexOf('/')));
       code = await this.create(path, data, EPHEMERAL);
     }
-    if (code === CODE.noNode) throw storeUnavailable('zookeeper', `${path} can't be made`);
+    if (code === CODE.noNode) throw storeUnavailable('zookeeper', `${path} can't be created`);
   }
 
   async exists(path: string): Promise<boolean> {
@@ -51,13 +51,13 @@ export class ZooKeeperClient {
     const ask = () => this.session.call(OPERATION.getChildren, new JuteWriter().bytes(folder).bool(watch));
     const first = await ask();
     if (first.code === CODE.ok) return first.body.texts();
-    await this.makeFolder(folder);
+    await this.createFolder(folder);
     const { code, body } = await ask();
     if (code !== CODE.ok) throw storeUnavailable('zookeeper', `${folder} can't be read`);
     return body.texts();
   }
 
-  private async makeFolder(path: string): Promise<void> {
+  private async createFolder(path: string): Promise<void> {
     for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
       await this.create(end < 0 ? path : path.slice(0, end), '', PERSISTENT);
       if (end < 0) return;

@@ -28,7 +28,7 @@ export function createZooKeeperNodeStore(options: ZooKeeperNodeStoreOptions, mod
 }
 
 /** A registration that this process created, with the timer that expires it. */
-interface Made {
+interface Registered {
   readonly node: NodeRecord;
   readonly path: string;
   readonly cancelEnd: CancelTimer;
@@ -37,7 +37,7 @@ interface Made {
 class ZooKeeperDriver implements StoreDriver {
   private readonly session: ZooKeeperSession;
   private readonly client: ZooKeeperClient;
-  private readonly made = new Map<string, Made>();
+  private readonly registered = new Map<string, Registered>();
   private readonly watches = new Map<NodeKind, FolderWatch>();
   private stamps = 0;
 
@@ -51,7 +51,7 @@ class ZooKeeperDriver implements StoreDriver {
     this.session = new ZooKeeperSession(options, context.modules, {
       connected: () => {
         context.health.recovered('session');
-        eachWatch((watch) => watch.look());
+        eachWatch((watch) => watch.refresh());
       },
       disconnected: (reason) => context.health.failed('session', reason),
       changed: (path) => eachWatch((watch) => watch.changed(path)),
@@ -60,9 +60,9 @@ class ZooKeeperDriver implements StoreDriver {
   }
 
   async renew(node: NodeRecord): Promise<void> {
-    const known = this.made.get(node.nodeId);
+    const known = this.registered.get(node.nodeId);
     const isThere = known !== undefined && sameNode(known.node, node) && (await this.client.exists(known.path));
-    const path = isThere ? known.path : await this.make(node);
+    const path = isThere ? known.path : await this.createRegistration(node);
     this.remember({ node, path });
     if (known !== undefined && known.path !== path) await this.client.remove(known.path);
   }
@@ -77,13 +77,13 @@ class ZooKeeperDriver implements StoreDriver {
       if (this.watches.has(each)) continue;
       const watch = new FolderWatch({ kind: each, folder: this.folder(each) }, this.client, this.context);
       this.watches.set(each, watch);
-      watch.look();
+      watch.refresh();
     }
   }
 
   async close(): Promise<void> {
     for (const watch of this.watches.values()) watch.close();
-    for (const nodeId of [...this.made.keys()]) this.forget(nodeId);
+    for (const nodeId of [...this.registered.keys()]) this.forget(nodeId);
     await this.session.close();
   }
 
@@ -91,7 +91,7 @@ class ZooKeeperDriver implements StoreDriver {
    * Creates a registration and returns its path. Registrations of older incarnations are deleted, so that their owners
    * notice.
    */
-  private async make(node: NodeRecord): Promise<string> {
+  private async createRegistration(node: NodeRecord): Promise<string> {
     const { nodeId, incarnation, kind } = node;
     const newest = await this.removeOthers(kind, nodeId, (found) => found < incarnation);
     if (newest > incarnation) {
@@ -115,7 +115,7 @@ class ZooKeeperDriver implements StoreDriver {
   private async removeOthers(
     kind: NodeKind,
     nodeId: string,
-    shallGo: (incarnation: number) => boolean,
+    shouldRemove: (incarnation: number) => boolean,
   ): Promise<number> {
     const folder = this.folder(kind);
     let newest = 0;
@@ -123,7 +123,7 @@ class ZooKeeperDriver implements StoreDriver {
       const found = parseRegistrationName(name);
       if (found?.nodeId !== nodeId) continue;
       newest = Math.max(newest, found.incarnation);
-      if (shallGo(found.incarnation)) await this.client.remove(`${folder}/${name}`);
+      if (shouldRemove(found.incarnation)) await this.client.remove(`${folder}/${name}`);
     }
     return newest;
   }
@@ -132,23 +132,23 @@ class ZooKeeperDriver implements StoreDriver {
    * Records a registration and schedules its deletion after the TTL. ZooKeeper itself would keep it for as long as the
    * session lives.
    */
-  private remember({ node, path }: Pick<Made, 'node' | 'path'>): void {
+  private remember({ node, path }: Pick<Registered, 'node' | 'path'>): void {
     this.forget(node.nodeId);
     const endAfter = (delayMs: number): void => {
       const cancelEnd = this.context.modules.timers.after(delayMs, () => {
         this.client.remove(path).then(
-          () => this.made.get(node.nodeId)?.path === path && this.forget(node.nodeId),
-          () => this.made.get(node.nodeId)?.path === path && endAfter(RETRY_MS),
+          () => this.registered.get(node.nodeId)?.path === path && this.forget(node.nodeId),
+          () => this.registered.get(node.nodeId)?.path === path && endAfter(RETRY_MS),
         );
       });
-      this.made.set(node.nodeId, { node, path, cancelEnd });
+      this.registered.set(node.nodeId, { node, path, cancelEnd });
     };
     endAfter(node.ttlMs);
   }
 
   private forget(nodeId: string): void {
-    this.made.get(nodeId)?.cancelEnd();
-    this.made.delete(nodeId);
+    this.registered.get(nodeId)?.cancelEnd();
+    this.registered.delete(nodeId);
   }
 
   private folder(kind: NodeKind): string {

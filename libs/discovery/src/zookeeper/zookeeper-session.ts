@@ -79,14 +79,14 @@ export class ZooKeeperSession {
   private timeoutMs: number;
   private xid = 0;
   /** The reason for the last disconnection. Empty once the session is ready again. */
-  private trouble = '';
+  private disconnectReason = '';
   private failures = 0;
   private nextServer: number;
   private received: Buffer = Buffer.alloc(0);
   /** The requests that await a response, by transaction id, in the order sent. */
   private readonly sent = new Map<number, Request>();
   private unsent: Request[] = [];
-  private heardAtMs = 0;
+  private lastReceivedAtMs = 0;
   private cancelBeat: CancelTimer = () => undefined;
   private cancelRetry: CancelTimer = () => undefined;
 
@@ -104,11 +104,14 @@ export class ZooKeeperSession {
   /** Sends a request. Rejects with `storeUnavailable` on a timeout, or if the result code is not in {@link CODE}. */
   call(operation: number, body: JuteWriter): Promise<Reply> {
     return new Promise((resolve, reject) => {
-      const tooLong = this.options.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
-      const cancel = this.modules.timers.after(tooLong, () => {
+      const requestLimitMs = this.options.requestTimeoutMs ?? DEFAULT_REQUEST_TIMEOUT_MS;
+      const cancel = this.modules.timers.after(requestLimitMs, () => {
         this.unsent = this.unsent.filter((each) => each !== request);
         settle(
-          storeUnavailable('zookeeper', this.trouble || `${this.place} did not answer within ${String(tooLong)} ms`),
+          storeUnavailable(
+            'zookeeper',
+            this.disconnectReason || `${this.serverAddress} did not answer within ${String(requestLimitMs)} ms`,
+          ),
         );
       });
       const settle = (reply: Reply | Error): void => {
@@ -133,7 +136,7 @@ export class ZooKeeperSession {
     this.drop('closed');
   }
 
-  private get place(): string {
+  private get serverAddress(): string {
     const { host, port } = this.options.servers[this.nextServer] ?? { host: '', port: 0 };
     return `${host}:${String(port)}`;
   }
@@ -144,7 +147,7 @@ export class ZooKeeperSession {
     const socket = connect({ host, port, noDelay: true });
     this.socket = socket;
     this.received = Buffer.alloc(0);
-    this.heardAtMs = this.modules.clock.monotonicMs();
+    this.lastReceivedAtMs = this.modules.clock.monotonicMs();
     this.cancelBeat = this.modules.timers.every(this.timeoutMs / 6, () => this.beat());
     const own = (act: () => void) => (): void => {
       if (this.socket === socket) act();
@@ -155,11 +158,13 @@ export class ZooKeeperSession {
     );
     socket.on('data', (data) => own(() => this.take(data))());
     socket.on('error', (error: NodeJS.ErrnoException) =>
-      own(() => this.drop(error.code === 'ECONNREFUSED' ? `nothing listens at ${this.place}` : error.message))(),
+      own(() =>
+        this.drop(error.code === 'ECONNREFUSED' ? `nothing listens at ${this.serverAddress}` : error.message),
+      )(),
     );
     socket.on(
       'close',
-      own(() => this.drop(`${this.place} ended the connection`)),
+      own(() => this.drop(`${this.serverAddress} ended the connection`)),
     );
   }
 
@@ -172,17 +177,17 @@ export class ZooKeeperSession {
    * Pings the server to keep the session alive, and drops the connection if the server has been silent for too long.
    */
   private beat(): void {
-    const silentMs = this.modules.clock.monotonicMs() - this.heardAtMs;
-    if (silentMs > (this.timeoutMs * 2) / 3) this.drop(`${this.place} does not answer`);
+    const silentMs = this.modules.clock.monotonicMs() - this.lastReceivedAtMs;
+    if (silentMs > (this.timeoutMs * 2) / 3) this.drop(`${this.serverAddress} does not answer`);
     else if (this.phase === 'ready') this.socket?.write(new JuteWriter().int(XID.ping).int(PING).message());
   }
 
   private take(data: Buffer): void {
-    this.heardAtMs = this.modules.clock.monotonicMs();
+    this.lastReceivedAtMs = this.modules.clock.monotonicMs();
     this.received = this.received.length === 0 ? data : Buffer.concat([this.received, data]);
     while (this.socket !== undefined && this.received.length >= 4) {
       const length = this.received.readUInt32BE(0);
-      if (length > MAX_MESSAGE_BYTES) return this.drop(`${this.place} does not answer as ZooKeeper does`);
+      if (length > MAX_MESSAGE_BYTES) return this.drop(`${this.serverAddress} does not answer as ZooKeeper does`);
       if (this.received.length < 4 + length) return;
       const message = new JuteReader(this.received.subarray(4, 4 + length));
       this.received = this.received.subarray(4 + length);
@@ -245,7 +250,7 @@ export class ZooKeeperSession {
 
   private ready(): void {
     this.phase = 'ready';
-    this.trouble = '';
+    this.disconnectReason = '';
     this.failures = 0;
     for (const request of this.unsent.splice(0)) this.send(request);
     this.listener.connected();
@@ -285,7 +290,7 @@ export class ZooKeeperSession {
       for (const { settle } of this.unsent.splice(0)) settle(lost);
       return;
     }
-    this.trouble = reason;
+    this.disconnectReason = reason;
     this.listener.disconnected(reason);
     this.failures += 1;
     const waitMs = backoffMs(this.failures, FIRST_RETRY_MS, LONGEST_RETRY_MS, this.modules.random);

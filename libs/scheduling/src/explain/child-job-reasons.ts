@@ -18,7 +18,11 @@ export function progressText({ size, states }: ChildrenRecord): string {
  * Picks the child job that best explains its parent's state: the first one waiting for a worker, or else the first
  * running one, which may have children of its own.
  */
-export function tellingPart(view: JobsView, jobId: string, { size, states }: ChildrenRecord): JobRecord | undefined {
+export function representativeChild(
+  view: JobsView,
+  jobId: string,
+  { size, states }: ChildrenRecord,
+): JobRecord | undefined {
   let running: number | undefined;
   for (const { from, state } of new ChildStates(size, states).runs()) {
     if (state === 'ready') return view.livePart(jobId, from);
@@ -37,7 +41,7 @@ export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlac
   });
   const { spec, parts, state } = view.job(parent) ?? {};
   if (spec === undefined || parts === undefined || state !== 'running')
-    return because('needs', `${parent} has not begun`);
+    return because('needs', `${parent} has not started`);
   const states = new ChildStates(parts.size, parts.states);
   const steps = stepsOf(spec);
   const open = (graphOf(steps).before[index] ?? []).filter((at) => !hasEnded(states.get(at)));
@@ -48,5 +52,5 @@ export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlac
   const maxRunning = spec.array?.maxRunning ?? 0;
   return maxRunning > 0
     ? because('arrayFull', `${parent} runs ${maxRunning} at a time`)
-    : because('ahead', `other parts of ${parent} come before it`);
+    : because('ahead', `other child jobs of ${parent} come before it`);
 }

@@ -100,7 +100,7 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         expect(hindrances).not.toEqual([]);
         // Apply all remedies before planning. Otherwise other jobs could take the room that one remedy frees while
         // another reason still blocks this job.
-        for (const hindrance of hindrances) scene.apply(hindrance);
+        for (const reason of hindrances) scene.apply(reason);
         scene.settle();
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);
         explained += 1;

@@ -233,8 +233,8 @@ describe('explanation of a job that does not run', () => {
       hindrances.forEach(({ remedy }, at) => expect(remedy).toMatch(remedies[at] ?? /^$/));
       expect(hindrances.some(({ message }) => summary?.startsWith(message))).toBe(true);
       // As on a real cluster, every job that can start does so after each remedy.
-      for (const hindrance of hindrances) {
-        scene.apply(hindrance);
+      for (const reason of hindrances) {
+        scene.apply(reason);
         scene.settle();
       }
       expect(scene.state(jobId)).toBe('assigned');
@@ -250,7 +250,7 @@ describe('explanation of a job that does not run', () => {
         const jobId = arrange(scene);
         scene.settle();
         const { hindrances = [] } = scene.explain(jobId) ?? {};
-        for (const hindrance of hindrances) if (hindrance.code !== left) scene.apply(hindrance);
+        for (const reason of hindrances) if (reason.code !== left) scene.apply(reason);
         scene.settle();
         expect(scene.state(jobId)).toMatch(/waiting|ready/);
       }
@@ -269,7 +269,7 @@ describe('explanation of a job that does not run', () => {
     const jobId = scene.submitOne({ workerLabels: { zone: 'a' } });
     const { hindrances = [] } = scene.explain(jobId) ?? {};
     expect(hindrances).toMatchObject([{ code: 'noWorkers', remedy: 'start a worker agent with --labels zone=a' }]);
-    for (const hindrance of hindrances) scene.apply(hindrance);
+    for (const reason of hindrances) scene.apply(reason);
     scene.settle();
     expect(scene.state(jobId)).toBe('assigned');
   });
@@ -345,7 +345,7 @@ describe('explanation of a job that does not run', () => {
     expect(summary()).toBe('it runs on w1');
   });
 
-  it('says that workers were not heard where that is known, and nothing of a job that is gone', () => {
+  it('reports unreachable workers where that is known, and nothing for a job that is gone', () => {
     const scene = new Scene();
     const jobId = scene.submitOne();
     expect(explainJob(scene.machine, jobId, () => false)?.hindrances[0]?.code).toBe('workersUnheard');

@@ -1,9 +1,9 @@
 import type { JobRecord, JobsView, JobState } from '@synod/jobs';
 import { partName } from '@synod/jobs';
-import { hindrancesOfOrder } from './order-reasons.js';
-import { progressText, tellingPart } from './child-job-reasons.js';
-import { hindrancesOfLimits, pauseOf } from './queue-reasons.js';
-import { workerStanding } from './worker-reasons.js';
+import { orderReasons } from './order-reasons.js';
+import { progressText, representativeChild } from './child-job-reasons.js';
+import { limitReasons, pauseReasons } from './queue-reasons.js';
+import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 
 export interface Explanation {
@@ -21,44 +21,44 @@ export interface Explanation {
 }
 
 /**
- * Explains why a job is not running. Returns undefined if the job is not in the applied state. `isHeard` tells whether
+ * Explains why a job is not running. Returns undefined if the job is not in the applied state. `isReachable` tells whether
  * a worker sent a heartbeat recently. Only the leader knows that; other coordinators omit it, and all workers then
  * count as reachable.
  */
 export function explainJob(
   view: JobsView,
   jobId: string,
-  isHeard: (workerId: string) => boolean = () => true,
+  isReachable: (workerId: string) => boolean = () => true,
 ): Explanation | undefined {
   const job = view.job(jobId);
   if (job === undefined) return undefined;
   if (job.parts !== undefined && job.state === 'running') {
-    const part = tellingPart(view, jobId, job.parts);
-    const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isHeard)) ?? {};
+    const part = representativeChild(view, jobId, job.parts);
+    const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isReachable)) ?? {};
     const held =
       part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${partName(part.part)}: ${summary}`;
     return { state: job.state, jobsBefore: undefined, summary: progressText(job.parts) + held, hindrances };
   }
-  const hindrances = hindrancesOf(view, job, isHeard);
+  const hindrances = pendingReasonsOf(view, job, isReachable);
   const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
 }
 
-function hindrancesOf(
+function pendingReasonsOf(
   view: JobsView,
   job: JobRecord,
-  isHeard: (workerId: string) => boolean,
+  isReachable: (workerId: string) => boolean,
 ): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
   const wait = job.state === 'waiting' ? [waiting(view, job)] : [];
   if (job.parts !== undefined) return wait;
-  const limits = hindrancesOfLimits(view, job, place);
-  const { hindrance, ...standing } = workerStanding(view, job, isHeard);
-  const workers = hindrance === undefined ? [] : [hindrance];
-  const pause = pauseOf(view, job);
+  const limits = limitReasons(view, job, place);
+  const { reason, ...availability } = workerAvailability(view, job, isReachable);
+  const workers = reason === undefined ? [] : [reason];
+  const pause = pauseReasons(view, job);
   const isAlone = [wait, limits, workers, pause].every(({ length }) => length === 0);
-  return [...wait, ...hindrancesOfOrder(view, job, place, standing, isAlone), ...limits, ...workers, ...pause];
+  return [...wait, ...orderReasons(view, job, place, availability, isAlone), ...limits, ...workers, ...pause];
 }
 
 function waiting(view: JobsView, job: JobRecord): PendingReason {

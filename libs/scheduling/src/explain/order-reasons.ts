@@ -1,7 +1,7 @@
 import type { JobRecord, JobsView, ReadyBefore, ReadyPlace } from '@synod/jobs';
 import { workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
-import type { Taker, WorkerStanding } from './worker-reasons.js';
+import type { Taker, WorkerAvailability } from './worker-reasons.js';
 
 /** The highest priority that a job can have. */
 const MAX_PRIORITY = 1_000;
@@ -17,21 +17,21 @@ interface Ahead {
  * `isAlone` means that no other pending reason was found; the jobs ahead in its queue are then reported even if
  * capacity is not scarce.
  */
-export function hindrancesOfOrder(
+export function orderReasons(
   view: JobsView,
   job: JobRecord,
   place: ReadyPlace,
-  standing: Pick<WorkerStanding, 'takers' | 'room'>,
+  availability: Pick<WorkerAvailability, 'takers' | 'room'>,
   isAlone: boolean,
 ): PendingReason[] {
   const opened = openedByRemedy(place);
   const before = place.jobsBefore + opened;
   const isScarce = isAlone || before >= queueRoom(view, job.spec.queue, true);
-  const ofQueue = before > 0 && isScarce ? [aheadInQueue(job, place, before)] : [];
+  const inQueue = before > 0 && isScarce ? [aheadInQueue(job, place, before)] : [];
   const found = [
-    ...ofQueue,
+    ...inQueue,
     ...aheadInKey(place),
-    ...aheadAtWorkers(view, job, place, opened, standing, ofQueue.length > 0),
+    ...aheadAtWorkers(view, job, place, opened, availability, inQueue.length > 0),
   ];
   if (found.length === 0) return [];
   const priority = Math.max(...found.map(({ highestPriority }) => highestPriority)) + 1;
@@ -51,8 +51,8 @@ function openedByRemedy({ key }: ReadyPlace): number {
 }
 
 function aheadInQueue({ spec }: JobRecord, { classesBefore, key }: ReadyPlace, before: number): Ahead {
-  const ofItsQueue = classesBefore.filter(({ queue }) => queue === spec.queue);
-  const highestPriority = Math.max(highest(ofItsQueue), key?.othersHighestPriority ?? -MAX_PRIORITY);
+  const sameQueue = classesBefore.filter(({ queue }) => queue === spec.queue);
+  const highestPriority = Math.max(highest(sameQueue), key?.othersHighestPriority ?? -MAX_PRIORITY);
   return { message: comeBefore(before, `in queue ${spec.queue}`), highestPriority };
 }
 
@@ -71,12 +71,12 @@ function aheadAtWorkers(
   { spec }: JobRecord,
   { classesBefore, key }: ReadyPlace,
   opened: number,
-  { takers, room }: Pick<WorkerStanding, 'takers' | 'room'>,
+  { takers, room }: Pick<WorkerAvailability, 'takers' | 'room'>,
   isQueueNamed: boolean,
 ): Ahead[] {
   const fits = fitsAny(takers);
   const roomOf = (queue: string): number => queueRoom(view, queue, queue === spec.queue);
-  const rivals = classesBefore.filter((ofClass) => roomOf(ofClass.queue) > 0 && fits(ofClass));
+  const rivals = classesBefore.filter((readyClass) => roomOf(readyClass.queue) > 0 && fits(readyClass));
   const count = rivals.reduce((sum, { count: most, queue }) => sum + Math.min(most, roomOf(queue)), 0);
   if (count + opened === 0 || count + opened < room) return [];
   if (isQueueNamed && rivals.every(({ queue }) => queue === spec.queue)) return [];

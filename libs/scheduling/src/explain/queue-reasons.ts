@@ -7,20 +7,20 @@ const MAX_RUNNING_PER_KEY = 10_000;
 const MAX_BURST = 1_000_000;
 
 /** Reports the limits that block the job: its key's concurrency limit, and its queue's concurrency and rate limits. */
-export function hindrancesOfLimits(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
+export function limitReasons(view: JobsView, { spec }: JobRecord, { key }: ReadyPlace): PendingReason[] {
   const record = view.queue(spec.queue);
-  const ofKey = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
-  return record === undefined ? ofKey : [...ofKey, ...ofQueue(view, record)];
+  const keyReasons = key !== undefined && key.active >= key.limit ? [keyFull(view, spec.queue, key)] : [];
+  return record === undefined ? keyReasons : [...keyReasons, ...queueLimitReasons(view, record)];
 }
 
-export function pauseOf(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
+export function pauseReasons(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
   const { paused = false, pauseReason = '' } = view.queue(queue) ?? {};
   if (!paused) return [];
   const message = `queue ${queue} is paused${pauseReason === '' ? '' : `: ${pauseReason}`}`;
   return [{ code: 'queuePaused', message, remedy: `synod queue resume ${queue}`, untilMs: undefined }];
 }
 
-function ofQueue(view: JobsView, record: QueueRecord): PendingReason[] {
+function queueLimitReasons(view: JobsView, record: QueueRecord): PendingReason[] {
   const { queue, settings, counts, tokens, nextTokenMs } = record;
   const running = counts.assigned + counts.running;
   const found: PendingReason[] = [];

@@ -18,7 +18,7 @@ export class Scene extends Cluster {
     if (withWorker) this.open('w1', { capacity: 2 });
   }
 
-  readonly isHeard = (workerId: string): boolean => !this.silent.has(workerId);
+  readonly isReachable = (workerId: string): boolean => !this.silent.has(workerId);
 
   setQueue(changes: Partial<QueueSettings>, queue = 'default'): void {
     const settings = { ...(this.machine.queue(queue)?.settings ?? NO_QUEUE_SETTINGS), ...changes };
@@ -33,7 +33,7 @@ export class Scene extends Cluster {
   settle(): void {
     const planner = new Planner();
     for (;;) {
-      const plan = planner.plan(this.machine, this.isHeard, 100);
+      const plan = planner.plan(this.machine, this.isReachable, 100);
       if (plan.length === 0) return;
       this.assign(plan);
       planner.settled(plan);
@@ -41,7 +41,7 @@ export class Scene extends Cluster {
   }
 
   explain(jobId: string): Explanation | undefined {
-    return explainJob(this.machine, jobId, this.isHeard);
+    return explainJob(this.machine, jobId, this.isReachable);
   }
 
   codes(jobId: string): readonly string[] {

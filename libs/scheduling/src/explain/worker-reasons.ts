@@ -8,8 +8,8 @@ import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 export type Taker = Parameters<typeof workerFits>[0];
 
 /** The availability of workers for one job. */
-export interface WorkerStanding {
-  readonly hindrance: PendingReason | undefined;
+export interface WorkerAvailability {
+  readonly reason: PendingReason | undefined;
   /** The workers that can run the job, or that could once the remedy is applied. */
   readonly takers: readonly Taker[];
   /** How many jobs these workers have room for. 0 means that a new worker is needed, and its capacity is unknown. */
@@ -19,15 +19,15 @@ export interface WorkerStanding {
 /**
  * Finds the first reason why no worker can take the job: none is online, fits, is active, is reachable, or has room.
  */
-export function workerStanding(
+export function workerAvailability(
   view: JobsView,
   { spec }: JobRecord,
-  isHeard: (workerId: string) => boolean,
-): WorkerStanding {
+  isReachable: (workerId: string) => boolean,
+): WorkerAvailability {
   const online = view.workers().filter(({ state }) => state === 'online');
   const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
   const because = (code: PendingReason['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
-    return { hindrance: { code, message, remedy, untilMs: undefined }, ...takersOf(after, spec) };
+    return { reason: { code, message, remedy, untilMs: undefined }, ...takersOf(after, spec) };
   };
   if (online.length === 0) return because('noWorkers', 'no worker is online', missingNeeds([], spec).remedy, []);
   const fitting = online.filter((worker) => workerFits(worker, spec));
@@ -38,7 +38,7 @@ export function workerStanding(
   const open = fitting.filter(({ scheduling }) => scheduling === 'active');
   if (open.length === 0) {
     const closed = listed(fitting, whyClosed);
-    const free = fitting.find((worker) => opens(worker) && hasRoom(worker) && isHeard(worker.workerId));
+    const free = fitting.find((worker) => canUndrain(worker) && hasRoom(worker) && isReachable(worker.workerId));
     const remedy = free === undefined ? anotherWorker(spec) : `synod worker undrain ${free.workerId}`;
     return because(
       'workersClosed',
@@ -47,26 +47,27 @@ export function workerStanding(
       free === undefined ? [] : [free],
     );
   }
-  const heard = open.filter(({ workerId }) => isHeard(workerId));
-  if (heard.length === 0) {
+  const reachable = open.filter(({ workerId }) => isReachable(workerId));
+  if (reachable.length === 0) {
     const silent = listed(open, ({ workerId }) => workerId);
-    const look = 'look at the hosts of these workers and at the network; what they ran runs elsewhere after lostAfter';
-    const remedy = open.some(hasRoom) ? look : `${anotherWorker(spec)}; these are full besides`;
-    return because('workersUnheard', `no worker that fits was heard lately: ${silent}`, remedy, open);
+    const checkHosts =
+      'look at the hosts of these workers and at the network; what they ran runs elsewhere after lostAfter';
+    const remedy = open.some(hasRoom) ? checkHosts : `${anotherWorker(spec)}; these are full besides`;
+    return because('workersUnheard', `no worker that fits has sent a recent heartbeat: ${silent}`, remedy, open);
   }
-  if (heard.some(hasRoom)) return { hindrance: undefined, ...takersOf(heard, spec) };
-  if (heard.some((worker) => roomFor(worker) > 0)) {
-    const message = `it needs ${resourcesText(spec.resources ?? {})}: ${listed(heard, (worker) => whatIsFree(worker, spec))}`;
-    return because('resourcesTaken', message, `wait for a job to end, or ${anotherWorker(spec)}`, heard);
+  if (reachable.some(hasRoom)) return { reason: undefined, ...takersOf(reachable, spec) };
+  if (reachable.some((worker) => roomFor(worker) > 0)) {
+    const message = `it needs ${resourcesText(spec.resources ?? {})}: ${listed(reachable, (worker) => whatIsFree(worker, spec))}`;
+    return because('resourcesTaken', message, `wait for a job to end, or ${anotherWorker(spec)}`, reachable);
   }
   const full = listed(
-    heard,
+    reachable,
     ({ workerId, activeAttempts, capacity }) => `${workerId} runs ${activeAttempts} of ${capacity}`,
   );
-  const closed = fitting.find((worker) => worker.scheduling !== 'active' && opens(worker) && hasRoom(worker));
+  const closed = fitting.find((worker) => worker.scheduling !== 'active' && canUndrain(worker) && hasRoom(worker));
   const undrain = closed === undefined ? '' : `, or undrain ${closed.workerId}`;
   const remedy = `wait for a job to end, ${anotherWorker(spec)}, or one with more capacity${undrain}`;
-  return because('workersFull', `all workers that fit are full: ${full}`, remedy, heard);
+  return because('workersFull', `all workers that fit are full: ${full}`, remedy, reachable);
 }
 
 function whyClosed({ workerId, scheduling, schedulingReason }: WorkerRecord): string {
@@ -74,7 +75,7 @@ function whyClosed({ workerId, scheduling, schedulingReason }: WorkerRecord): st
 }
 
 /** Whether an operator can undrain the worker. That is not possible if the worker took itself out of service. */
-function opens({ closedByItself }: WorkerRecord): boolean {
+function canUndrain({ closedByItself }: WorkerRecord): boolean {
   return !closedByItself;
 }
 
@@ -82,7 +83,7 @@ function opens({ closedByItself }: WorkerRecord): boolean {
  * Returns the workers and their free room. If they have none, returns a hypothetical new worker with exactly what the
  * job needs.
  */
-function takersOf(workers: readonly WorkerRecord[], spec: JobSpec): Pick<WorkerStanding, 'takers' | 'room'> {
+function takersOf(workers: readonly WorkerRecord[], spec: JobSpec): Pick<WorkerAvailability, 'takers' | 'room'> {
   const { task, resources } = spec;
   const room = workers.reduce((sum, worker) => sum + roomFor(worker, resources), 0);
   if (room > 0) return { takers: workers, room };
@@ -107,7 +108,7 @@ function whatIsFree({ workerId, labels, heldResources }: WorkerRecord, { resourc
 
 const MAX_LISTED = 5;
 
-function listed(workers: readonly WorkerRecord[], say: (worker: WorkerRecord) => string): string {
-  const shown = workers.slice(0, MAX_LISTED).map(say).join(', ');
+function listed(workers: readonly WorkerRecord[], describe: (worker: WorkerRecord) => string): string {
+  const shown = workers.slice(0, MAX_LISTED).map(describe).join(', ');
   return workers.length > MAX_LISTED ? `${shown}, and ${workers.length - MAX_LISTED} more` : shown;
 }

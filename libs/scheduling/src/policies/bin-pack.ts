@@ -21,10 +21,10 @@ export class BinPack implements PlacementStrategy {
     const { loads, capacities } = round;
     let best: number | undefined;
     let most = -1;
-    for (const place of fitting) {
-      const used = (loads[place] as number) / (capacities[place] as number);
-      if (used <= most || !isFree(round, place)) continue;
-      best = place;
+    for (const workerIndex of fitting) {
+      const used = (loads[workerIndex] as number) / (capacities[workerIndex] as number);
+      if (used <= most || !isFree(round, workerIndex)) continue;
+      best = workerIndex;
       most = used;
     }
     return best;

@@ -27,7 +27,7 @@ export class BoundedHash implements PlacementStrategy {
     this.round = round;
     this.fitting = fitting;
     this.isFitting = new Uint8Array(round.workers.length);
-    for (const place of fitting) this.isFitting[place] = 1;
+    for (const workerIndex of fitting) this.isFitting[workerIndex] = 1;
     this.unbounded.begin(round, fitting);
   }
 
@@ -37,11 +37,11 @@ export class BoundedHash implements PlacementStrategy {
     const boundOfWeight = this.boundOfWeight(round);
     const { loads, weights } = round;
     const owner = round.ring().firstAccepted(keyOf(job), (workerId) => {
-      const place = round.placeOf.get(workerId);
-      if (place === undefined || this.isFitting[place] !== 1 || !isFree(round, place)) return false;
-      return (loads[place] as number) < Math.ceil(boundOfWeight * (weights[place] as number));
+      const workerIndex = round.indexById.get(workerId);
+      if (workerIndex === undefined || this.isFitting[workerIndex] !== 1 || !isFree(round, workerIndex)) return false;
+      return (loads[workerIndex] as number) < Math.ceil(boundOfWeight * (weights[workerIndex] as number));
     });
-    return owner === undefined ? this.unbounded.choose(job) : round.placeOf.get(owner);
+    return owner === undefined ? this.unbounded.choose(job) : round.indexById.get(owner);
   }
 
   /**
@@ -51,10 +51,10 @@ export class BoundedHash implements PlacementStrategy {
   private boundOfWeight(round: PlanRound): number {
     let load = 1;
     let weight = 0;
-    for (const place of this.fitting) {
-      if (!round.accepts(place)) continue;
-      load += round.loads[place] as number;
-      weight += round.weights[place] as number;
+    for (const workerIndex of this.fitting) {
+      if (!round.accepts(workerIndex)) continue;
+      load += round.loads[workerIndex] as number;
+      weight += round.weights[workerIndex] as number;
     }
     return weight === 0 ? 0 : (load * this.loadFactorPercent) / (100 * weight);
   }

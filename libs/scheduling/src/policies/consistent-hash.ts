@@ -38,9 +38,9 @@ export class ConsistentHash implements PlacementStrategy {
         free.size * free.size > ring.size
           ? ring.firstAccepted(key, (workerId) => free.has(workerId))
           : ring.firstOf(key, free.keys());
-      const place = owner === undefined ? undefined : free.get(owner);
-      if (owner === undefined || place === undefined) return undefined;
-      if (hasRoom(round, place) && round.accepts(place)) return place;
+      const workerIndex = owner === undefined ? undefined : free.get(owner);
+      if (owner === undefined || workerIndex === undefined) return undefined;
+      if (hasRoom(round, workerIndex) && round.accepts(workerIndex)) return workerIndex;
       free.delete(owner);
     }
     return undefined;
@@ -49,8 +49,8 @@ export class ConsistentHash implements PlacementStrategy {
   private freeWorkers(round: PlanRound): Map<string, number> {
     if (this.free === undefined) {
       this.free = new Map();
-      for (const place of this.fitting) {
-        if (hasRoom(round, place)) this.free.set(round.workers[place]?.workerId ?? '', place);
+      for (const workerIndex of this.fitting) {
+        if (hasRoom(round, workerIndex)) this.free.set(round.workers[workerIndex]?.workerId ?? '', workerIndex);
       }
     }
     return this.free;

@@ -8,13 +8,13 @@ import type { PlacedJob } from './strategy.js';
  * plan.
  */
 export class DrawList {
-  private readonly places: number[];
+  private readonly workerIndexes: number[];
 
   constructor(
     private readonly round: PlanRound,
     fitting: readonly number[],
   ) {
-    this.places = [...fitting];
+    this.workerIndexes = [...fitting];
   }
 
   /**
@@ -22,22 +22,22 @@ export class DrawList {
    * and workers, so a placement can be reproduced.
    */
   draw(job: PlacedJob, count: number): readonly number[] {
-    const { places, round } = this;
+    const { workerIndexes, round } = this;
     const seed = murmur3(job.jobId, job.revision);
     // Drawn workers are swapped to the front of the list, where they remain available for later draws.
     let drawn = 0;
-    for (let attempt = 0; drawn < count && drawn < places.length; attempt += 1) {
-      const at = drawn + (murmur3(job.jobId, seed + attempt) % (places.length - drawn));
-      const place = places[at] as number;
-      if (isFree(round, place)) {
-        places[at] = places[drawn] as number;
-        places[drawn] = place;
+    for (let attempt = 0; drawn < count && drawn < workerIndexes.length; attempt += 1) {
+      const at = drawn + (murmur3(job.jobId, seed + attempt) % (workerIndexes.length - drawn));
+      const workerIndex = workerIndexes[at] as number;
+      if (isFree(round, workerIndex)) {
+        workerIndexes[at] = workerIndexes[drawn] as number;
+        workerIndexes[drawn] = workerIndex;
         drawn += 1;
       } else {
-        places[at] = places[places.length - 1] as number;
-        places.length -= 1;
+        workerIndexes[at] = workerIndexes[workerIndexes.length - 1] as number;
+        workerIndexes.length -= 1;
       }
     }
-    return places.slice(0, drawn);
+    return workerIndexes.slice(0, drawn);
   }
 }

@@ -10,7 +10,7 @@ import type { PlanRound } from '../plan-round.js';
  */
 export class LoadHeap {
   private size = 0;
-  private readonly places: Int32Array;
+  private readonly workerIndexes: Int32Array;
   /** Each entry's relative load at the time it was last positioned in the heap. */
   private readonly keys: Float64Array;
 
@@ -19,12 +19,12 @@ export class LoadHeap {
     private readonly round: PlanRound,
     candidates: readonly number[],
   ) {
-    this.places = new Int32Array(candidates.length);
+    this.workerIndexes = new Int32Array(candidates.length);
     this.keys = new Float64Array(candidates.length);
-    for (const place of candidates) {
-      if (!hasRoom(round, place)) continue;
-      this.places[this.size] = place;
-      this.keys[this.size] = relativeLoad(round, place);
+    for (const workerIndex of candidates) {
+      if (!hasRoom(round, workerIndex)) continue;
+      this.workerIndexes[this.size] = workerIndex;
+      this.keys[this.size] = relativeLoad(round, workerIndex);
       this.size += 1;
     }
     for (let at = (this.size >> 1) - 1; at >= 0; at -= 1) this.siftDown(at);
@@ -37,17 +37,17 @@ export class LoadHeap {
   top(): number | undefined {
     const { round } = this;
     while (this.size > 0) {
-      const place = this.places[0] as number;
-      const key = relativeLoad(round, place);
-      if (!hasRoom(round, place)) {
+      const workerIndex = this.workerIndexes[0] as number;
+      const key = relativeLoad(round, workerIndex);
+      if (!hasRoom(round, workerIndex)) {
         this.pop();
       } else if (key !== this.keys[0]) {
         this.keys[0] = key;
         this.siftDown(0);
-      } else if (!round.accepts(place)) {
+      } else if (!round.accepts(workerIndex)) {
         this.pop();
       } else {
-        return place;
+        return workerIndex;
       }
     }
     return undefined;
@@ -55,14 +55,14 @@ export class LoadHeap {
 
   private pop(): void {
     this.size -= 1;
-    this.places[0] = this.places[this.size] as number;
+    this.workerIndexes[0] = this.workerIndexes[this.size] as number;
     this.keys[0] = this.keys[this.size] as number;
     this.siftDown(0);
   }
 
   private siftDown(start: number): void {
-    const { places, keys, size } = this;
-    const place = places[start] as number;
+    const { workerIndexes, keys, size } = this;
+    const workerIndex = workerIndexes[start] as number;
     const key = keys[start] as number;
     let at = start;
     for (;;) {
@@ -71,27 +71,32 @@ export class LoadHeap {
       const right = child + 1;
       if (
         right < size &&
-        this.isLess(keys[right] as number, places[right] as number, keys[child] as number, places[child] as number)
+        this.isLess(
+          keys[right] as number,
+          workerIndexes[right] as number,
+          keys[child] as number,
+          workerIndexes[child] as number,
+        )
       ) {
         child = right;
       }
-      const childPlace = places[child] as number;
+      const childIndex = workerIndexes[child] as number;
       const childKey = keys[child] as number;
-      if (!this.isLess(childKey, childPlace, key, place)) break;
-      places[at] = childPlace;
+      if (!this.isLess(childKey, childIndex, key, workerIndex)) break;
+      workerIndexes[at] = childIndex;
       keys[at] = childKey;
       at = child;
     }
-    places[at] = place;
+    workerIndexes[at] = workerIndex;
     keys[at] = key;
   }
 
-  /** Orders by load. Ties go by worker index, starting at `firstOfEquals` and wrapping around. */
-  private isLess(leftKey: number, leftPlace: number, rightKey: number, rightPlace: number): boolean {
+  /** Orders by load. Ties go by worker index, starting at `tieBreakIndex` and wrapping around. */
+  private isLess(leftKey: number, leftIndex: number, rightKey: number, rightIndex: number): boolean {
     if (leftKey !== rightKey) return leftKey < rightKey;
-    const { firstOfEquals } = this.round;
-    const leftIsLate = leftPlace < firstOfEquals;
-    const rightIsLate = rightPlace < firstOfEquals;
-    return leftIsLate === rightIsLate ? leftPlace < rightPlace : rightIsLate;
+    const { tieBreakIndex } = this.round;
+    const leftIsLate = leftIndex < tieBreakIndex;
+    const rightIsLate = rightIndex < tieBreakIndex;
+    return leftIsLate === rightIsLate ? leftIndex < rightIndex : rightIsLate;
   }
 }

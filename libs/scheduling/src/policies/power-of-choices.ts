@@ -26,8 +26,8 @@ export class PowerOfChoices implements PlacementStrategy {
     if (round === undefined || free === undefined) return undefined;
     let best: number | undefined;
     // The first worker drawn wins a tie, which is fair because the draw order is random.
-    for (const place of free.draw(job, this.choices)) {
-      if (best === undefined || relativeLoad(round, place) < relativeLoad(round, best)) best = place;
+    for (const workerIndex of free.draw(job, this.choices)) {
+      if (best === undefined || relativeLoad(round, workerIndex) < relativeLoad(round, best)) best = workerIndex;
     }
     return best;
   }

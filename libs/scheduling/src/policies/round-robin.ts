@@ -8,7 +8,7 @@ export class RoundRobin implements PlacementStrategy {
   private lastWorkerId = '';
   private round: PlanRound | undefined;
   /** The candidate workers. `next` links those that may still be free into a circular list. */
-  private places: readonly number[] = [];
+  private workerIndexes: readonly number[] = [];
   private next = new Int32Array(0);
   /** The position in the circular list just before the worker whose turn is next. */
   private at = 0;
@@ -17,23 +17,25 @@ export class RoundRobin implements PlacementStrategy {
   begin(round: PlanRound, fitting: readonly number[]): void {
     const count = fitting.length;
     this.round = round;
-    this.places = fitting;
+    this.workerIndexes = fitting;
     this.left = count;
     this.next = Int32Array.from(fitting, (_, index) => (index + 1 === count ? 0 : index + 1));
-    const following = fitting.findIndex((place) => (round.workers[place]?.workerId ?? '') > this.lastWorkerId);
+    const following = fitting.findIndex(
+      (workerIndex) => (round.workers[workerIndex]?.workerId ?? '') > this.lastWorkerId,
+    );
     this.at = (following <= 0 ? count : following) - 1;
   }
 
   choose(): number | undefined {
-    const { round, places, next } = this;
+    const { round, workerIndexes, next } = this;
     if (round === undefined) return undefined;
     while (this.left > 0) {
       const index = next[this.at] as number;
-      const place = places[index] as number;
-      if (isFree(round, place)) {
+      const workerIndex = workerIndexes[index] as number;
+      if (isFree(round, workerIndex)) {
         this.at = index;
-        this.lastWorkerId = round.workers[place]?.workerId ?? '';
-        return place;
+        this.lastWorkerId = round.workers[workerIndex]?.workerId ?? '';
+        return workerIndex;
       }
       // The worker is full or ineligible and will stay so for this plan, so unlink it.
       next[this.at] = next[index] as number;

@@ -33,21 +33,21 @@ export class Spread implements PlacementStrategy {
     const inQueue = round.queueLoads(queue);
     // Full workers count towards their group, too.
     const inGroup = new Float64Array(this.groupCount);
-    for (const place of fitting) {
-      const group = groups[place] as number;
-      inGroup[group] = (inGroup[group] as number) + (inQueue[place] as number);
+    for (const workerIndex of fitting) {
+      const group = groups[workerIndex] as number;
+      inGroup[group] = (inGroup[group] as number) + (inQueue[workerIndex] as number);
     }
     let best: number | undefined;
     let bestRank: Rank | undefined;
-    for (const place of fitting) {
-      const ofLabel = inGroup[groups[place] as number] as number;
-      const ofWorker = inQueue[place] as number;
+    for (const workerIndex of fitting) {
+      const ofLabel = inGroup[groups[workerIndex] as number] as number;
+      const ofWorker = inQueue[workerIndex] as number;
       if (bestRank !== undefined && (ofLabel > bestRank[0] || (ofLabel === bestRank[0] && ofWorker > bestRank[1])))
         continue;
-      if (!isFree(round, place)) continue;
-      const rank: Rank = [ofLabel, ofWorker, relativeLoad(round, place), turnOf(round, place)];
+      if (!isFree(round, workerIndex)) continue;
+      const rank: Rank = [ofLabel, ofWorker, relativeLoad(round, workerIndex), turnOf(round, workerIndex)];
       if (bestRank !== undefined && !isBefore(rank, bestRank)) continue;
-      best = place;
+      best = workerIndex;
       bestRank = rank;
     }
     return best;
@@ -55,15 +55,15 @@ export class Spread implements PlacementStrategy {
 
   private group(round: PlanRound, label: string): void {
     const byValue = new Map<string | undefined, number>();
-    for (const place of this.fitting) {
-      const labels = round.workers[place]?.labels ?? {};
+    for (const workerIndex of this.fitting) {
+      const labels = round.workers[workerIndex]?.labels ?? {};
       const value = Object.hasOwn(labels, label) ? labels[label] : undefined;
       let group = byValue.get(value);
       if (group === undefined) {
         group = byValue.size;
         byValue.set(value, group);
       }
-      this.groups[place] = group;
+      this.groups[workerIndex] = group;
     }
     this.groupCount = Math.max(1, byValue.size);
   }

@@ -23,7 +23,7 @@ const STRATEGIES: Readonly<Record<PlacementPolicy, StrategyFactory>> = {
   spread: ({ spreadLabel }) => new Spread(spreadLabel),
 };
 
-export function makeStrategy({ policy, options = {} }: Placement): PlacementStrategy {
+export function createStrategy({ policy, options = {} }: Placement): PlacementStrategy {
   return STRATEGIES[policy](options);
 }
 

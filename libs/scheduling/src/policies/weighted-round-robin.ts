@@ -14,28 +14,28 @@ export class WeightedRoundRobin implements PlacementStrategy {
   /** Each worker's credit by id, carried over from one plan to the next. */
   private earned = new Map<string, number>();
   private round: PlanRound | undefined;
-  private places: readonly number[] = [];
+  private workerIndexes: readonly number[] = [];
   private credits = new Float64Array(0);
   /** The worker id for each entry of `credits`. */
   private ids: readonly string[] = [];
 
   begin(round: PlanRound, fitting: readonly number[]): void {
-    this.keep();
+    this.saveCredits();
     this.round = round;
-    this.places = fitting;
-    this.ids = fitting.map((place) => round.workers[place]?.workerId ?? '');
+    this.workerIndexes = fitting;
+    this.ids = fitting.map((workerIndex) => round.workers[workerIndex]?.workerId ?? '');
     this.credits = Float64Array.from(this.ids, (workerId) => this.earned.get(workerId) ?? 0);
   }
 
   choose(): number | undefined {
-    const { round, places, credits } = this;
+    const { round, workerIndexes, credits } = this;
     if (round === undefined) return undefined;
     let best = -1;
     let total = 0;
-    for (let index = 0; index < places.length; index += 1) {
-      const place = places[index] as number;
-      if (!isFree(round, place)) continue;
-      const weight = round.weights[place] as number;
+    for (let index = 0; index < workerIndexes.length; index += 1) {
+      const workerIndex = workerIndexes[index] as number;
+      if (!isFree(round, workerIndex)) continue;
+      const weight = round.weights[workerIndex] as number;
       const credit = (credits[index] as number) + weight;
       credits[index] = credit;
       total += weight;
@@ -43,14 +43,14 @@ export class WeightedRoundRobin implements PlacementStrategy {
     }
     if (best < 0) return undefined;
     credits[best] = (credits[best] as number) - total;
-    return places[best];
+    return workerIndexes[best];
   }
 
   /**
    * Saves the credits of the last plan's workers. Other workers are dropped, so one that leaves and returns starts at
    * 0.
    */
-  private keep(): void {
+  private saveCredits(): void {
     this.earned = new Map(this.ids.map((workerId, index) => [workerId, this.credits[index] as number]));
   }
 }

@@ -47,12 +47,12 @@ export class SubmissionPlan {
       const workers = this.searches.get(key) ?? searchWorkers(this.workers, attemptSpec(spec));
       this.searches.set(key, workers);
       const size = spec.broadcast ? this.openWorkers(spec) : (step?.items?.length ?? spec.array?.size ?? 1);
-      const told = { step: step?.name ?? '', runs: step?.forEach === undefined ? size : undefined, workers };
+      const planned = { step: step?.name ?? '', runs: step?.forEach === undefined ? size : undefined, workers };
       const refusal = this.refusalOf(subject);
       const wait = refusal ?? this.waitOf(subject, workers, nowMs);
       const atOnce = Math.min(size, workers.room, this.view.queueRoom(spec.queue), spec.array?.maxRunning || Infinity);
-      if (wait !== undefined) yield { ...told, outcome: refusal === undefined ? 'waits' : 'refused', message: wait };
-      else yield { ...told, outcome: 'starts', message: size === 1 ? 'at once' : `${atOnce} at once` };
+      if (wait !== undefined) yield { ...planned, outcome: refusal === undefined ? 'waits' : 'refused', message: wait };
+      else yield { ...planned, outcome: 'starts', message: size === 1 ? 'at once' : `${atOnce} at once` };
     }
   }
 

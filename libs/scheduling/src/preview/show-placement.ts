@@ -56,10 +56,10 @@ export function showPlacement(
   const recordOf = (workerId: string) => byId.get(workerId) as WorkerRecord;
   const preferred = ring.preferenceList(key, count).map((workerId) => {
     const worker = recordOf(workerId);
-    return { worker, weight: ringWeight(worker.capacity), verdict: verdictOf(worker, needs) };
+    return { worker, weight: ringWeight(worker.capacity), verdict: decisionOf(worker, needs) };
   });
   const owner = ring.firstAccepted(key, (workerId) => {
-    const verdict = verdictOf(recordOf(workerId), needs);
+    const verdict = decisionOf(recordOf(workerId), needs);
     return verdict === 'free' || verdict === 'full';
   });
   const { policy, options } = placement;
@@ -79,7 +79,7 @@ export function showPlacement(
   return { owner, chosen: proposed?.workerId, preferred, keyPlace: ring.placeOf(key), ringOwners };
 }
 
-function verdictOf(worker: WorkerRecord, needs: WorkerNeeds): PlacementVerdict {
+function decisionOf(worker: WorkerRecord, needs: WorkerNeeds): PlacementVerdict {
   if (!workerFits(worker, needs)) return 'unfit';
   if (worker.scheduling !== 'active') return worker.scheduling;
   return worker.activeAttempts < worker.capacity ? 'free' : 'full';

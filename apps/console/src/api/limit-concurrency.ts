@@ -1,5 +1,5 @@
 /** Returns a function that runs at most `atOnce` tasks concurrently. Further tasks wait in arrival order. */
-export function turns(atOnce: number): <Result>(work: () => Promise<Result>) => Promise<Result> {
+export function limitConcurrency(atOnce: number): <Result>(work: () => Promise<Result>) => Promise<Result> {
   const waiting: (() => void)[] = [];
   let free = atOnce;
   return async (work) => {
