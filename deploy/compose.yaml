@@ -1,4 +1,4 @@
-# Three coordinators and two agents on one machine, with TLS and tokens. docs/install.md says how to use it.
+# Three coordinators and two agents on one machine, with TLS and tokens. docs/operating/install.md says how to use it.
 name: synod
 
 x-process: &process

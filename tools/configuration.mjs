@@ -1,4 +1,4 @@
-// node tools/configuration.mjs: writes docs/configuration.md from the options that the programs define, and docs/cli.md from the commands.
+// node tools/configuration.mjs: writes docs/reference/configuration.md from the options that the programs define, and docs/reference/cli.md from the commands.
 //   --check   change nothing; exit 1 when a page is not what they define today
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -26,8 +26,8 @@ const cli = {
   summary: 'The command line: options of every command. Those of each command are in [commands](cli.md).',
   list: () => listOptions(GLOBAL_OPTIONS),
 };
-await put('docs/configuration.md', page([coordinator, workerAgent, registry, cli]));
-await put('docs/cli.md', await cliPage(commands));
+await put('docs/reference/configuration.md', page([coordinator, workerAgent, registry, cli]));
+await put('docs/reference/cli.md', await cliPage(commands));
 
 async function put(name, markdown) {
   const path = join(ROOT, name);

@@ -75,7 +75,7 @@ const OPTIONS = defineOptions({
       unit: 'jobs',
     }),
     docs: option.string({
-      summary: 'placement: also writes the plots, and the tables of PLACEMENT.md, in this directory',
+      summary: 'placement: also writes the plots, and the tables of placement.md, in this directory',
       valueName: 'dir',
     }),
     agents: option.integer({

@@ -5,9 +5,9 @@ import { namespacesMissing, SteadyLoad, until } from './index.js';
 import { Hosts } from './harness/hosts.js';
 import { commandOf } from './harness/snippets.js';
 
-const DEPLOYMENT = 'docs/deployment.md';
-const DISASTER = 'docs/disaster.md';
-const OPERATIONS = 'docs/operations.md';
+const DEPLOYMENT = 'docs/operating/deployment.md';
+const DISASTER = 'docs/operating/disaster.md';
+const OPERATIONS = 'docs/operating/operations.md';
 const AGENT = 'node synod-worker-agent-1/main.cjs --data /var/lib/synod-agent';
 
 const noNamespaces = namespacesMissing();

@@ -165,7 +165,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
 
     it.each(FOLLOWED['packages.spec.ts'])('%s can be followed', async (page) => {
       // npx takes most of a second for each of a hundred commands: one page shows that it works.
-      const place = page === 'docs/quick-start.md' ? run : quicker;
+      const place = page === 'docs/using/quick-start.md' ? run : quicker;
       expect(await place.follow(page)).toBeGreaterThan(0);
     });
   });

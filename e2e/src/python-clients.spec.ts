@@ -6,7 +6,7 @@ import { fileOf, SnippetRun, snippetsOf } from './harness/snippets.js';
 import { ROOT, until } from './index.js';
 import { createWorkDirectory } from './harness/work-directory.js';
 
-const PAGE = 'docs/clients.md';
+const PAGE = 'docs/using/clients.md';
 
 const lookup = spawnSync(process.execPath, [join(ROOT, 'tools/python.mjs')], { encoding: 'utf8' });
 const hasGrpc = lookup.status === 0;

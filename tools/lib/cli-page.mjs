@@ -1,4 +1,4 @@
-// docs/cli.md: the help of every command, as `synod COMMAND --help` prints it on a terminal of 100 columns.
+// docs/reference/cli.md: the help of every command, as `synod COMMAND --help` prints it on a terminal of 100 columns.
 
 /** `buildCommands` of the command line, and what its commands throw when they have printed their help. */
 export async function cliPage({ buildCommands, InformationRequested }) {
@@ -36,7 +36,7 @@ export async function cliPage({ buildCommands, InformationRequested }) {
 
 All commands of \`synod\`, as \`--help\` prints them. The flags of all commands stand under the first; each is also a variable and a key of the YAML file of \`--config\`,
 see [configuration](configuration.md#synod). What is worth knowing besides, such as exit statuses, output for programs and job files, is in [the README of the command
-line](../apps/cli/README.md).
+line](../../apps/cli/README.md).
 
 ${sections.join('\n')}`;
 }

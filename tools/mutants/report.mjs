@@ -81,7 +81,7 @@ export function summaryText(summary) {
   return `${lines.join('\n')}\n`;
 }
 
-/** The table of docs/mutants.md: a row for each pitfall, with its mutants and what killed them. */
+/** The table of docs/internals/mutants.md: a row for each pitfall, with its mutants and what killed them. */
 export function markdownTable(summary) {
   const mutants = summary.trials.filter(({ control }) => !control);
   const rows = [...new Set(mutants.map(({ pitfall }) => pitfall))].map((pitfall) => {

@@ -9,14 +9,16 @@ const PAGES = [
   'apps/cli/README.md',
   'libs/client/README.md',
   'examples/README.md',
-  ...readdirSync(join(ROOT, 'docs'))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
+  ...['docs/using', 'docs/operating', 'docs/reference', 'docs/internals'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder))
+      .filter((name) => name.endsWith('.md'))
+      .map((name) => `${folder}/${name}`),
+  ),
 ];
 
 /**
  * Command lines that this test skips: they start processes, write files, read a pipe, are syntax templates, or are
- * wrapped lines in docs/cli.md.
+ * wrapped lines in docs/reference/cli.md.
  */
 const NOT_RUN = [
   /^dev\b/,

@@ -12,12 +12,12 @@ export interface PlacementFigures {
   readonly policies: readonly PolicyFigures[];
 }
 
-/** Writes the plots into `placement/`, and the tables between their marks in `PLACEMENT.md`. */
+/** Writes the plots into `placement/`, and the tables between their marks in `placement.md`. */
 export function writeDocuments(directory: string, figures: PlacementFigures): void {
   const plots = join(directory, 'placement');
   mkdirSync(plots, { recursive: true });
   for (const { fileName, svg } of policyPlots(figures.policies)) writeFileSync(join(plots, fileName), svg);
-  const path = join(directory, 'PLACEMENT.md');
+  const path = join(directory, 'placement.md');
   let text = readFileSync(path, 'utf8');
   for (const [name, table] of Object.entries(tables(figures))) text = withTable(text, name, table);
   writeFileSync(path, text);

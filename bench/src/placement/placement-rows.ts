@@ -11,7 +11,7 @@ const SIZES = [10, 100, 1_000, 10_000];
 
 export interface PlacementBenchOptions {
   readonly rounds: number;
-  /** Directory with PLACEMENT.md, whose tables and plots are written anew; undefined: none. */
+  /** Directory with placement.md, whose tables and plots are written anew; undefined: none. */
   readonly docs: string | undefined;
 }
 

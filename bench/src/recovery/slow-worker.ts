@@ -6,7 +6,7 @@ import { promisedTime } from './promised-time.js';
 /** Three seconds of the load. No change of a share can be seen sooner. */
 const RECENT_ATTEMPTS = 60;
 const STEADY_ATTEMPTS = 120;
-/** docs/PLACEMENT.md promises these two times. */
+/** docs/using/placement.md promises these two times. */
 const FALLS_WITHIN_MS = 10_000;
 const RETURNS_WITHIN_MS = 30_000;
 

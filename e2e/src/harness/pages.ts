@@ -5,23 +5,23 @@ import { ROOT } from './processes.js';
 /** Pages whose blocks are run, by the spec that follows them. `snippets.spec.ts` holds every page with blocks to run against this. */
 export const FOLLOWED = {
   'packages.spec.ts': [
-    'docs/quick-start.md',
-    'docs/http.md',
-    'docs/from-bullmq.md',
+    'docs/using/quick-start.md',
+    'docs/reference/http.md',
+    'docs/using/from-bullmq.md',
     'libs/client/README.md',
-    'docs/from-cron.md',
-    'docs/schedules.md',
-    'docs/notifications.md',
-    'docs/queues.md',
-    'docs/PLACEMENT.md',
+    'docs/using/from-cron.md',
+    'docs/using/schedules.md',
+    'docs/using/notifications.md',
+    'docs/using/queues.md',
+    'docs/using/placement.md',
     'apps/cli/README.md',
     // Last: it kills the leader.
     'README.md',
   ],
-  'workflow-files.spec.ts': ['docs/workflows.md'],
-  'troubleshooting.spec.ts': ['docs/troubleshooting.md'],
-  'deployment.spec.ts': ['docs/deployment.md'],
-  'python-clients.spec.ts': ['docs/clients.md'],
+  'workflow-files.spec.ts': ['docs/using/workflows.md'],
+  'troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
+  'deployment.spec.ts': ['docs/operating/deployment.md'],
+  'python-clients.spec.ts': ['docs/using/clients.md'],
 } as const;
 
 /** All that users read, relative to the repository. */
@@ -32,5 +32,6 @@ export function pages(): readonly string[] {
       .map((name) => join(folder, name));
   const apps = readdirSync(join(ROOT, 'apps')).map((app) => `apps/${app}/README.md`);
   const all = ['README.md', 'CONTRIBUTING.md', 'examples/README.md', 'libs/client/README.md', ...apps];
-  return [...all, ...markdownIn('docs')].filter((page) => existsSync(join(ROOT, page)));
+  const manual = ['docs/using', 'docs/operating', 'docs/reference', 'docs/internals'].flatMap(markdownIn);
+  return [...all, ...manual].filter((page) => existsSync(join(ROOT, page)));
 }

@@ -67,7 +67,7 @@ describe('the table of errors', () => {
   });
 
   it('advises commands that there are', () => {
-    const commands = readFileSync(join(__dirname, '../../../docs/cli.md'), 'utf8');
+    const commands = readFileSync(join(__dirname, '../../../docs/reference/cli.md'), 'utf8');
     const errors = [
       ...refusals.map(([refusal]) => new CommandRefusedError(refusal)),
       ...requests.map(([refusal]) => new RequestRefusedError(refusal)),

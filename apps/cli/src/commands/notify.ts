@@ -33,7 +33,7 @@ export function addNotifyCommand(root: UsageCommand, session: CliSession): void 
     .summary('manage alert notifications')
     .description(
       'Notifications send alerts by email, Slack and webhook. Define them in a job file, under notifications: see ' +
-        'docs/notifications.md',
+        'docs/using/notifications.md',
     );
 
   const list = notify.command('list').summary('list notifications with their incidents and undelivered messages');

@@ -31,7 +31,7 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
       'A schedule submits a job repeatedly, by a cron expression in a time zone or at a fixed interval. Each ' +
         "scheduled time is handled exactly once, even if the leader changes, and the schedule's ledger records the " +
         'outcome. To define schedules in a file, use synod submit FILE.yaml; to import a crontab, use synod import ' +
-        'crontab. See docs/schedules.md',
+        'crontab. See docs/using/schedules.md',
     );
   addCreate(schedule, session);
   addEdit(schedule, session);

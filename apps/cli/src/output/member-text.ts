@@ -16,7 +16,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   damagedRecords: 'found damaged records in its log and fetches them from the others: look at its disk',
   historyGap: 'fetches records of finished jobs that it missed; until then it asks the others for them',
   oldCopies: 'runs on an older copy of its disk: start it with the newest',
-  leftBehind: 'may have been left behind by a recovery: see its log, and docs/disaster.md',
+  leftBehind: 'may have been left behind by a recovery: see its log, and docs/operating/disaster.md',
   certificate: `its certificate ends soon: ${RENEW}`,
   certificateExpired: `its certificate has expired, so new connections to it fail: ${RENEW}`,
   stopped: 'has stopped and is about to end: see its log',

@@ -16,7 +16,7 @@ export const PLACEMENT_POLICIES = [
 ] as const;
 
 export const placementPolicy = word(...PLACEMENT_POLICIES);
-/** How a worker is chosen among those that can run a job and have room. See docs/PLACEMENT.md. */
+/** How a worker is chosen among those that can run a job and have room. See docs/using/placement.md. */
 export type PlacementPolicy = ValueOf<typeof placementPolicy>;
 
 export const placementOptions = record({
