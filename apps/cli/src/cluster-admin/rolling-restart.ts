@@ -20,7 +20,7 @@ type PendingCondition = (status: ClusterStatus) => string;
 export function restartOrder(status: ClusterStatus): readonly ClusterMember[] {
   const { members, leaderId } = status;
   if (members.filter(({ learner }) => !learner).length < 3)
-    throw new CliError('notReady', 'fewer than three coordinators vote, so a restart is a pause: do it by hand');
+    throw new CliError('notReady', 'fewer than three coordinators vote, so a restart causes downtime: do it by hand');
   return [...members.filter(({ id }) => id !== leaderId), ...members.filter(({ id }) => id === leaderId)];
 }
 
@@ -59,7 +59,7 @@ export function restartBlocker({ members, leaderId }: ClusterStatus): string {
   const weak = members.find(
     (it) => it.role === 'unreachable' || it.needsSnapshot || it.damagedSlots > 0 || it.diskState === 'full',
   );
-  if (weak !== undefined) return `${weak.id} takes no full part (${weak.problem})`;
+  if (weak !== undefined) return `${weak.id} is not fully available (${weak.problem})`;
   return leaderId === '' ? 'there is no leader' : '';
 }
 

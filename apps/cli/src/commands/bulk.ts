@@ -88,6 +88,6 @@ async function show(session: CliSession, result: BulkResult, done: string): Prom
   for (const { jobId, reason } of skipped.slice(0, MOST_NAMED)) session.note(`job ${jobId} is skipped: ${reason}`);
   const others = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
   session.note(
-    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: go on, with --until to leave out these' : ''}`,
+    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: repeat the command, with --until to exclude these' : ''}`,
   );
 }

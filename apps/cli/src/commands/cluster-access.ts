@@ -42,7 +42,7 @@ async function set(session: CliSession, access: AccessMode): Promise<void> {
   const outcome = access === 'open' ? 'the cluster is open' : 'the cluster needs tokens';
   await session.show({ access, adminToken }, () => `${adminToken || outcome}\n`);
   if (adminToken !== '' && !session.structured)
-    session.note(`${outcome}; this is an admin's, shown this once: synod login keeps it`);
+    session.note(`${outcome}; this admin token is shown only once: save it with synod login`);
 }
 
 function reportText(session: CliSession, { access, refused, obstacles, unreachable }: AccessReport): string {

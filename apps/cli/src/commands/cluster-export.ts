@@ -53,7 +53,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     else {
       await writeAtomically(resolve(file), [Buffer.from(text)], 'the export');
       const shown = { file, queues: queues.length, schedules: schedules.length };
-      await session.show(shown, () => `${file} holds ${schedules.length} schedules, and what is set of queues\n`);
+      await session.show(shown, () => `${file} holds ${schedules.length} schedules, and the queue settings\n`);
     }
     for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
     for (const { scheduleId, spec } of schedules) {

@@ -39,7 +39,10 @@ export function addRestartCommand(cluster: UsageCommand, session: CliSession): v
   ]);
   command.action(async (words: string[], flags: { timeout?: number; dryRun?: boolean }) => {
     if (!words.some((word) => /\{(host|id)\}/.test(word)))
-      throw new UsageError({ code: 'invalidValue' }, 'the command has to name its coordinator by {host} or {id}');
+      throw new UsageError(
+        { code: 'invalidValue' },
+        'the command must contain {host} or {id}, to name the coordinator that it restarts',
+      );
     const status = await session.client.clusterStatus();
     const members = restartOrder(status);
     const steps = members.map((member) => ({ id: member.id, command: filled(words, member) }));

@@ -92,7 +92,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     text: /^c3 gave no answer.*would have refused these.*TOKEN_MISSING/s,
     json: { access: 'open' },
   },
-  'cluster access tokens': { text: /^synod_secret\n.*shown this once/, json: { adminToken: 'synod_secret' } },
+  'cluster access tokens': { text: /^synod_secret\n.*shown only once/, json: { adminToken: 'synod_secret' } },
   'cluster access open': { text: /^the cluster is open\n$/, json: { access: 'open', adminToken: '' } },
   'token create': { text: /^synod_secret\n.*its id is a1/, json: { token: 'synod_secret', id: 'a1' } },
   'token bootstrap': { text: /^synod_secret\n/, json: { token: 'synod_secret', id: 'a1' } },

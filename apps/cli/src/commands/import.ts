@@ -221,7 +221,7 @@ function notesOf(
     );
   }
   if (problems.length > 0)
-    notes.push(`cron has to keep what can't be taken over: ${counted(problems.length, 'line', 'lines')}`);
+    notes.push(`keep the lines that can't be imported in the crontab: ${counted(problems.length, 'line', 'lines')}`);
   if (flags.dryRun === true) notes.push('nothing was changed: this was a dry run');
   return notes;
 }

@@ -216,7 +216,7 @@ function addReset(queue: UsageCommand, session: CliSession): void {
   withExamples(command, [['synod queue reset mail', "the queue's jobs are kept"]]);
   command.action(async (name: string) => {
     await session.client.queues.reset(name);
-    await session.show({ queue: name, revision: 0 }, () => `nothing is set of queue ${name} any more\n`);
+    await session.show({ queue: name, revision: 0 }, () => `queue ${name} is reset to the defaults\n`);
   });
 }
 

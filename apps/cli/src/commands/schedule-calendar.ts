@@ -44,7 +44,7 @@ export function addCalendar(schedule: UsageCommand, session: CliSession): void {
       for await (const row of session.client.schedules.calendar({ scheduleId, fromMs: from, toMs: to })) rows.push(row);
       if (session.structured) return session.print(session.document(rows));
       const times = rows.flatMap(timesOf).sort((left, right) => left.timeMs - right.timeMs);
-      await session.showList(times, COLUMNS, 'no schedule has a time in that stretch');
+      await session.showList(times, COLUMNS, 'no schedule fires in that period');
       for (const { scheduleId: id, knownFromMs = 0, moreComing, past } of rows) {
         if (knownFromMs > (from ?? 0) && knownFromMs >= (past[0]?.fromMs ?? 0))
           session.note(`the ledger of ${id} begins at ${localTime(knownFromMs)}`);

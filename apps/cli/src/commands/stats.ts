@@ -85,7 +85,7 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       await session.show(found, ({ points, total }) =>
         table(STATS_COLUMNS, total ? [...points, { ...total, startMs: 0 }] : points),
       );
-      if (found.partial) session.note('older lines are too low: the coordinator has not read all of its history');
+      if (found.partial) session.note('older rows are incomplete: the coordinator has not read all of its history');
     }),
   );
 }

@@ -17,7 +17,7 @@ describe('worker show', () => {
       schedulingReason: 'new kernel',
     };
     await expect(run('worker', 'show', 'w1')).resolves.toBe(0);
-    expect(cli.io.stdout.text).toContain('scheduling:  draining; what runs may end by itself; new kernel\n');
+    expect(cli.io.stdout.text).toContain('scheduling:  draining; running attempts may finish; new kernel\n');
     expect(cli.io.stdout.text).toContain('load:        0.50 per processor, 1024 MiB free, 2 attempts\n');
   });
 

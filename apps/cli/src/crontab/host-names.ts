@@ -55,7 +55,7 @@ export function signOfUsers(
   { entries }: Crontab,
   isUser: HostNames['isUser'],
 ): string | undefined {
-  if (SYSTEM_FILES.test(file)) return 'so are those in /etc';
+  if (SYSTEM_FILES.test(file)) return 'it is /etc/crontab or in /etc/cron.d';
   if (TITLES.test(text)) return 'its title line has a user before the command';
   for (const { command, line } of entries) {
     const [first = '', second = ''] = command.trim().split(/\s+/);

@@ -81,7 +81,7 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
     return { line: clientLine(error, command), status: status ?? EXIT.failure };
   }
   if (error instanceof InvariantViolation || !(error instanceof Error))
-    return { line: `a fault of synod itself: ${String(error)}; please report it`, status: EXIT.failure };
+    return { line: `internal error: ${String(error)}; please report it`, status: EXIT.failure };
   return { line: error.message, status: EXIT.failure };
 }
 

@@ -43,7 +43,9 @@ function schedulingText({ scheduling, schedulingReason, evictAtMs }: Worker, pai
   const parts = [paintState(paint, scheduling)];
   if (scheduling === 'draining')
     parts.push(
-      evictAtMs === undefined ? 'what runs may end by itself' : `what runs is ended at ${localTime(evictAtMs)}`,
+      evictAtMs === undefined
+        ? 'running attempts may finish'
+        : `running attempts are stopped at ${localTime(evictAtMs)}`,
     );
   if (schedulingReason !== '') parts.push(schedulingReason);
   return parts.join('; ');

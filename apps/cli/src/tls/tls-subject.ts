@@ -25,7 +25,10 @@ export function checkedSubject(role: ProcessRole, name: string, hosts: readonly 
     throw invalidOption('--name', 'ca.pem and ca.key are the files of the authority: give another --name');
   const serves = isServerRole(role);
   if (serves && hosts.length === 0)
-    throw invalidOption('--host', `others call a ${role}: give --host with the names and addresses of its host`);
+    throw invalidOption(
+      '--host',
+      `a ${role} accepts connections: give --host with the names and addresses of its host`,
+    );
   const wrong = hosts.find((it) => isIP(it) === 0 && !isHostName(it));
   if (wrong !== undefined)
     throw invalidOption('--host', `--host takes names and IP addresses without a port, not ${shown(wrong)}`);

@@ -42,8 +42,7 @@ function outcomeOf(job: Job): JobOutcome {
     const reason = job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
     return { status: EXIT.failure, line: `job ${job.jobId} was cancelled${reason}` };
   }
-  const how =
-    last?.state === 'timedOut' ? 'ran out of its time' : last?.state === 'lost' ? 'was lost' : `has ${job.state}`;
+  const how = last?.state === 'timedOut' ? 'timed out' : last?.state === 'lost' ? 'was lost' : `has ${job.state}`;
   return { status: EXIT.failure, line: `job ${job.jobId} ${how}${why}` };
 }
 
