@@ -82,8 +82,8 @@ function commentsModule() {
   };
   for (const item of root.lookup('synod.v1').nestedArray) {
     note(item.name, item.comment);
-    for (const part of [...(item.fieldsArray ?? []), ...(item.methodsArray ?? [])])
-      note(`${item.name}.${part.name}`, part.comment);
+    for (const member of [...(item.fieldsArray ?? []), ...(item.methodsArray ?? [])])
+      note(`${item.name}.${member.name}`, member.comment);
     for (const [value, comment] of Object.entries(item.comments ?? {}))
       note(`${item.name}.${value.replace(/^.*_UNSPECIFIED$/, 'UNSPECIFIED')}`, comment);
   }
@@ -106,11 +106,11 @@ function generateTypes(target) {
     { stdio: ['ignore', 'ignore', 'inherit'], cwd: PROTO_DIR },
   );
   for (const file of filesUnder(join(target, 'synod'), () => true))
-    writeFileSync(file, withoutHaste(readFileSync(file, 'utf8')));
+    writeFileSync(file, loosenInputTypes(readFileSync(file, 'utf8')));
 }
 
 /** Loosens the generated input types, so that fields accept `undefined` (meaning unset) and read-only arrays. */
-function withoutHaste(types) {
+function loosenInputTypes(types) {
   const [sent, ...received] = types.split(/(?=^export interface \w+__Output)/m);
   return [
     sent.replace(

@@ -39,7 +39,7 @@ describe('the tries of one call', () => {
     return tries;
   }
 
-  it('a coordinator that hangs is left after a second; while all are slow, each try gets twice as long, up to five', async () => {
+  it('a hung coordinator times out after a second; while all are slow, the timeout doubles up to five seconds', async () => {
     expect(await triesUntil(5, ['timeout', 'timeout', 'timeout', 'timeout'])).toEqual([
       ['c1', 1_000],
       ['c2', 2_000],
@@ -49,7 +49,7 @@ describe('the tries of one call', () => {
     ]);
   });
 
-  it('one that is gone makes the next try no longer', async () => {
+  it('an unreachable coordinator does not lengthen the next timeout', async () => {
     expect(await triesUntil(3, ['gone', 'gone'])).toEqual([
       ['c1', 1_000],
       ['c2', 1_000],
@@ -57,21 +57,21 @@ describe('the tries of one call', () => {
     ]);
   });
 
-  it('a call that carries much gets more time from its first try on', async () => {
+  it('a large call gets a longer timeout from its first try', async () => {
     const given: number[] = [];
     const once = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => Promise.resolve(given.push(deadlineMs));
     for (const enoughMs of [50, 3_000, 8_000]) await callsOn(['c1']).withFailover(once, { enoughMs });
     expect(given).toEqual([1_000, 3_000, 8_000]);
   });
 
-  it('a change gets five seconds, and of a short deadline a third, so that a coordinator that hangs does not take all', async () => {
+  it('a write gets five seconds or a third of a short deadline, so a hung coordinator can not use it all', async () => {
     const given: number[] = [];
     const once = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => Promise.resolve(given.push(deadlineMs));
     for (const deadlineMs of [60_000, 9_000, 2_000]) await callsOn(['c1']).change(once, { deadlineMs });
     expect(given).toEqual([5_000, 3_000, 1_000]);
   });
 
-  it('a coordinator that is late is asked again for as long as the call may take; where nobody is, it is said sooner', async () => {
+  it('a slow coordinator is retried until the deadline; unreachable addresses fail sooner', async () => {
     const givenUpAfterMs = async (fault: () => Error) => {
       const time = new VirtualClock();
       const tries = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => {
@@ -87,7 +87,7 @@ describe('the tries of one call', () => {
     expect(await givenUpAfterMs(() => rpcError('UNAVAILABLE', 'CONNECT_TIMEOUT', 'nobody'))).toBeLessThan(5_000);
   });
 
-  it('nobody is called unreachable before it was tried, however long the first try took', async () => {
+  it('no coordinator counts as unreachable before it was tried, however long the first try took', async () => {
     const time = new VirtualClock();
     const once = ({ address }: Coordinator) => {
       time.advance(4_000);
@@ -98,7 +98,7 @@ describe('the tries of one call', () => {
     expect(await callsOn(['c1', 'c2', 'c3'], withoutPauses(time)).withFailover(once)).toBe('answer');
   });
 
-  it('a call that is given up is not cancelled: a server closes a connection on which many are', async () => {
+  it('an aborted call is not cancelled, because many cancellations make a server close the connection', async () => {
     const given = new AbortController();
     let options: object = {};
     const call = callsOn(['c1']).withFailover(
@@ -113,7 +113,7 @@ describe('the tries of one call', () => {
     expect(options).toEqual({ deadlineMs: 1_000 });
   });
 
-  it('where answers take long, first tries get more time at once, until they are quick again', async () => {
+  it('while responses are slow, first tries get a longer timeout', async () => {
     const time = new VirtualClock();
     const calls = callsOn(['c1', 'c2', 'c3'], time);
     const firstTryAfter = async (answersMs: number, count: number): Promise<number> => {
@@ -131,7 +131,7 @@ describe('the tries of one call', () => {
     expect(await firstTryAfter(5, 40)).toBe(1_000);
   });
 
-  it('a thousand calls that fail together are not tried again all at once', async () => {
+  it('a thousand calls that fail together are not all retried at once', async () => {
     let underWay = 0;
     let mostAtOnce = 0;
     const calls = callsOn(['c1', 'c2', 'c3']);
@@ -151,7 +151,7 @@ describe('the tries of one call', () => {
     expect(mostAtOnce).toBe(32);
   });
 
-  it('a call that has nobody to try again on keeps no other from being tried again', async () => {
+  it('a call with no coordinator to retry on does not block the retries of other calls', async () => {
     const calls = callsOn(['c1', 'c2']);
     const { current } = calls.channels;
     let isBroken = false;
@@ -177,7 +177,7 @@ describe('the tries of one call', () => {
     expect(await second).toBe('answer');
   });
 
-  it('cluster (N=3, 2 gone): what the survivor says counts, not that the others are gone', async () => {
+  it('cluster (N=3, 2 gone): the error comes from the survivor, not from the unreachable coordinators', async () => {
     const time = new VirtualClock();
     const asked = callsOn(['c1', 'c2', 'c3'], withoutPauses(time)).withFailover(async ({ address }) => {
       throw address === 'c1'

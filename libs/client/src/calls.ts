@@ -4,7 +4,7 @@ import { AnswerTimes } from './answer-times.js';
 import { Backoff } from './backoff.js';
 import type { Channels, Coordinator } from './channels.js';
 import { abortedError, clientError, type SynodClientError } from './errors.js';
-import { isRetryable, isUnreachable, mayBeDone, toClientError } from './faults.js';
+import { isRetryable, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
 
 /**
  * The timeout of an operation's first try. It doubles after each try that times out, up to `LONGEST_TRY_MS`. The
@@ -20,7 +20,7 @@ const SHORTEST_TRY_MS = 10;
  * The maximum number of concurrent retries. Hundreds at once would overload this process or the coordinator, and all of
  * them would time out again.
  */
-const TRIED_AGAIN_AT_ONCE = 32;
+const MAX_CONCURRENT_RETRIES = 32;
 
 /** Passed to `onUnavailable` after each failed try, while no coordinator is serving the call. */
 export interface UnavailableNotice {
@@ -65,7 +65,7 @@ export class Calls {
   /** Whether any coordinator has ever responded. Until one has, calls give up after `connectDeadlineMs`. */
   private everAnswered = false;
   private readonly answerTimes = new AnswerTimes();
-  private readonly tryingAgain = new ConcurrencyLimiter(TRIED_AGAIN_AT_ONCE);
+  private readonly retries = new ConcurrencyLimiter(MAX_CONCURRENT_RETRIES);
 
   constructor(
     readonly channels: Channels,
@@ -83,13 +83,13 @@ export class Calls {
     { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0 }: TryOptions = {},
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
-    let leaveTurnstile: (() => void) | undefined;
+    let releaseRetrySlot: (() => void) | undefined;
     while (true) {
-      const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(leaveTurnstile);
+      const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(releaseRetrySlot);
       if ('answer' in tried) return tried.answer;
-      await outage.endure(tried.fault, tried.coordinator, signal);
-      leaveTurnstile = await this.tryingAgain.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
-      if (leaveTurnstile === undefined) await outage.endure(tried.fault, tried.coordinator, signal);
+      await outage.handleFailure(tried.fault, tried.coordinator, signal);
+      releaseRetrySlot = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
+      if (releaseRetrySlot === undefined) await outage.handleFailure(tried.fault, tried.coordinator, signal);
     }
   }
 
@@ -109,7 +109,7 @@ export class Calls {
    * that are slow, or that must not be retried without the caller's knowledge.
    * @throws SynodClientError
    */
-  async patiently<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+  async withoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
     const coordinator = await this.withFailover(async (asked, brief) => {
       await callUnary(asked.schedules, 'listSchedules', { pageSize: 1 }, brief);
       return asked;
@@ -182,7 +182,7 @@ export class Outage {
   private failedTries = 0;
   private timedOutTries = 0;
   /** The last error from a reachable coordinator. Connection errors from other coordinators must not hide it. */
-  private said: SynodClientError | undefined;
+  private lastServerError: SynodClientError | undefined;
   /** Coordinators that accepted a request but timed out. They count as alive until a try fails in another way. */
   private readonly busy = new Set<string>();
   private readonly backoff: Backoff;
@@ -203,51 +203,52 @@ export class Outage {
   }
 
   /**
-   * The timeout for the next try. It grows with the number of timeouts and with recent call durations (`latelyMs`), up
+   * The timeout for the next try. It grows with the number of timeouts and with recent call durations (`recentMs`), up
    * to `LONGEST_TRY_MS`. `neededMs` may exceed that cap.
    */
-  tryMs(latelyMs: number, neededMs = 0): number {
-    const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, latelyMs), LONGEST_TRY_MS);
+  tryMs(recentMs: number, neededMs = 0): number {
+    const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, recentMs), LONGEST_TRY_MS);
     return Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
   }
 
   /** Resets the retry state after a successful response. */
-  over(): void {
+  reset(): void {
     this.startedAtMs = this.time.monotonicMs();
     this.failedTries = 0;
     this.timedOutTries = 0;
-    this.said = undefined;
+    this.lastServerError = undefined;
     this.busy.clear();
     this.backoff.reset();
   }
 
   /** Handles a failed try. Resolves when it is time to retry, and throws if the error is final or time is up. */
-  async endure(error: unknown, coordinator: Coordinator, signal: AbortSignal | undefined): Promise<void> {
+  async handleFailure(error: unknown, coordinator: Coordinator, signal: AbortSignal | undefined): Promise<void> {
     if (signal?.aborted) throw abortedError(signal);
     const fault = toClientError(error);
     if (!isRetryable(fault)) throw fault;
     this.failedTries += 1;
     if (fault.code === 'deadlineExceeded') {
       this.timedOutTries += 1;
-      if (mayBeDone(fault)) this.busy.add(coordinator.address);
+      if (mayHaveTakenEffect(fault)) this.busy.add(coordinator.address);
     } else this.busy.delete(coordinator.address);
-    if (!isUnreachable(fault)) this.said = fault;
+    if (!isUnreachable(fault)) this.lastServerError = fault;
     const sinceMs = this.time.monotonicMs() - this.startedAtMs;
     const { addresses } = this.channels;
-    const said = this.said?.message ?? '';
+    const said = this.lastServerError?.message ?? '';
     this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
     this.channels.moveOnFrom(coordinator);
     // The first coordinator gets a second try, because on a busy host this process's startup may use up the first.
     const isAllTried = this.failedTries > addresses.length;
-    const unreachable = isAllTried && !this.everAnswered() && this.said === undefined && this.busy.size === 0;
+    const unreachable =
+      isAllTried && !this.everAnswered() && this.lastServerError === undefined && this.busy.size === 0;
     const giveUpMs = unreachable ? Math.min(this.deadlineMs, this.settings.connectDeadlineMs) : this.deadlineMs;
     const leftMs = giveUpMs - sinceMs;
-    if (leftMs <= 0) throw this.givenUp(this.said ?? fault);
+    if (leftMs <= 0) throw this.unavailableError(this.lastServerError ?? fault);
     const atLeastMs = fault.facts.retryAfterMs ?? 0;
     const triedAll = this.failedTries % this.channels.addresses.length === 0;
     if (!triedAll && atLeastMs === 0) return;
     await this.backoff.pause({ atLeastMs, atMostMs: leftMs, signal });
-    if (this.leftMs() < SHORTEST_TRY_MS) throw this.givenUp(this.said ?? fault);
+    if (this.leftMs() < SHORTEST_TRY_MS) throw this.unavailableError(this.lastServerError ?? fault);
   }
 
   /** Backs off without counting a failed try. */
@@ -255,12 +256,12 @@ export class Outage {
     return this.backoff.pause({ signal });
   }
 
-  private givenUp(fault: SynodClientError): SynodClientError {
+  private unavailableError(fault: SynodClientError): SynodClientError {
     if (fault.code === 'resourceExhausted') return fault;
     const addresses = this.channels.addresses;
     const reason = isUnreachable(fault) ? 'UNREACHABLE' : fault.facts.reason;
-    const said = isUnreachable(fault) ? 'no coordinator could be reached' : fault.message;
-    const message = `${said} (tried ${addresses.join(', ')}): start the cluster, or check the addresses`;
+    const problem = isUnreachable(fault) ? 'no coordinator could be reached' : fault.message;
+    const message = `${problem} (tried ${addresses.join(', ')}): start the cluster, or check the addresses`;
     return clientError('unavailable', message, { reason, addresses, cause: fault });
   }
 }

@@ -4,7 +4,7 @@ const ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'];
 const CLIENTS = 300;
 
 describe('the client of a service', () => {
-  it('is made once for each coordinator, closed with the others, and not made after that', () => {
+  it('is created once per coordinator, closed with the others, and not created after closing', () => {
     const channels = new Channels(ADDRESSES.slice(0, 2), {});
     const first = channels.current();
     const { queues } = first;
@@ -25,7 +25,7 @@ describe('the client of a service', () => {
 });
 
 describe('channels of many clients', () => {
-  it('begin at all coordinators alike, and those of a lost one spread over the others', () => {
+  it('start evenly across the coordinators, and spread over the others when one fails', () => {
     const begins = new Map<string, number>();
     const next = new Map<string, number>();
     for (let count = 0; count < CLIENTS; count += 1) {
@@ -58,7 +58,7 @@ describe('channels of many clients', () => {
     channels.close();
   });
 
-  it('a call that fails late does not take a coordinator from its next turn', () => {
+  it('a late failure does not end the next turn of its coordinator', () => {
     const channels = new Channels(ADDRESSES, {});
     const first = channels.current();
     for (let count = 0; count < ADDRESSES.length; count += 1) channels.moveOnFrom(channels.current());

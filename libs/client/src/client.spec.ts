@@ -61,7 +61,7 @@ function codeOf(error: unknown): string {
 }
 
 describe('submit', () => {
-  it('finds the coordinator that is there among addresses that are not', async () => {
+  it('finds the live coordinator among dead addresses', async () => {
     const [fake] = await coordinators(1, { submitJob: () => ({ jobId: 'j1' }) });
     const client = clientOf([await deadAddress(), await deadAddress(), fake!.address]);
     await expect(client.submit(SPEC)).resolves.toEqual({ jobId: 'j1', replayed: false });
@@ -171,7 +171,7 @@ describe('reads', () => {
     await expect(clientOf([fake!.address]).get('j9').catch(codeOf)).resolves.toBe('notFound');
   });
 
-  it('a job tells what kind of error its attempt met', async () => {
+  it('a job reports the error type of its attempt', async () => {
     const attempts = [{ attempt: 1, state: 'ATTEMPT_STATE_FAILED', errorType: 'CardDeclined' }] as const;
     const [fake] = await coordinators(1, { getJob: () => ({ ...wireJob('j1'), attempts }) });
     const job = await clientOf([fake!.address]).get('j1');
@@ -244,7 +244,7 @@ describe('wait', () => {
     expect(cursors).toEqual(['', 'cursor-1']);
   });
 
-  it('begins anew when its cursor is no longer kept', async () => {
+  it('restarts when its cursor is no longer retained', async () => {
     const cursors: string[] = [];
     const [fake] = await coordinators(1, {
       getJob: (jobId) => wireJob(jobId, cursors.length < 3 ? 'JOB_STATE_RUNNING' : 'JOB_STATE_CANCELLED'),
@@ -259,7 +259,7 @@ describe('wait', () => {
     expect(cursors).toEqual(['', 'old', '']);
   });
 
-  it('asks the other coordinators for what one keeps no longer, before a cursor counts as outdated', async () => {
+  it('tries the other coordinators before it treats a cursor as outdated', async () => {
     const asked: string[] = [];
     let keepsAll: string | undefined;
     const event = { cursor: 'next', timeMs: '1', type: 'jobFinished', jobId: 'j1' };
@@ -285,7 +285,7 @@ describe('wait', () => {
     expect(asked.sort()).toEqual(['c1 old', 'c2 old', 'c3 old']);
   });
 
-  it('an outdated cursor is told also while a coordinator is away that might keep more', async () => {
+  it('an outdated cursor is reported even if a coordinator that might retain more is unreachable', async () => {
     const [fake] = await coordinators(1, {
       watch: () => {
         throw rpcError('OUT_OF_RANGE', 'CURSOR_OUTDATED', 'too old');
@@ -369,7 +369,7 @@ describe('logs', () => {
     expect(asked).toEqual([0, 2, 2]);
   });
 
-  it('of a job that a lagging coordinator does not know yet are asked for again', async () => {
+  it('are requested again if a lagging coordinator does not know the job yet', async () => {
     let asked = 0;
     const [fake] = await coordinators(1, {
       getJob: (jobId) => wireJob(jobId, 'JOB_STATE_SUCCEEDED', { attempts: [{ attempt: 1 }] }),
@@ -407,7 +407,7 @@ describe('logs', () => {
     await fake!.connections(1);
   });
 
-  it('that nobody reads hold up no other call of the same client', async () => {
+  it('do not block other calls of the client when nobody reads them', async () => {
     const writtenWhole = new Signal();
     const [fake] = await coordinators(1, {
       submitJob: () => ({ jobId: 'j2' }),
@@ -428,7 +428,7 @@ describe('logs', () => {
     await reader.return?.(undefined);
   });
 
-  it('whose end a coordinator can not have yet are asked for again, also where the record looks like what was read', async () => {
+  it('are requested again if their end is not available yet, even if the record matches what was read', async () => {
     const asked: string[] = [];
     const [fake] = await coordinators(1, {
       getJob: () => ended('x'.repeat(4_096)),
@@ -447,7 +447,7 @@ describe('logs', () => {
     expect(asked).toEqual(['0', '5000', '5000']);
   });
 
-  it('whose end is missing, as the record of the job shows, are asked for again until it is there', async () => {
+  it('are requested again while the job record shows that their end is missing', async () => {
     const asked: string[] = [];
     const [fake] = await coordinators(1, {
       getJob: () => ended('0123456789'),

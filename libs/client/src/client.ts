@@ -123,7 +123,7 @@ const DEFAULT_DEADLINE_MS = 30_000;
  * The timeout per submitted job: several times what an idle cluster needs, because resending thousands of jobs would
  * add to the load of a busy cluster.
  */
-const ENOUGH_MS_A_JOB = 1;
+const TIMEOUT_PER_JOB_MS = 1;
 
 /** Removing a member can be slow, because the remaining coordinators may first have to respond and catch up. */
 const REMOVAL_TRY_MS = 15_000;
@@ -131,8 +131,8 @@ const INVITATION_TRY_MS = 20_000;
 
 /**
  * A client that submits and monitors jobs. Calls fail over between coordinators and are retried automatically. Each
- * submission carries an idempotency key, so a retry never creates a duplicate job. All errors are instances of {@link
- * SynodClientError}.
+ * submission carries an idempotency key, so a retry never creates a duplicate job. All errors are instances of
+ * {@link SynodClientError}.
  */
 export class SynodClient {
   /** Manages schedules, which submit jobs at recurring times. */
@@ -185,7 +185,7 @@ export class SynodClient {
       const { jobIds, replayed } = await submitUnderKey(
         this.calls,
         request.idempotencyKey,
-        patientFor([spec], options),
+        withSubmitTimeout([spec], options),
         ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
       );
       return { jobId: jobIds[0] ?? '', replayed };
@@ -203,7 +203,7 @@ export class SynodClient {
   ): Promise<readonly string[]> {
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
-    const patient = patientFor(specs, options);
+    const patient = withSubmitTimeout(specs, options);
     const { jobIds } = await submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
     );
@@ -295,7 +295,7 @@ export class SynodClient {
   }
 
   /**
-   * Submits a job, waits for it, and resolves with its handler's return value. Rejects with {@link JobFailedError} if
+   * Submits a job, waits for it, and resolves with its handler's return value. Rejects with `JobFailedError` if
    * the job finally fails, is cancelled or expires. If `signal` or `timeoutMs` ends the wait, the job keeps running.
    */
   async run<Result = unknown>(
@@ -483,7 +483,7 @@ export class SynodClient {
   }
 }
 
-function patientFor(specs: readonly JobSpec[], options: CallOptions) {
+function withSubmitTimeout(specs: readonly JobSpec[], options: CallOptions) {
   const jobs = specs.reduce((sum, { workflow }) => sum + (workflow?.steps.length ?? 1), 0);
-  return { ...options, enoughMs: jobs * ENOUGH_MS_A_JOB };
+  return { ...options, enoughMs: jobs * TIMEOUT_PER_JOB_MS };
 }

@@ -18,7 +18,7 @@ const LONGEST_STREAM_MS = 15_000;
 /** The callbacks of a caller that waits for a job to finish. */
 export interface EndWaiter {
   /** Called when the job may have finished, so the waiter should fetch it. */
-  look(): void;
+  check(): void;
   /** Called when the watch has failed or was closed. No further calls follow. */
   fail(error: unknown): void;
 }
@@ -44,7 +44,7 @@ export class EndWatch {
     this.waiters.set(jobId, waiters.add(waiter));
     this.joined.add(jobId);
     if (!this.running) void this.run();
-    else if (this.standing) this.lookAtJoined();
+    else if (this.standing) this.checkJoined();
     return () => {
       waiters.delete(waiter);
       if (waiters.size > 0 || this.waiters.get(jobId) !== waiters) return;
@@ -89,27 +89,27 @@ export class EndWatch {
   private take({ fromNow, events }: WatchStep): void {
     this.standing = true;
     if (fromNow) for (const jobId of this.waiters.keys()) this.joined.add(jobId);
-    this.lookAtJoined();
-    for (const { jobId } of events) this.look(jobId);
+    this.checkJoined();
+    for (const { jobId } of events) this.check(jobId);
   }
 
   /**
    * Has each newly awaited job fetched once, in case it finished before the stream covered it. If the stream doesn't
    * cover a job, the stream is replaced.
    */
-  private lookAtJoined(): void {
+  private checkJoined(): void {
     for (const jobId of this.joined) {
       if (this.watched?.has(jobId) === false) {
         this.endStream();
         continue;
       }
       this.joined.delete(jobId);
-      this.look(jobId);
+      this.check(jobId);
     }
   }
 
-  private look(jobId: string): void {
-    for (const waiter of this.waiters.get(jobId) ?? []) waiter.look();
+  private check(jobId: string): void {
+    for (const waiter of this.waiters.get(jobId) ?? []) waiter.check();
   }
 
   private endStream(): void {

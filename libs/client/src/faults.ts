@@ -39,7 +39,7 @@ export function toClientError(error: unknown): SynodClientError {
   const { reason, violations, retryAfterMs } = facts;
   for (const [label, what] of Object.entries(NEEDED_FEATURES)) {
     if (!violations?.some(({ field }) => field.endsWith(`worker_labels["${label}"]`))) continue;
-    const tooOld = `this coordinator is too old to know of ${what}, and has taken nothing: upgrade the cluster`;
+    const tooOld = `this coordinator is too old to support ${what}, and has accepted nothing: upgrade the cluster`;
     return clientError('failedPrecondition', tooOld, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
   }
   return clientError(codeOf(facts.status, reason, message), message, {
@@ -74,7 +74,7 @@ export function isUnreachable(fault: SynodClientError): boolean {
 const NEVER_SENT = /No connection established|Name resolution failed|Waiting for/;
 
 /** Whether the request may have taken effect even though this try failed. */
-export function mayBeDone({ code, facts, message }: SynodClientError): boolean {
+export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): boolean {
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (
     !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(facts.reason) &&

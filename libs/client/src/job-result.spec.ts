@@ -23,7 +23,7 @@ function failure(ended: Job): { message: string; cause: unknown } {
   throw new Error('it has a result');
 }
 
-describe('what became of a job', () => {
+describe('the result of a job', () => {
   it.each([
     ['{"a":1}', { a: 1 }],
     ['plain', 'plain'],

@@ -37,7 +37,7 @@ export class JobSets {
   ): Promise<JobCounts> {
     const request = writeCountJobsRequest(checked('CountJobsRequest', { filter: filter as GivenJobFilter, groupBy }));
     return readCountJobsResponse(
-      await this.calls.patiently(({ jobs }, once) => callUnary(jobs, 'countJobs', request, once), options),
+      await this.calls.withoutRetry(({ jobs }, once) => callUnary(jobs, 'countJobs', request, once), options),
     );
   }
 
@@ -76,7 +76,7 @@ export class JobSets {
     // On the wire an empty list is the same as no list, which would select every job that matches the filter.
     if (rest.jobIds?.length === 0) return NOTHING;
     const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
-    const answer: { readonly result: WireBulkResult | null } = await this.calls.patiently(
+    const answer: { readonly result: WireBulkResult | null } = await this.calls.withoutRetry(
       ({ jobs }, once) => callUnary(jobs, method, request, once),
       options,
     );

@@ -38,7 +38,7 @@ export async function* readLogs(
       const stream = calls.channels.jobLogs(coordinator, request);
       for await (const response of readStream<WireGetJobLogsResponse>(stream, signal)) {
         calls.answered();
-        outage.over();
+        outage.reset();
         const chunk = reached.take(response);
         if (chunk === undefined) continue;
         incompleteSinceMs = undefined;
@@ -56,7 +56,7 @@ export async function* readLogs(
       const fault = toClientError(error);
       // A lagging coordinator may not know a new job yet. The linearizable read throws if the job really is missing.
       if (fault.code === 'notFound') await getJob(calls, jobId, { signal });
-      else if (fault.facts.reason !== 'LOG_INCOMPLETE') await outage.endure(error, coordinator, signal);
+      else if (fault.facts.reason !== 'LOG_INCOMPLETE') await outage.handleFailure(error, coordinator, signal);
       else if (isGivenUp()) throw fault;
       await outage.pause(signal);
     }

@@ -23,7 +23,7 @@ const newJob = (...more: readonly Buffer[]) =>
     ]),
   );
 
-describe('what a newer cluster says and this library does not know', () => {
+describe('unknown data from a newer cluster', () => {
   it('fields are ignored, at every depth', () => {
     const known = jobFromWire(newJob());
     expect(jobFromWire(newJob(UNKNOWN_FIELD))).toEqual(known);
@@ -60,13 +60,13 @@ describe('what a newer cluster says and this library does not know', () => {
     expect(readEvent(messages.Event.deserialize(event))).toMatchObject({ type: 'jobMelted', jobState: 'unknown' });
   });
 
-  it('hindrances of new kinds keep their words', () => {
-    const said = messages.ExplainJobResponse.serialize({
+  it('pending reasons of new kinds are passed through', () => {
+    const encoded = messages.ExplainJobResponse.serialize({
       summary: 'a new reason',
       hindrances: [{ code: 'moonPhase', message: 'wrong moon', remedy: 'wait' }],
     });
     const explained = readExplainJobResponse(
-      messages.ExplainJobResponse.deserialize(Buffer.concat([said, UNKNOWN_FIELD])),
+      messages.ExplainJobResponse.deserialize(Buffer.concat([encoded, UNKNOWN_FIELD])),
     );
     expect(explained.hindrances).toEqual([
       { code: 'moonPhase', message: 'wrong moon', remedy: 'wait', untilMs: undefined },

@@ -42,7 +42,7 @@ export class Notifications {
   /** Creates or replaces a notification. Setting the same definition again changes nothing. */
   async set(name: string, spec: NotificationSpec, options: CallOptions = {}): Promise<NotificationChange> {
     const request = checked('SetNotificationRequest', { name, spec });
-    return this.calls.patiently(
+    return this.calls.withoutRetry(
       ({ notifications }, once) => callUnary(notifications, 'setNotification', request, once),
       options,
     );
@@ -70,7 +70,7 @@ export class Notifications {
 
   /** Sends a test message to each of the notification's receivers now, and returns the results. */
   async test(name: string, options: CallOptions = {}): Promise<readonly TestedReceiver[]> {
-    const { receivers } = await this.calls.patiently(
+    const { receivers } = await this.calls.withoutRetry(
       ({ notifications }, once) => callUnary(notifications, 'testNotification', { name }, once),
       options,
     );

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Calls, TryOptions } from './calls.js';
 import { clientError } from './errors.js';
-import { mayBeDone, toClientError } from './faults.js';
+import { mayHaveTakenEffect, toClientError } from './faults.js';
 
 /**
  * How long the cluster remembers an idempotency key that this library generated for its own retries. Generated keys are
@@ -25,18 +25,18 @@ export async function submitUnderKey<Answer>(
   options: TryOptions,
   submit: Parameters<typeof calls.withFailover<Answer>>[0],
 ): Promise<Answer> {
-  let mayBeTaken = false;
+  let mayBeAccepted = false;
   try {
     return await calls.withFailover(async (coordinator, once) => {
       try {
         return await submit(coordinator, once);
       } catch (error) {
-        mayBeTaken ||= mayBeDone(toClientError(error));
+        mayBeAccepted ||= mayHaveTakenEffect(toClientError(error));
         throw error;
       }
     }, options);
   } catch (error) {
-    if (!mayBeTaken) throw error;
+    if (!mayBeAccepted) throw error;
     const { code, facts, message } = toClientError(error);
     const advice = `it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
     throw clientError(code, `${message}; ${advice}`, { ...facts, idempotencyKey, cause: error });

@@ -20,7 +20,7 @@ describe('a line of progress', () => {
     },
   );
 
-  it('what is no number is refused', () => {
+  it('NaN is rejected', () => {
     expect(() => progressLine(NaN)).toThrow('not NaN');
   });
 });

@@ -21,7 +21,7 @@ function jobWith(stdoutTail: string, state: Attempt['state'] = 'succeeded'): Job
 }
 
 describe('reached output', () => {
-  it('gives of overlapping messages only what is new, and says where bytes are gone', () => {
+  it('returns only the new bytes of overlapping messages, and marks gaps', () => {
     const reached = new ReachedOutput(0);
     expect(reached.take(message(0, 'abc'))).toMatchObject({ position: 0, truncated: false });
     expect(reached.take(message(1, 'bc'))).toBeUndefined();
@@ -52,7 +52,7 @@ describe('reached output', () => {
     expect(reached.isComplete(jobWith(`abcde${after}`))).toBe(true);
   });
 
-  it('of a lost attempt nothing is missing', () => {
+  it('the output of a lost attempt counts as complete', () => {
     expect(new ReachedOutput(1).isComplete(jobWith('abc', 'lost'))).toBe(true);
   });
 

@@ -96,7 +96,7 @@ export class ReachedOutput {
     if (!this.isComplete(job))
       throw clientError(
         'unavailable',
-        `the end of the output of job ${job.jobId} can't be had: its worker does not answer`,
+        `the end of the output of job ${job.jobId} is unavailable: its worker does not respond`,
       );
   }
 

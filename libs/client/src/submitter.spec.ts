@@ -32,7 +32,7 @@ function statusOf(error: Parameters<typeof encodeStatus>[0]) {
 }
 
 describe('submitter', () => {
-  it('what is asked for in one turn goes in one message, and each caller gets its own ids', async () => {
+  it('jobs submitted in one turn go in one message, and each caller gets its own ids', async () => {
     const sizes: number[] = [];
     const client = await clientWith(1, {
       submitStream({ requestId, specs }) {

@@ -125,14 +125,11 @@ export class Submitter {
     return new Promise((resolve, reject) => {
       if (this.closing) throw clientError('closed', 'this submitter was closed: make a new one');
       if (this.pendingJobs + specs.length > this.maxPendingJobs && this.pendingJobs > 0)
-        throw clientError(
-          'submitterFull',
-          `${this.pendingJobs} jobs wait for their answer: await room() before the next`,
-        );
+        throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
       const wire = specsToWire(specs);
       // Idle time does not count against the deadline of these jobs.
-      if (this.pendingJobs === 0) this.outage.over();
+      if (this.pendingJobs === 0) this.outage.reset();
       this.pendingJobs += specs.length;
       this.waiting.push({ specs: wire, bytes: textBytes(specs), resolve, reject });
       this.plan();
@@ -233,7 +230,7 @@ export class Submitter {
   private async reconnect(error: unknown, coordinator: Coordinator): Promise<void> {
     this.connecting = true;
     try {
-      await this.outage.endure(error, coordinator, undefined);
+      await this.outage.handleFailure(error, coordinator, undefined);
       this.connecting = false;
       this.stream = this.open();
       this.write(this.inFlight.values());
@@ -249,7 +246,7 @@ export class Submitter {
     const batch = this.inFlight.get(requestId);
     if (batch === undefined) return;
     if (error) return this.refused(batch, toClientError(decodeStatus(error)));
-    this.outage.over();
+    this.outage.reset();
     this.inFlight.delete(requestId);
     let from = 0;
     for (const unit of batch.units) {

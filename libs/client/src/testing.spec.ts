@@ -62,7 +62,7 @@ describe('a client for tests', () => {
     await expect(endless.wait(jobId)).resolves.toMatchObject({ cancelRequested: true });
   });
 
-  it('says what needs a cluster', async () => {
+  it('rejects calls that need a cluster', async () => {
     const { jobId } = await client.submit({ exec: { command: 'true' } });
     await expect(client.get(jobId)).resolves.toMatchObject({ state: 'ready', spec: { exec: { command: 'true' } } });
     await expect(client.wait(jobId)).rejects.toMatchObject({ code: 'unimplemented' });

@@ -22,7 +22,7 @@ import type { ScheduleSpec, ScheduleTiming } from './schedule-types.js';
 type Forgotten<Published, Read> = Exclude<keyof Read, keyof Published>;
 type KeyOfAny<Union> = Union extends unknown ? keyof Union : never;
 
-it('each field of the schema stands in the types of this library: the compiler names here what was forgotten', () => {
+it('the published types have every field of the schema: the compiler names any missing field', () => {
   const forgotten = {
     attempt: new Set<Forgotten<types.Attempt, ReadAttempt>>(),
     event: new Set<Forgotten<types.JobEvent, ReadEvent>>(),

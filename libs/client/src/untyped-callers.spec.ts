@@ -3,7 +3,7 @@ import { SynodClient } from './client.js';
 const client = new SynodClient({ addresses: ['127.0.0.1:1'] });
 afterAll(() => client.close());
 
-describe('what JavaScript lets through', () => {
+describe('input from untyped callers', () => {
   const exec = { command: 'true' };
   const every = { timing: { everyMs: 1_000 }, job: { exec } };
 

@@ -61,7 +61,7 @@ describe('waits of one client', () => {
     await fake.kill();
   });
 
-  it('1,100 at once share one stream of events, and all hear of their end', async () => {
+  it('1,100 at once share one stream of events, and all resolve when their jobs finish', async () => {
     const ids = Array.from({ length: 1_100 }, (_, number) => `j${number}`);
     const asked = jobs.asked(ids);
     const waits = Promise.all(ids.map((jobId) => client.wait(jobId)));
@@ -72,7 +72,7 @@ describe('waits of one client', () => {
     expect(jobs.watched[0]).toBe(0);
   });
 
-  it('a job that others are waited for beside is watched, too', async () => {
+  it('a job that is awaited alongside others is watched too', async () => {
     const first = client.wait('j1');
     await jobs.asked(['j1']);
     const second = client.wait('j2');
@@ -83,7 +83,7 @@ describe('waits of one client', () => {
     await expect(first).resolves.toMatchObject({ jobId: 'j1' });
   });
 
-  it('streams are not opened and cancelled for each of those that come and go', async () => {
+  it('streams are not opened and cancelled for every short wait', async () => {
     const startedAtMs = performance.now();
     for (let number = 0; number < 100; number += 1) {
       const given = new AbortController();
@@ -95,7 +95,7 @@ describe('waits of one client', () => {
     expect(jobs.watched.length).toBeLessThanOrEqual(1 + (performance.now() - startedAtMs) / 250);
   });
 
-  it('one that is under way when the client is closed says so', async () => {
+  it('a pending wait rejects when the client is closed', async () => {
     const wait = client.wait('j1').catch(codeOf);
     await jobs.asked(['j1']);
     client.close();

@@ -14,9 +14,9 @@ import { isFinal } from './types.js';
  */
 const SHORT_WAIT_MS = 500;
 /** The maximum number of concurrent long polls. With thousands of waits, the polls would only delay other calls. */
-const SHORT_WAITS_AT_ONCE = 32;
+const MAX_CONCURRENT_SHORT_WAITS = 32;
 /** The maximum number of concurrent job fetches, apart from long polls. */
-const LOOKS_AT_ONCE = 64;
+const MAX_CONCURRENT_FETCHES = 64;
 
 export interface WaitOptions {
   /** Aborting the signal rejects the wait with `cancelled`. The job keeps running. */
@@ -26,7 +26,7 @@ export interface WaitOptions {
 }
 
 /** Runs `wait` with a signal that aborts when the caller's signal aborts or `timeoutMs` elapses. */
-export async function unlessGivenUp(
+export async function withWaitLimits(
   timers: Timers,
   jobId: string,
   { signal, timeoutMs = Infinity }: WaitOptions,
@@ -53,7 +53,7 @@ export async function unlessGivenUp(
 
 /** Manages all of a client's waits for jobs to finish. */
 export class JobWaits {
-  private readonly looks = new ConcurrencyLimiter(LOOKS_AT_ONCE);
+  private readonly fetches = new ConcurrencyLimiter(MAX_CONCURRENT_FETCHES);
   private shortWaits = 0;
   private readonly ends: EndWatch;
 
@@ -63,10 +63,10 @@ export class JobWaits {
 
   /** Resolves with the job when it has finished. Retries indefinitely if coordinators fail. */
   wait(jobId: string, options: WaitOptions): Promise<Job> {
-    return unlessGivenUp(this.calls.time, jobId, options, async (signal) => {
-      if (jobId.includes('.')) return this.endOfPart(jobId, signal);
+    return withWaitLimits(this.calls.time, jobId, options, async (signal) => {
+      if (jobId.includes('.')) return this.pollChildJob(jobId, signal);
       const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
-      return isFinal(job.state) ? job : this.endOfPart(`${job.parent}.${job.part}`, signal);
+      return isFinal(job.state) ? job : this.pollChildJob(`${job.parent}.${job.part}`, signal);
     });
   }
 
@@ -75,7 +75,7 @@ export class JobWaits {
   }
 
   /** Polls a child job, because events don't use ids like `ID.load`, and some child jobs finish without an event. */
-  private async endOfPart(name: string, signal: AbortSignal): Promise<Job> {
+  private async pollChildJob(name: string, signal: AbortSignal): Promise<Job> {
     for (;;) {
       const job = await getJob(this.calls, name, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });
       if (isFinal(job.state)) return job;
@@ -83,7 +83,7 @@ export class JobWaits {
   }
 
   private async shortWait(jobId: string, signal: AbortSignal): Promise<Job | undefined> {
-    if (this.shortWaits >= SHORT_WAITS_AT_ONCE) return undefined;
+    if (this.shortWaits >= MAX_CONCURRENT_SHORT_WAITS) return undefined;
     this.shortWaits += 1;
     try {
       const job = await getJob(this.calls, jobId, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });
@@ -93,8 +93,8 @@ export class JobWaits {
     }
   }
 
-  private async look(jobId: string, signal: AbortSignal): Promise<Job> {
-    const leave = await this.looks.enter({ timers: this.calls.time, atMostMs: Infinity, signal });
+  private async fetchJob(jobId: string, signal: AbortSignal): Promise<Job> {
+    const leave = await this.fetches.enter({ timers: this.calls.time, atMostMs: Infinity, signal });
     if (leave === undefined) throw abortedError(signal);
     return getJob(this.calls, jobId, { deadlineMs: Infinity, signal }).finally(leave);
   }
@@ -104,13 +104,13 @@ export class JobWaits {
     let leave: (() => void) | undefined;
     try {
       return await new Promise<Job>((resolve, reject) => {
-        const look = () => {
-          this.look(jobId, signal).then(
+        const check = () => {
+          this.fetchJob(jobId, signal).then(
             (job) => (isFinal(job.state) || job.parent !== undefined) && resolve(job),
             reject,
           );
         };
-        leave = this.ends.add(jobId, { look, fail: reject });
+        leave = this.ends.add(jobId, { check, fail: reject });
         signal.addEventListener('abort', () => reject(abortedError(signal)));
       });
     } finally {

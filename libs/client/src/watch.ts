@@ -39,7 +39,7 @@ export async function* watch(
     try {
       for await (const response of openWatch(coordinator, { ...options, cursor })) {
         calls.answered();
-        outage.over();
+        outage.reset();
         outdatedAt.clear();
         if (response.cursor !== '') cursor = response.cursor;
         yield { fromNow, events: response.events.map(readEvent), cursor };
@@ -50,7 +50,7 @@ export async function* watch(
     } catch (error) {
       const isOutdated = toClientError(error).code === 'outOfRange' && cursor !== '';
       if (!isOutdated) {
-        await outage.endure(error, coordinator, signal);
+        await outage.handleFailure(error, coordinator, signal);
         continue;
       }
       // A second rejection from the same coordinator means that the others were tried and are unreachable.

@@ -24,7 +24,7 @@ afterEach(async () => {
 });
 
 describe('workers', () => {
-  it('a worker has scheduling and load; of a coordinator that says nothing of scheduling it is active', async () => {
+  it('a worker has scheduling and load; it is active if the coordinator reports no scheduling', async () => {
     const load = { running: 1, loadPerProcessor: 0.25, freeMemoryBytes: '1024' };
     const drained = {
       scheduling: 'WORKER_SCHEDULING_DRAINING',
@@ -63,7 +63,7 @@ describe('workers', () => {
     expect(asked[1]?.evictAfterMs).toBeUndefined();
   });
 
-  it('a scheduling that is none is refused here, as the wire would make it another one', async () => {
+  it('an unknown scheduling value is rejected locally, because serialization would change it', async () => {
     const client = await clientWith({});
     const refused = client.setWorkerScheduling('w1', { scheduling: 'drained' } as never);
     await expect(refused).rejects.toMatchObject({ code: 'invalidArgument' });
@@ -71,7 +71,7 @@ describe('workers', () => {
 });
 
 describe('checkFence', () => {
-  it('says whether a token is current, and which is the newest', async () => {
+  it('reports whether a token is current, and which is the newest', async () => {
     const client = await clientWith({
       checkFence: ({ fencingToken }) =>
         fencingToken === '7'
@@ -130,8 +130,8 @@ describe('tasks', () => {
       getJob: (jobId) => ({ jobId, spec: kept, state: 'JOB_STATE_READY', submittedAtMs: '1', revision: '1' }),
     });
     await client.submit(spec);
-    const { spec: told } = await client.get('j1');
-    expect(told).toEqual({ ...spec, queue: '' });
+    const { spec: returned } = await client.get('j1');
+    expect(returned).toEqual({ ...spec, queue: '' });
   });
 
   it.each([

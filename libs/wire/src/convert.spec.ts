@@ -2,7 +2,7 @@ import { loadWire, readAttempt, readEvent, readJobSpec, writeAttempt, writeJobSp
 
 const { messages } = loadWire();
 
-describe('converters made of the schema', () => {
+describe('generated converters', () => {
   it('read what they wrote: words, numbers of 64 bits, bytes, maps and messages inside', () => {
     const spec = {
       exec: { command: 'ls', args: ['-l'], stdin: Buffer.from('in') },
@@ -27,7 +27,7 @@ describe('converters made of the schema', () => {
     expect(readAttempt(wire)).toMatchObject({ ...given, result: Buffer.from('hi'), exitCode: undefined });
   });
 
-  it('tell a value that a newer program sent from one that is unset', () => {
+  it('distinguish a value from a newer version from an unset value', () => {
     const event = messages.Event.deserialize(messages.Event.serialize({ jobState: 77 as never }));
     expect(readEvent(event)).toMatchObject({ jobState: 'unknown', attemptState: undefined });
   });

@@ -1,7 +1,7 @@
 import { loadPackageDefinition } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
-import { descriptorPart } from './descriptor-part.js';
+import { descriptorSubset } from './descriptor-subset.js';
 import { descriptor, loaderOptions } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
@@ -59,7 +59,7 @@ export interface Wire {
 }
 
 let whole: Wire | undefined;
-let statusPart: Wire | undefined;
+let statusSubset: Wire | undefined;
 const loadedServices: Partial<Services> = {};
 
 /**
@@ -74,11 +74,11 @@ export function loadWire(): Wire {
 
 /** Returns the codecs for google.rpc.Status and its details, without loading the rest of the package. */
 export function statusMessages(): MessagesOf<RpcTypes> {
-  return (whole ?? (statusPart ??= build(descriptorPart()))).messages;
+  return (whole ?? (statusSubset ??= build(descriptorSubset()))).messages;
 }
 
 function loadService<Name extends keyof Services>(name: Name): Services[Name] {
-  return (loadedServices[name] ??= (whole ?? build(descriptorPart(name))).services[name]);
+  return (loadedServices[name] ??= (whole ?? build(descriptorSubset(name))).services[name]);
 }
 
 function build(schema: typeof descriptor): Wire {

@@ -11,7 +11,7 @@ const specs = [0, 1, 100, 127, 128, 16_383, 16_384, 70_000].map((length) => ({
 const message = codec.serialize({ specs, idempotencyKey: 'k', idempotencyKeyLifetimeMs: '1000' });
 
 describe('the fields of an encoded message', () => {
-  it('have together what the whole has', () => {
+  it('together contain the whole message', () => {
     const fields = messageFields(message);
     expect(fields).toHaveLength(specs.length + 2);
     expect(Buffer.concat(fields)).toEqual(message);
@@ -20,7 +20,7 @@ describe('the fields of an encoded message', () => {
     expect(read.map((field) => field.idempotencyKey).join('')).toBe('k');
   });
 
-  it('may be unknown here, of every type', () => {
+  it('may be unknown fields of any wire type', () => {
     // Fields 100 to 103: a varint, a fixed64, a fixed32 and a string.
     const unknown = Buffer.from('a006ffffffffffffffff7fa9060102030405060708b50601020304ba0603616263', 'hex');
     const fields = messageFields(Buffer.concat([unknown, message]));
@@ -28,7 +28,7 @@ describe('the fields of an encoded message', () => {
     expect(fields.slice(4).flatMap((field) => decode(field).specs)).toHaveLength(specs.length);
   });
 
-  it('what is no message comes back whole, for the decoder to refuse', () => {
+  it('malformed input is returned whole, for the decoder to reject', () => {
     for (const bytes of [message.subarray(0, -1), Buffer.from('0b', 'hex'), Buffer.alloc(20, 0xff)])
       expect(messageFields(bytes)).toEqual([bytes]);
     expect(messageFields(Buffer.alloc(0))).toEqual([]);

@@ -11,7 +11,7 @@ const LEASE = 'libs/rpc/src/worker/lease.ts';
 
 const QUIET_GROUP = [testsNamed(COORDINATOR, 'a job submitted anywhere reaches a worker anywhere', 'group.spec')];
 const QUIET_WORKER = [
-  testsNamed('libs/client', 'says what it is, runs what is assigned', 'worker/worker.spec'),
+  testsNamed('libs/client', 'registers, runs its assignments', 'worker/worker.spec'),
   testsNamed('libs/rpc', 'come as seldom as the coordinators want', 'worker/heartbeats.spec'),
 ];
 const IN_GROUP = [tests(COORDINATOR, 'heartbeat-hub.spec', 'planner-loop.spec', 'worker-liveness.spec', 'group.spec')];

@@ -42,7 +42,7 @@ export function checked<Given extends object>(message: string, given: Given, pat
     const value = given[name];
     if (value === undefined) continue;
     const check = known.get(name);
-    if (check === undefined) throw invalid(`${path}${name}`, 'is no field that there is: check its name');
+    if (check === undefined) throw invalid(`${path}${name}`, 'is not a known field: check its name');
     check(value, path, name);
   }
   return given;

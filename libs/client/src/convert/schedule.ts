@@ -14,7 +14,7 @@ import { givenSpec, withTask } from './spec.js';
 
 /** @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
-  const { timing, job, ...rules } = apart(required(spec, 'spec'));
+  const { timing, job, ...rules } = withNestedTiming(required(spec, 'spec'));
   const given = {
     ...rules,
     timing: givenTiming(timing),
@@ -24,12 +24,15 @@ export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): Wir
 }
 
 /** Moves top-level timing fields, such as `cron`, into `timing`, which coordinators of all versions understand. */
-function apart(given: ScheduleDefinition | ScheduleSpec): ScheduleSpec {
+function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpec {
   const { cron, timeZone, dst, everyMs, offsetMs, ...spec } = given as ScheduleSpec & GivenScheduleSpec;
-  const said = Object.entries({ cron, timeZone, dst, everyMs, offsetMs }).filter(([, value]) => value !== undefined);
-  if (said.length === 0) return spec;
-  if (spec.timing !== undefined) throw invalid(said[0]?.[0] ?? '', 'says when, as `timing` does: give one of them');
-  return { ...spec, timing: Object.fromEntries(said) as unknown as ScheduleTiming };
+  const timingFields = Object.entries({ cron, timeZone, dst, everyMs, offsetMs }).filter(
+    ([, value]) => value !== undefined,
+  );
+  if (timingFields.length === 0) return spec;
+  if (spec.timing !== undefined)
+    throw invalid(timingFields[0]?.[0] ?? '', "can't be combined with `timing`: give only one of them");
+  return { ...spec, timing: Object.fromEntries(timingFields) as unknown as ScheduleTiming };
 }
 
 /** @throws SynodClientError `invalidArgument` */

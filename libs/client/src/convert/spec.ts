@@ -27,18 +27,18 @@ export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
  * @throws SynodClientError `invalidArgument`
  */
 export function givenSpec(spec: JobSpec): GivenJobSpec {
-  const given = checked('JobSpec', inWordsOfSchema(required(spec, 'spec')));
+  const given = checked('JobSpec', expandShorthands(required(spec, 'spec')));
   const tasks =
     Number(given.exec !== undefined) +
     Number(given.handler !== undefined) +
     Number(given.http !== undefined) +
     Number(given.workflow !== undefined);
   if (tasks !== 1) throw invalid('task', 'must be exactly one of `exec`, `http`, `handler` and `workflow`');
-  const needed = usesParts(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
+  const needed = needsPartsLabel(given) ? NEEDS_PARTS_LABEL : usesSecrets(given) ? NEEDS_SECRETS_LABEL : undefined;
   return needed === undefined ? given : { ...given, workerLabels: { ...given.workerLabels, [needed]: '' } };
 }
 
-function usesParts({ workflow, array, broadcast, resources, constraints }: GivenJobSpec): boolean {
+function needsPartsLabel({ workflow, array, broadcast, resources, constraints }: GivenJobSpec): boolean {
   if ((workflow ?? array) !== undefined || broadcast === true) return true;
   return (resources !== undefined && Object.keys(resources).length > 0) || (constraints?.length ?? 0) > 0;
 }
@@ -65,7 +65,7 @@ function usesSecrets({ exec, http, handler }: GivenJobSpec): boolean {
  * Expands this library's shorthands, such as a `json` payload or the policy that `placementKey` implies. Most specs use
  * no shorthand, and are returned without copying.
  */
-function inWordsOfSchema(spec: JobSpec): GivenJobSpec {
+function expandShorthands(spec: JobSpec): GivenJobSpec {
   const { handler, onFailure, placement, placementKey, array, workflow } = spec;
   const isKeyed = placementKey !== undefined && placement === undefined;
   if (handler?.json === undefined && (onFailure ?? array ?? workflow) === undefined && !isKeyed)

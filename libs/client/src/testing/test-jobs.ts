@@ -17,7 +17,7 @@ import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
 import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
-import { unlessGivenUp, type WaitOptions } from '../wait.js';
+import { withWaitLimits, type WaitOptions } from '../wait.js';
 import { AttemptRunner } from '../worker/runner.js';
 import { handlersByName, type WorkerHandlers } from '../worker/handlers.js';
 
@@ -98,7 +98,7 @@ export class TestJobs {
     const { spec, ended } = this.find(jobId);
     if (!spec.handler && !isFinal(this.get(jobId).state))
       throw clientError('unimplemented', `job ${jobId} has no handler: a TestClient runs nothing else`);
-    return unlessGivenUp(systemTime, jobId, options, async (signal) => {
+    return withWaitLimits(systemTime, jobId, options, async (signal) => {
       await unlessAborted(ended, signal);
       return this.get(jobId);
     });

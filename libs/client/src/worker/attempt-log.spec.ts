@@ -28,7 +28,7 @@ describe('the log of an attempt', () => {
     expect(text(log, 13)).toBeUndefined();
   });
 
-  it('keeps the last 256 KiB, and says from where on it has them', () => {
+  it('keeps the last 256 KiB, and reports the offset at which they start', () => {
     const log = new AttemptLog();
     for (let line = 0; line < 5_000; line += 1) log.append('x'.repeat(99), line);
     expect(log.bytes).toBeLessThanOrEqual(256 * 1024);

@@ -13,7 +13,7 @@ export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | '
 const REASONS: Readonly<Record<EndCause, string>> = {
   cancelled: 'the job was cancelled',
   timedOut: 'the attempt ran out of its time',
-  leaseLapsed: 'no coordinator was heard for too long: the job may run elsewhere',
+  leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
   outdated: 'the attempt is no longer the current one of its job',
   stopped: 'the worker stopped',
 };

@@ -18,7 +18,7 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
 describe('a defined handler', () => {
   const options = { queue: 'mail', priority: 3, retry: { maxAttempts: 5 } };
 
-  it('makes jobs with its options, unless others are given', () => {
+  it('creates jobs with its options, unless they are overridden', () => {
     const welcome = defineHandler<{ to: string }>('welcome', options);
     expect(welcome.job({ to: 'ada' }, { priority: 7 })).toEqual({
       ...options,
@@ -40,7 +40,7 @@ describe('a defined handler', () => {
     },
   );
 
-  it('refuses a payload where the job is made, as JSON will have it', () => {
+  it('validates the JSON form of a payload when the job is created', () => {
     const at = defineHandler('at', { payload: z.object({ when: z.coerce.date(), to: z.string() }) });
     expect(at.job({ when: new Date(0), to: 'ada' }).handler.handler).toBe('at');
     expect(() => at.job({ when: 'never', to: 'ada' })).toThrow('payload is not what at takes: when: ');
@@ -52,7 +52,7 @@ describe('a defined handler', () => {
     expect(() => strict.job({ when: new Date(0) })).toThrow('when: ');
   });
 
-  it('gives its worker what the schema made, and refuses a result of another shape', async () => {
+  it('passes the output of the schema to its worker, and refuses a result of another shape', async () => {
     const at = defineHandler('at', {
       payload: z.object({ when: z.coerce.date() }),
       result: z.object({ year: z.number() }),

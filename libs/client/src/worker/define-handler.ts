@@ -2,7 +2,7 @@ import { invalid } from '../convert/checks.js';
 import type { JobOptions } from '../generated/api-types.js';
 import type { HandlerJob } from '../types.js';
 import type { NamedHandler } from './runner.js';
-import { isPromiseLike, whenThere } from './promises.js';
+import { isPromiseLike, whenResolved } from './promises.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
 
@@ -54,7 +54,7 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
     handler: (run) => ({
       name,
       run: typedHandler(schema, (context) =>
-        whenThere(run(context), (result) => whenThere(resultSchema['~standard'].validate(result), writeResult)),
+        whenResolved(run(context), (result) => whenResolved(resultSchema['~standard'].validate(result), writeResult)),
       ),
     }),
   };
@@ -63,17 +63,17 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
 /** Validates a payload after a JSON round trip, as the worker will see it. Async schemas are left to the worker. */
 function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): void {
   const seen: unknown = payload === undefined ? undefined : JSON.parse(JSON.stringify(payload));
-  const verdict = schema['~standard'].validate(seen);
-  if (!isPromiseLike(verdict) && verdict.issues !== undefined)
-    throw invalid('payload', `is not what ${name} takes: ${issuesText(verdict.issues)}`);
+  const validation = schema['~standard'].validate(seen);
+  if (!isPromiseLike(validation) && validation.issues !== undefined)
+    throw invalid('payload', `is not what ${name} takes: ${issuesText(validation.issues)}`);
 }
 
 /** Encodes a validated result as JSON. Strings are encoded too, so that the caller gets back exactly the same value. */
-function writeResult(verdict: PayloadVerdict<unknown>): Uint8Array | undefined {
-  if (verdict.issues !== undefined) {
-    const error = new Error(`the handler returned what its definition refuses: ${issuesText(verdict.issues)}`);
+function writeResult(validation: PayloadVerdict<unknown>): Uint8Array | undefined {
+  if (validation.issues !== undefined) {
+    const error = new Error(`the handler's result doesn't match its schema: ${issuesText(validation.issues)}`);
     error.name = 'InvalidResult';
     throw error;
   }
-  return verdict.value === undefined ? undefined : Buffer.from(JSON.stringify(verdict.value));
+  return validation.value === undefined ? undefined : Buffer.from(JSON.stringify(validation.value));
 }

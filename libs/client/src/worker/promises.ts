@@ -7,6 +7,6 @@ export function isPromiseLike<Value>(value: Value | PromiseLike<Value>): value i
 }
 
 /** Calls `next` with the value: synchronously for a plain value, or after it resolves for a promise. */
-export function whenThere<Value, Next>(value: Value | PromiseLike<Value>, next: (value: Value) => Next) {
+export function whenResolved<Value, Next>(value: Value | PromiseLike<Value>, next: (value: Value) => Next) {
   return isPromiseLike(value) ? Promise.resolve(value).then(next) : next(value);
 }

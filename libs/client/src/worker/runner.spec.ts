@@ -163,7 +163,7 @@ describe('attempts of a worker', () => {
     expect(bench.running.get('j2')?.context.signal.aborted).toBe(false);
   });
 
-  it('out of its time it is told to end, and reported after its grace even if the handler ignores that', () => {
+  it('a timed-out attempt is aborted, and reported after its grace period even if the handler ignores the signal', () => {
     const bench = new Bench();
     bench.runner.assign(assignment(1, { startToCloseTimeoutMs: 500, killGraceMs: 200 }));
     bench.beat();
@@ -177,7 +177,7 @@ describe('attempts of a worker', () => {
     expect(bench.ends()).toEqual(['ATTEMPT_STATE_TIMED_OUT']);
   });
 
-  it('cancelled, it is reported so if the handler gave up, and as succeeded if it was through', async () => {
+  it('a cancelled attempt is reported as cancelled if the handler gave up, and as succeeded if it returned', async () => {
     const bench = new Bench();
     bench.runner.assign(assignment(1));
     bench.runner.assign(assignment(2));
@@ -188,7 +188,7 @@ describe('attempts of a worker', () => {
     expect(bench.ends()).toEqual(['ATTEMPT_STATE_CANCELLED', 'ATTEMPT_STATE_SUCCEEDED']);
   });
 
-  it('outdated, it is ended, and nothing more is said of it', async () => {
+  it('an outdated attempt is stopped, and is not reported', async () => {
     const bench = new Bench();
     bench.runner.assign(assignment(1));
     const running = bench.running.get('j1');
@@ -200,7 +200,7 @@ describe('attempts of a worker', () => {
     expect(bench.runner.isEmpty).toBe(true);
   });
 
-  it('what lay in a stalled session while the lease lapsed is not started: another session says what still stands', () => {
+  it('an assignment delayed past the lease is not started until a new session resends it', () => {
     const bench = new Bench();
     bench.clock.advance(2_500);
     bench.beat();
@@ -213,7 +213,7 @@ describe('attempts of a worker', () => {
     expect([...bench.running.keys()]).toEqual(['j2']);
   });
 
-  it('an attempt that may run beside another is started whatever was heard', () => {
+  it('an attempt that may run beside another is started even without a valid lease', () => {
     const bench = new Bench();
     bench.clock.advance(2_500);
     bench.runner.assign(assignment(1, { mode: 'EXECUTION_MODE_AT_LEAST_ONCE' }));

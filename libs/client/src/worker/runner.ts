@@ -22,8 +22,8 @@ export interface RunnerModules {
   readonly clock: Clock;
   readonly lease: Pick<WorkerLease, 'isSure' | 'hasLapsed'>;
   /**
-   * Queues a report for the session to send. A final report is later confirmed through {@link
-   * AttemptRunner.acknowledged}, by its fencing token.
+   * Queues a report for the session to send. A final report is later confirmed through
+   * {@link AttemptRunner.acknowledged}, by its fencing token.
    */
   report(fencingToken: string, report: WireAttemptReportInput): void;
   /** Called when an assignment may be outdated. Only a new session can show which assignments are still current. */

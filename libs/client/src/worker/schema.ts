@@ -21,14 +21,14 @@ export interface PayloadIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-const MAX_TOLD_ISSUES = 5;
+const MAX_LISTED_ISSUES = 5;
 
 /** Formats validation issues and their paths as one human-readable line. */
 export function issuesText(issues: readonly PayloadIssue[]): string {
-  const told = issues.slice(0, MAX_TOLD_ISSUES).map(({ message, path = [] }) => {
+  const listed = issues.slice(0, MAX_LISTED_ISSUES).map(({ message, path = [] }) => {
     const place = path.map((step) => String(typeof step === 'object' ? step.key : step)).join('.');
     return place === '' ? message : `${place}: ${message}`;
   });
-  const more = issues.length - told.length;
-  return `${told.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  const more = issues.length - listed.length;
+  return `${listed.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }

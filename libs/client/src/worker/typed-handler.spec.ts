@@ -28,7 +28,7 @@ const order = z.object({
 });
 
 describe('a typed handler', () => {
-  it('is given what the schema made of the payload, with its type, and all else of its attempt', () => {
+  it('receives the typed output of the schema, and the rest of the context', () => {
     const handler = typedHandler(order, ({ payload, ...rest }) => {
       // These compile only where the type of the payload is inferred from the schema.
       const id: string = payload.id;
@@ -74,7 +74,7 @@ describe('a typed handler', () => {
     expect(run).not.toHaveBeenCalled();
   });
 
-  it('waits for a schema that takes its time', async () => {
+  it('waits for an asynchronous schema', async () => {
     const known = z.string().refine(async (name) => Promise.resolve(name === 'known'), 'nobody knows it');
     const asyncOnly: PayloadSchema<string> = {
       '~standard': { version: 1, vendor: 'test', validate: (value) => known['~standard'].validate(value) },

@@ -1,6 +1,6 @@
 import type { HandlerContext } from './attempt.js';
 import type { HandlerResult } from './outcome.js';
-import { whenThere } from './promises.js';
+import { whenResolved } from './promises.js';
 import type { Handler } from './runner.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 
@@ -24,8 +24,8 @@ export function typedHandler<Payload>(
   run: (context: TypedContext<Payload>) => HandlerResult,
 ): Handler {
   return (context) =>
-    whenThere(schema['~standard'].validate(readPayload(context)), (verdict) =>
-      run(new CheckedContext(context, payloadOf(verdict, context))),
+    whenResolved(schema['~standard'].validate(readPayload(context)), (validation) =>
+      run(new CheckedContext(context, payloadOf(validation, context))),
     );
 }
 
@@ -39,9 +39,9 @@ function readPayload(context: HandlerContext): unknown {
   }
 }
 
-function payloadOf<Payload>(verdict: PayloadVerdict<Payload>, context: HandlerContext): Payload {
-  if (verdict.issues === undefined) return verdict.value;
-  throw invalidPayload(context, 'is not what the handler takes', issuesText(verdict.issues));
+function payloadOf<Payload>(validation: PayloadVerdict<Payload>, context: HandlerContext): Payload {
+  if (validation.issues === undefined) return validation.value;
+  throw invalidPayload(context, 'is not what the handler takes', issuesText(validation.issues));
 }
 
 /** Omits the details for a secret payload, because parsers and schemas quote the input that they reject. */

@@ -64,13 +64,13 @@ class Bench {
           this.goodbye.resolve();
           stream.end();
         }
-        this.look();
+        this.checkWaiters();
       });
       stream.on('end', () => stream.end());
     },
   };
 
-  look(): void {
+  checkWaiters(): void {
     this.waiting = this.waiting.filter(({ done, resolve }) => !done() || void resolve());
   }
 
@@ -113,7 +113,7 @@ async function start(
 }
 
 describe('worker', () => {
-  it('says what it is, runs what is assigned and reports start and end in one', async () => {
+  it('registers, runs its assignments, and reports start and end together', async () => {
     const bench = new Bench();
     await start(bench, (context) => context.payload);
     const session = await bench.session(1);
@@ -156,7 +156,7 @@ describe('worker', () => {
     expect(ran).toEqual(['9', '10', '11']);
   });
 
-  it('repeats unacknowledged reports and says what it holds on a session with another coordinator', async () => {
+  it('repeats unacknowledged reports and lists its held attempts in a session with another coordinator', async () => {
     const bench = new Bench();
     bench.acknowledges = false;
     const release = new Signal<string>();
@@ -224,7 +224,7 @@ describe('worker', () => {
     await expect(outdated).rejects.toMatchObject({ code: 'incarnationOutdated' });
   });
 
-  it('stop drains: it serves no handler any more, hands over what ran and says goodbye', async () => {
+  it('stop drains: it serves no handler any more, reports its results and sends Goodbye', async () => {
     const bench = new Bench();
     const release = new Signal<string>();
     const started = new Signal();

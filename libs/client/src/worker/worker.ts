@@ -25,7 +25,7 @@ import { AttemptRunner, type Handler } from './runner.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long handlers have to react to their aborted signal after the grace period of `stop` has ended. */
-const LAST_WORDS_MS = 1_000;
+const ABORT_GRACE_MS = 1_000;
 const DEFAULT_CAPACITY = 10;
 
 export interface SynodWorkerOptions {
@@ -171,7 +171,7 @@ export class SynodWorker {
     this.runner.endAll('stopped');
     // Attempts whose handlers stop in time are reported immediately. The others run elsewhere once this worker is
     // declared lost.
-    systemTime.after(LAST_WORDS_MS, () => this.finish(undefined));
+    systemTime.after(ABORT_GRACE_MS, () => this.finish(undefined));
   }
 
   private hello(): WireHelloInput {
@@ -247,7 +247,7 @@ export class SynodWorker {
     this.session.stop();
     this.logs.stop();
     if (error === undefined) {
-      this.firstWelcome?.reject(clientError('closed', 'the worker was stopped before a coordinator took it in'));
+      this.firstWelcome?.reject(clientError('closed', 'the worker was stopped before a coordinator accepted it'));
       this.resolveStopped();
       return;
     }

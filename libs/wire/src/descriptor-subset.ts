@@ -10,7 +10,7 @@ interface Item {
 /**
  * Returns the descriptor with synod.v1 reduced to the given services and their types. Google's types are always kept.
  */
-export function descriptorPart(...serviceNames: readonly string[]): typeof descriptor {
+export function descriptorSubset(...serviceNames: readonly string[]): typeof descriptor {
   const { synod, ...others } = (descriptor as Item).nested ?? {};
   const v1 = synod?.nested?.['v1'];
   const nested: Record<string, Item> = {};

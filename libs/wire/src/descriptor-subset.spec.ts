@@ -1,26 +1,27 @@
 import { fromJSON } from '@grpc/proto-loader';
 import type { PackageDefinition, ServiceDefinition } from '@grpc/proto-loader';
-import { descriptorPart } from './descriptor-part.js';
+import { descriptorSubset } from './descriptor-subset.js';
 import { loaderOptions } from './generated/descriptor.js';
 import { loadWire, services, statusMessages } from './load.js';
 
 /** Summarizes a definition: the fields of a message, the values of an enum, or the paths of a service's methods. */
-function said(definition: PackageDefinition[string] | undefined): unknown {
+function summarize(definition: PackageDefinition[string] | undefined): unknown {
   if (definition === undefined) return undefined;
   if ('format' in definition) return definition.type;
   return Object.values<ServiceDefinition[string]>(definition).map(({ path }) => path);
 }
 
-describe('a part of the descriptor', () => {
+describe('a subset of the descriptor', () => {
   // These are loaded first, before any test loads the whole package.
   const early = { worker: services.WorkerService, status: statusMessages().Status };
 
   it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {
-    const part = fromJSON(descriptorPart(name), loaderOptions);
+    const subset = fromJSON(descriptorSubset(name), loaderOptions);
     const whole = loadWire().definition;
-    for (const [item, definition] of Object.entries(part)) expect(said(definition)).toEqual(said(whole[item]));
-    expect(Object.keys(services).filter((it) => `synod.v1.${it}` in part)).toEqual([name]);
-    expect(Object.keys(part).length).toBeLessThan(Object.keys(whole).length / 2);
+    for (const [item, definition] of Object.entries(subset))
+      expect(summarize(definition)).toEqual(summarize(whole[item]));
+    expect(Object.keys(services).filter((it) => `synod.v1.${it}` in subset)).toEqual([name]);
+    expect(Object.keys(subset).length).toBeLessThan(Object.keys(whole).length / 2);
   });
 
   it('gives a service that stays the same object when the whole package is loaded later', () => {
