@@ -25,7 +25,7 @@ export type StatusName = (typeof STATUS_NAMES)[number];
 export interface FieldViolation {
   /** The field's path in proto spelling, such as `specs[3].exec.command`. */
   readonly field: string;
-  /** What is wrong and what to do. */
+  /** A human-readable description of the problem and how to fix it. */
   readonly description: string;
 }
 
