@@ -5,7 +5,16 @@ import { createLogger, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
+import { Coordinator } from './coordinator.js';
 import { backupPlan } from './features/backup/backup-options.js';
+import { readAuthority } from './features/join/authority-files.js';
+import { signingPlan } from './features/join/signing-options.js';
+import { openLogArchive } from './features/logs/open-log-archive.js';
+import { notifySettings } from './features/notifications/notify-options.js';
+import { checkStores } from './features/task-store/store-options.js';
+import { endProcess } from './kernel/death.js';
+import { closeDurable } from './kernel/storage/data-directory.js';
+import { openMember } from './open-member.js';
 import {
   checkAddresses,
   checkAdvertised,
@@ -18,13 +27,6 @@ import {
   recovering,
   trimOptions,
 } from './options.js';
-import { endProcess } from './kernel/death.js';
-import { openMember } from './open-member.js';
-import { notifySettings } from './features/notifications/notify-options.js';
-import { readAuthority } from './features/join/authority-files.js';
-import { signingPlan } from './features/join/signing-options.js';
-import { checkStores } from './features/task-store/store-options.js';
-import { Coordinator } from './coordinator.js';
 
 /** Starts a coordinator; resolves when it listens. A leader is elected behind that. */
 export async function bootstrap(
@@ -51,13 +53,16 @@ export async function bootstrap(
   loadWire();
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: options.id } });
   followCertificate(security, logger);
-  const time = { clock: systemClock, timers: systemTimers, logger };
+  const clock = systemClock;
+  const timers = systemTimers;
   const { id, data: directory, clusterName } = options;
   const problem = closeDirectory(directory);
   if (problem !== undefined) logger.warn({ problem }, 'the data directory is open to others');
   const featureLevel = Math.max(FIRST_FEATURE_LEVEL, Math.min(options.featureLevelMax, MAX_FEATURE_LEVEL));
   const durable = await openMember({
-    ...time,
+    clock,
+    timers,
+    logger,
     directory,
     id,
     address,
@@ -67,8 +72,7 @@ export async function bootstrap(
     security,
     signal,
     featureLevel,
-    keptLogs: keptLogs(options),
-    logStoreUrl: options.taskStoreLogs ? options.taskStore : undefined,
+
     history: { maxRecords: options.historyJobs, keptForMs: options.historyFor },
     access: options.access,
     joining: joining(options),
@@ -76,12 +80,27 @@ export async function bootstrap(
     backupKey: backupPassphrase(options),
     recovery: recovering(options),
   });
+  const logArchive = await openLogArchive({
+    directory,
+    clusterId: durable.log.identity.clusterId,
+    limits: keptLogs(options),
+    redisUrl: options.taskStoreLogs ? options.taskStore : undefined,
+    clock,
+    timers,
+    logger,
+  }).catch(async (error: unknown) => {
+    await closeDurable(durable);
+    throw error;
+  });
   const coordinator = new Coordinator({
-    ...time,
+    clock,
+    timers,
+    logger,
     durable,
     security,
-    consul: options,
-    outside: options,
+    discovery: options,
+    taskStore: options,
+    logArchive,
     notify,
     address,
     directory,

@@ -5,20 +5,15 @@ import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
 import { ClientPool, messagesOf } from '@synod/rpc';
 import { services } from '@synod/wire';
+import { Coordinator } from './coordinator.js';
 import type { Roster } from './kernel/members/roster.js';
+import { closeDurable, openDurable } from './kernel/storage/data-directory.js';
+import type { DurableOptions } from './kernel/storage/data-directory.js';
 import { codeOf, quiet } from './testing/basics.spec-support.js';
 import { callPatiently } from './testing/calls.spec-support.js';
-import { Coordinator } from './coordinator.js';
-import { openDurable } from './kernel/storage/data-directory.js';
-import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
 
 const SECURITY = { insecure: true } as never;
 const time = { clock: systemClock, timers: systemTimers, logger: quiet };
-
-async function closeDurable({ log, image, snapshots, history }: Durable): Promise<void> {
-  await snapshots.close();
-  await Promise.all([image.close(), history.stop(), log.close()]);
-}
 
 describe('a coordinator with a real data directory', () => {
   let directory: string;
@@ -63,7 +58,7 @@ describe('a coordinator with a real data directory', () => {
       address: '127.0.0.1:1',
       version: 'test',
       featureLevel: MAX_FEATURE_LEVEL,
-      consul: { nodeStore: 'embedded', consul: undefined } as never,
+      discovery: { nodeStore: 'embedded', consul: undefined } as never,
       die: (reason) => {
         throw new Error(reason);
       },
@@ -202,7 +197,7 @@ describe('a coordinator with a real data directory', () => {
         address: taken,
         version: 'test',
         featureLevel: MAX_FEATURE_LEVEL,
-        consul: { nodeStore: 'embedded', consul: undefined } as never,
+        discovery: { nodeStore: 'embedded', consul: undefined } as never,
         die: () => undefined,
       });
       await expect(failing.start(taken)).rejects.toMatchObject({ code: 'addressInUse' });

@@ -3,17 +3,17 @@ import { UsageError } from '@synod/config';
 import type { LogIdentity } from '@synod/storage';
 import { foundedWithTokens } from './api/access/access-options.js';
 import type { FoundingAccess } from './api/access/access-options.js';
-import { closeDurable, loneIdentity, recoverGroup } from './features/backup/recover-group.js';
+import { loneIdentity, recoverGroup } from './features/backup/recover-group.js';
 import { BackupReader } from './features/backup/restore-backup.js';
 import { checkEmpty, restoreWhole, undoUnfinished } from './features/backup/unfinished.js';
-import type { joining, recovering } from './options.js';
-import { restoreModules } from './kernel/snapshots/catch-up.js';
-import { isMember, openDurable } from './kernel/storage/data-directory.js';
-import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
-import { firstStart } from './kernel/members/first-start.js';
 import { foundGroup } from './features/join/found-group.js';
 import type { FoundingModules } from './features/join/found-group.js';
 import { joinGroup } from './features/join/join-group.js';
+import { firstStart } from './kernel/members/first-start.js';
+import { restoreModules } from './kernel/snapshots/catch-up.js';
+import { closeDurable, isMember, openDurable } from './kernel/storage/data-directory.js';
+import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
+import type { joining, recovering } from './options.js';
 
 /** How this coordinator comes into a group. All but `recovery` is for a directory that is in none. */
 export interface OpenMemberOptions
@@ -33,13 +33,16 @@ export interface OpenMemberOptions
 /** Opens the data directory; an empty one gets its place in a group first. */
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const { directory, members, restore, recovery } = options;
-  const durableOptions = { ...options, initialMembers: undefined };
+  const storage = storageOf(options);
   const undone = await undoUnfinished(directory, restore !== undefined);
   if (undone !== undefined)
     options.logger.warn({ what: undone }, 'the last start was interrupted: what it did is taken back');
-  if (recovery !== undefined) return recoverGroup({ ...durableOptions, ...recovery }, options);
+  if (recovery !== undefined) {
+    const { survivors, acceptLoss } = recovery;
+    return recoverGroup({ ...storage, access: options.access, survivors, acceptLoss }, options);
+  }
   if (isMember(directory)) {
-    const durable = await openDurable({ ...options, initialMembers: members }, options);
+    const durable = await openDurable({ ...storage, initialMembers: members }, options);
     const { formerClusterIds, joined } = durable.log.identity;
     const wasRestored = formerClusterIds !== undefined && joined === undefined;
     if (restore === undefined || wasRestored) return durable;
@@ -48,14 +51,23 @@ export async function openMember(options: OpenMemberOptions): Promise<Durable> {
     throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);
   }
   if (restore !== undefined) return restoreGroup(options, restore);
-  return openDurable({ ...durableOptions, identityIfNew: await newPlace(options) }, options);
+  return openDurable({ ...storage, identityIfNew: await newPlace(options) }, options);
+}
+
+/** The options of the data directory alone. */
+function storageOf({ directory, id, address, clusterName, history }: OpenMemberOptions): DurableOptions {
+  return { directory, id, address, clusterName, history, initialMembers: undefined };
 }
 
 async function newPlace(options: OpenMemberOptions): Promise<LogIdentity> {
-  const { id, address, members = [{ id, address }] } = options;
+  const { id, address, members = [{ id, address }], clusterName, listen, security, timers, logger, signal } = options;
   const first = await firstStart(options.directory, options.clock.wallMs());
-  if (options.joining !== undefined) return joinGroup({ ...options, ...options.joining, first });
-  return foundGroup({ ...options, members, first, needsTokens: foundedWithTokens(options, members.length) });
+  if (options.joining !== undefined) {
+    const { join, token, replaces } = options.joining;
+    return joinGroup({ id, address, join, token, replaces, first, security, timers, logger, signal });
+  }
+  const needsTokens = foundedWithTokens(options, members.length);
+  return foundGroup({ id, clusterName, members, listen, first, needsTokens, security, timers, logger, signal });
 }
 
 async function restoreGroup(options: OpenMemberOptions, file: string): Promise<Durable> {
@@ -63,14 +75,15 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
   checkEmpty(directory);
   const backup = await BackupReader.open(file, options.backupKey ?? '');
   const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
-  const durableOptions = { ...options, initialMembers: undefined };
+  const storage = storageOf(options);
   const imaged = await restoreWhole(directory, async () => {
     const wallMs = clock.wallMs();
     const { storageId } = await firstStart(directory, wallMs);
     const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);
-    const durable = await openDurable({ ...durableOptions, identityIfNew }, options);
-    const modules = { ...options, ...restoreModules(clock, featureLevel) };
+    const durable = await openDurable({ ...storage, identityIfNew }, options);
+    const { begin, decode } = restoreModules(clock, featureLevel);
+    const modules = { clock, begin, decode, logger: options.logger };
     return backup.restoreInto(durable, modules).finally(() => closeDurable(durable));
   });
-  return { ...(await openDurable(durableOptions, options)), imaged };
+  return { ...(await openDurable(storage, options)), imaged };
 }

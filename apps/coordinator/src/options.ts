@@ -1,3 +1,4 @@
+import { formatAddress, MEMBER_ID, parseJoinToken } from '@synod/base';
 import {
   CONSUL_OPTIONS,
   defineOptions,
@@ -7,17 +8,17 @@ import {
   UsageError,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
-import { formatAddress, MEMBER_ID, parseJoinToken } from '@synod/base';
 import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './api/access/access-options.js';
 import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
+import { SIGNING_OPTIONS } from './features/join/signing-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
+import { STORE_OPTIONS } from './features/task-store/store-options.js';
+import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
+import type { Member } from './kernel/members/member.js';
 import { DEFAULT_TRIM_OPTIONS } from './kernel/replica/trim-policy.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
-import { SIGNING_OPTIONS } from './features/join/signing-options.js';
-import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
-import { STORE_OPTIONS } from './features/task-store/store-options.js';
 
 const MIB = 2 ** 20;
 const DAY_MS = 86_400_000;
@@ -212,11 +213,6 @@ export function recovering(options: {
   if (survivors.length === 0 && !acceptLoss) return undefined;
   const message = '--survivor and --accept-loss are for a cluster that has lost its majority: they need --recover';
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
-}
-
-export interface Member {
-  readonly id: string;
-  readonly address: string;
 }
 
 /** The members named by `--initial-members`; undefined when none were. */

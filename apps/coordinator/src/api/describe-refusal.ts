@@ -1,9 +1,10 @@
 import type { NodeId } from '@synod/consensus';
 import { describeError, RequestRefusedError } from '@synod/contracts';
 import type { StatusDescription } from '@synod/wire';
-import { whyNoLeader } from '../kernel/replica/fitness.js';
+import type { Kernel } from '../kernel/kernel.js';
 import { hearsMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
+import { whyNoLeader } from '../kernel/replica/fitness.js';
 
 export interface Refusing extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
   readonly nodeId: NodeId;
@@ -22,6 +23,19 @@ export function describeRefusal(error: unknown, refusing: () => Refusing): Statu
   const said = described.reason === 'OVERLOADED' ? (describeError(NO_LEADER) ?? described) : described;
   const why = whyNoLeader(own.nodeId, own.replica, own.nowMs);
   return why === '' ? said : { ...said, message: `${said.message} As ${own.nodeId} sees it: ${why}.` };
+}
+
+/** Turns an error into the status that a caller receives. Undefined for an unexpected error. */
+export type DescribeError = (error: unknown) => StatusDescription | undefined;
+
+export function errorDescriber(kernel: Kernel): DescribeError {
+  return (error) =>
+    describeRefusal(error, () => ({
+      nodeId: kernel.identity.nodeId,
+      leader: kernel.leadership.leader,
+      replica: kernel.replicaStatus(),
+      nowMs: kernel.clock.monotonicMs(),
+    }));
 }
 
 /** What may come of it that there is no leader. */

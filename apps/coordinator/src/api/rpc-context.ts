@@ -1,21 +1,24 @@
-import { neededFeatureLevel } from '@synod/jobs';
-import type { Command, CommandReply, JobId, JobRecord, JobsView, SetSchedule, SubmitJobs } from '@synod/jobs';
 import { CommandRefusedError } from '@synod/contracts';
+import { neededFeatureLevel } from '@synod/jobs';
+import type { Command, CommandReply, JobsView, SetSchedule, SubmitJobs } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
+import type { FindJob } from '../features/events/wanted-events.js';
 import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
 
-/** What the services of a coordinator share. */
+/** Proposes a command in the name of whoever makes the call. */
+export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
+
+/** What most handlers need. Each table of RPCs picks the members that it uses. */
 export interface RpcContext {
-  readonly coordinatorId: string;
-  readonly clusterId: string;
   readonly view: JobsView;
-  readonly reads: ReadGate;
-  /** In the name of whoever makes this call. */
-  readonly propose: (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;
-  /** The job as this replica knows it, in the active state or in history. */
-  readonly findJob: (jobId: JobId) => Promise<JobRecord | undefined>;
+  readonly reads: Pick<ReadGate, 'pass'>;
+  readonly propose: ProposeFor;
+  readonly findJob: FindJob;
 }
+
+/** How long work without a caller's deadline, such as a backup, waits for a leader. */
+export const READ_PATIENCE_MS = 10_000;
 
 /** A caller without a deadline waits so long for a leader. */
 const DEFAULT_WAIT_MS = 30_000;

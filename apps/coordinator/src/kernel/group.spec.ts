@@ -165,7 +165,7 @@ describe('group (N=3)', () => {
         readonly id: string,
         readonly node: TestNode,
       ) {
-        const { replication, agents } = node;
+        const { replication, workers } = node;
         const stream = {
           unsent: 0,
           write: (response: WireSessionResponseInput) => this.written.push(response) > 0,
@@ -184,7 +184,7 @@ describe('group (N=3)', () => {
           readPoint: () => Promise.resolve(),
           foundOutdated: () => undefined,
           opened: (session) => {
-            agents.sessions.opened(session);
+            workers.sessions.opened(session);
           },
         });
         const { labels, ...facts } = aWorker(id, { capacity: 100 });
@@ -193,7 +193,7 @@ describe('group (N=3)', () => {
       }
 
       beat(sequence: number, at: TestNode = this.node): void {
-        at.agents.heartbeats.received({ workerId: this.id, incarnation: 1, sequence }, (_mark, ballot) =>
+        at.workers.heartbeats.received({ workerId: this.id, incarnation: 1, sequence }, (_mark, ballot) =>
           this.acknowledged.push({ round: ballot.round, nodeId: ballot.nodeId, atMs: group.clock.nowMs }),
         );
       }

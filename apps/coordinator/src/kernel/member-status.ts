@@ -1,8 +1,7 @@
-import { ballotToWire } from '@synod/contracts';
-import type { Ballot, NodeId, ReplicaStatus, Role } from '@synod/consensus';
 import { DEFAULT_REPLICA_OPTIONS, ZERO_BALLOT } from '@synod/consensus';
-import type { WireMemberInput } from '@synod/wire';
-import type { OutdatedCluster } from '../features/workers/agent-sessions.js';
+import type { Ballot, NodeId, ReplicaStatus, Role } from '@synod/consensus';
+import { ballotToWire } from '@synod/contracts';
+import type { WireBackupStatusInput, WireMemberInput } from '@synod/wire';
 import { isHeard } from './replica/fitness.js';
 import { storeToWire } from './store-status.js';
 import type { StoreStatus } from './store-status.js';
@@ -16,6 +15,9 @@ export interface SnapshotProgress {
   readonly totalRecords: number;
   readonly installing: boolean;
 }
+
+/** Why this cluster is not the latest one that a worker has served: it runs on old disks, or was replaced by a restored one. */
+export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
 export type DiskState = 'ok' | 'low' | 'full' | 'slow';
 
@@ -43,6 +45,8 @@ export interface OwnStatus {
   readonly certificate: { readonly expiresAtMs: number; readonly problem: string } | undefined;
   /** Undefined before the replica has started. */
   readonly replica: ReplicaStatus | undefined;
+  /** Null when this coordinator makes no scheduled backups. */
+  readonly backup: WireBackupStatusInput | null;
   readonly nowMs: number;
 }
 

@@ -1,6 +1,18 @@
-import { callUnary } from '@synod/rpc';
+import { callUnary, unimplemented } from '@synod/rpc';
+import type { Handlers, ServiceConstructor } from '@synod/rpc';
 import { HANG_LIMIT_MS } from '@synod/testkit';
+import { methodAt } from '../api/access/permissions.js';
+import type { RpcName, Rpcs } from '../api/rpc.js';
 
 /** `callUnary` with limits that only a hang reaches, in place of the defaults of a few seconds. */
 export const callPatiently: typeof callUnary = (client, method, request, options) =>
   callUnary(client, method, request, { deadlineMs: HANG_LIMIT_MS, connectTimeoutMs: HANG_LIMIT_MS, ...options });
+
+/** Handlers for a whole service, of which only the given RPCs are implemented. */
+export function handlersFor<Service extends ServiceConstructor>(
+  { service }: Service,
+  rpcs: Partial<Rpcs>,
+): Handlers<Service> {
+  const names = Object.keys(service).map((name) => methodAt(`/${name}`) as RpcName);
+  return Object.fromEntries(names.map((name) => [name, rpcs[name]?.handler ?? unimplemented])) as Handlers<Service>;
+}

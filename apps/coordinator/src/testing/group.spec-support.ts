@@ -1,21 +1,20 @@
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { EventEmitter } from 'node:events';
 import type { Message, NodeId } from '@synod/consensus';
-import { ZERO_BALLOT } from '@synod/consensus';
 import { decodePaxosMessage, encodePaxosMessage } from '@synod/contracts';
+import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandReply, JobRecord } from '@synod/jobs';
 import {
   MemoryHistoryStore,
-  newMemoryDisk,
   newMemoryCheckpointDisk,
+  newMemoryDisk,
   openMemoryCheckpointStore,
   openMemoryLogStore,
 } from '@synod/storage';
 import type {
   DiskLevel,
-  MemoryDisk,
   MemoryCheckpointDisk,
   MemoryCheckpointStore,
+  MemoryDisk,
   MemoryLogStore,
 } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
@@ -28,18 +27,20 @@ import type {
   WireForwardRequest,
   WireForwardRequestInput,
 } from '@synod/wire';
-import { EventLog } from '../features/events/event-log.js';
+import { proposeForCallers } from '../api/access/propose-for.js';
+import type { EventLog } from '../features/events/event-log.js';
+import { eventsFeature } from '../features/events/index.js';
+import { answerForwarded } from '../features/peers/forwarding.js';
+import { forwardingOf } from '../features/peers/index.js';
+import { placementFeature } from '../features/placement/index.js';
+import { workersFeature } from '../features/workers/index.js';
+import type { Workers } from '../features/workers/index.js';
+import { CoordinatorKernel } from '../kernel/coordinator-kernel.js';
+import { History } from '../kernel/history/history.js';
 import type { ForwardCall } from '../kernel/leadership/leader-link.js';
 import { membersOf, Roster } from '../kernel/members/roster.js';
-import { answerForwarded } from '../features/peers/forwarding.js';
-import { History } from '../kernel/history/history.js';
-import { recoverState } from '../kernel/state/load-state.js';
-import { buildAgents } from '../wiring/agents.js';
-import type { Agents } from '../wiring/agents.js';
-import { buildCatchUp, restoreModules } from '../kernel/snapshots/catch-up.js';
-import type { CatchUp } from '../kernel/snapshots/catch-up.js';
-import { buildReplication } from '../kernel/replica/replication.js';
 import type { Replication } from '../kernel/replica/replication.js';
+import type { CatchUp } from '../kernel/snapshots/catch-up.js';
 import { quiet, settled } from './basics.spec-support.js';
 import { MemorySnapshots } from './memory-snapshots.spec-support.js';
 import type { MemorySnapshotDisk } from './memory-snapshots.spec-support.js';
@@ -58,13 +59,14 @@ interface NodeDisk {
 /** One coordinator without its server and its disk. */
 export class TestNode {
   readonly applied: AppliedEntry[] = [];
+  readonly kernel: CoordinatorKernel;
   readonly replication: Replication;
-  readonly agents: Agents;
+  readonly workers: Workers;
   readonly catchUp: CatchUp;
   readonly image: MemoryCheckpointStore;
   readonly snapshots: MemorySnapshots;
   readonly history: History;
-  readonly events = new EventLog();
+  readonly events: EventLog;
   diskLevel: DiskLevel = 'ok';
   died: string | undefined;
 
@@ -75,12 +77,12 @@ export class TestNode {
     readonly group: TestGroup,
   ) {
     const { clock } = group;
-    const time = { clock, timers: clock, logger: quiet };
+
     const roster = new Roster(id, membersOf(log.identity));
     this.image = openMemoryCheckpointStore({ disk: disk.image, flush: () => group.imageFlush() });
     this.snapshots = new MemorySnapshots(disk.snapshots, this.image, log.identity.clusterId);
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
-    this.history = new History(disk.history, { ...time, groupId: 0, limits });
+    this.history = new History(disk.history, { clock, timers: clock, logger: quiet, groupId: 0, limits });
     const { image, history, snapshots } = this;
     const die = (reason: string): void => {
       // A process that crashed does nothing more.
@@ -89,62 +91,32 @@ export class TestNode {
       group.deaths.push(`${id}: ${reason}`);
       group.crash(id);
     };
-    const featureLevel = group.featureLevel;
-    this.replication = buildReplication({
-      ...time,
-      log,
-      image,
-      roster,
-      featureLevel,
+    const kernel = new CoordinatorKernel({
+      clock,
+      timers: clock,
+      logger: quiet,
+      storage: { log, image, history, snapshots, roster },
+      featureLevel: group.featureLevel,
       die,
       diskLevel: () => this.diskLevel,
-      historyWritten: () => history.written(),
-      send: (message) => {
-        group.send(id, message);
-      },
-      openForward: (leader) => group.openForward(id, leader),
-      snapshots: {
-        fetch: (peer, aboveSlot) => {
-          this.catchUp.fetcher.fetch(peer, aboveSlot);
-        },
-        install: (slot) => {
-          this.catchUp.fetcher.install(slot);
-        },
-        discard: (slot) => {
-          this.catchUp.fetcher.discard(slot);
-        },
-      },
-      servedSlots: () => this.catchUp.server.servedSlots(),
-    });
-    this.catchUp = buildCatchUp({
-      ...time,
-      durable: { log, image, history, snapshots, roster },
-      replication: this.replication,
       transport: {
+        send: (message) => group.send(id, message),
+        openForward: (leader) => group.openForward(id, leader),
         fetchSnapshot: (peer, request) => group.fetchSnapshot(id, peer, request),
         fetchHistory: (peer, request) => group.fetchHistory(id, peer, request),
       },
-      featureLevel,
-      die,
-      diskHasRoom: () => this.diskLevel === 'ok',
     });
-    const { state } = this.replication;
-    state.onApplied((entry) => {
-      this.applied.push(entry);
-      this.events.append(entry);
-      history.retired(entry.slot, entry.retired);
-    });
-    state.onReplaced((slot) => {
-      this.events.skipTo(slot);
-    });
-    this.agents = buildAgents({
-      ...time,
-      nodeId: id,
-      incarnation: log.incarnation,
-      replication: this.replication,
-      findJob: (jobId) => this.findJob(jobId),
-      jobLogsOf: () => undefined,
-    });
+    kernel.onApplied((entry) => this.applied.push(entry));
+    const { findJob } = kernel;
+    const propose = proposeForCallers(kernel.propose, kernel.view);
+    const workers = workersFeature(kernel, { propose });
+    const events = eventsFeature(kernel, { findJob });
+    kernel.install([workers, placementFeature(kernel, { workers: workers.exports }), events]);
+    this.kernel = kernel;
+    this.replication = kernel.replication;
+    this.catchUp = kernel.catchUp;
+    this.workers = workers.exports;
+    this.events = events.exports.log;
   }
 
   findJob(jobId: string): Promise<JobRecord | undefined> {
@@ -156,31 +128,14 @@ export class TestNode {
   }
 
   async start(): Promise<void> {
-    const { state, checkpointWriter } = this.replication;
-    const { log, image } = this;
-    const restoring = restoreModules(this.group.clock, this.group.featureLevel);
-    const written = async (): Promise<void> => {
-      await checkpointWriter.written();
-    };
-    this.catchUp.gap.begin();
-    const recovered = await recoverState({ ...restoring, log, image, state, written, logger: quiet });
-    this.replication.start(recovered);
-    this.agents.heartbeats.start();
+    this.kernel.start(await this.kernel.load());
   }
 
   stop(): void {
-    const { gateway, reads, host, link, comparison, featureLevels } = this.replication;
-    this.agents.plannerLoop.yield();
-    reads.stop();
-    gateway.stop();
-    this.agents.heartbeats.stop();
-    featureLevels.yield();
-    comparison.stop();
-    link.stop();
-    this.catchUp.fetcher.stop();
-    this.catchUp.gap.stop();
+    this.kernel.stopLeaderTasks();
+    this.workers.heartbeats.stop();
     void this.replication.checkpointWriter.pause();
-    host.stop();
+    this.kernel.stopReplica();
   }
 
   propose(command: Command, sheddable = false): Promise<CommandReply> {
@@ -188,25 +143,8 @@ export class TestNode {
   }
 
   answerForward(request: WireForwardRequest) {
-    const { host, proposals, board } = this.replication;
-    const { liveness, plannerLoop } = this.agents;
     return answerForwarded(
-      {
-        serving: () => host.serving,
-        ballot: () => board.current?.ballot ?? ZERO_BALLOT,
-        leader: () => board.current?.leader,
-        proposals,
-        read: (promise) => host.read(promise),
-        heard: (workerId, incarnation) => {
-          if (liveness.heardFrom(workerId, incarnation)) plannerLoop.wake();
-        },
-        gone: (workerId, incarnation) => {
-          liveness.disconnected(workerId, incarnation);
-        },
-        compareStates: (nodeId, hashes) => this.replication.comparison.report(nodeId, hashes),
-        workersHeard: (workerId) => this.agents.heardWorkers.known(workerId),
-        nodesRenewed: () => undefined,
-      },
+      forwardingOf(this.replication, this.workers, () => undefined),
       request,
     );
   }

@@ -46,7 +46,7 @@ export class HttpBench {
       version: 'test',
       featureLevel,
       httpAddress: '127.0.0.1:0',
-      consul: { nodeStore: 'embedded', consul: undefined } as never,
+      discovery: { nodeStore: 'embedded', consul: undefined } as never,
       die: (reason) => {
         throw new Error(reason);
       },

@@ -31,8 +31,8 @@ export const BROKEN_PARTS: Readonly<Record<string, SchedulerModules>> = {
     },
   },
   'a leader that acknowledges heartbeats without a quorum (P8)': {
-    alterCoordinator: ({ replication, agents }) => {
-      const { heartbeats } = agents;
+    alterCoordinator: ({ replication, workers }) => {
+      const { heartbeats } = workers;
       const received = heartbeats.received.bind(heartbeats);
       heartbeats.received = (mark, acknowledge) => {
         const { current } = replication.board;
@@ -42,7 +42,7 @@ export const BROKEN_PARTS: Readonly<Record<string, SchedulerModules>> = {
     },
   },
   'a leader that counts workers as lost after half the time': {
-    alterCoordinator: ({ agents: { liveness } }) => {
+    alterCoordinator: ({ workers: { liveness } }) => {
       const silentForMs = liveness.silentForMs.bind(liveness);
       liveness.silentForMs = (workerId) => 2 * silentForMs(workerId);
     },

@@ -1,18 +1,20 @@
 import {
   AgentSession,
   answerForwarded,
-  buildAgents,
-  buildCatchUp,
-  buildReplication,
-  EventLog,
+  CoordinatorKernel,
+  eventsFeature,
   EventWatch,
+  forwardingOf,
   History,
-  recoverState,
-  restoreModules,
+  jobsFeature,
   membersOf,
+  placementFeature,
+  proposeForCallers,
   Roster,
+  schedulesFeature,
+  workersFeature,
 } from '@synod/coordinator';
-import type { Agents, CatchUp, Replication } from '@synod/coordinator';
+import type { CatchUp, EventLog, KernelOptions, Replication, Workers } from '@synod/coordinator';
 import type { Logger } from '@synod/base';
 import { equalBallots, ZERO_BALLOT } from '@synod/consensus';
 import type { Ballot, Message, NodeId } from '@synod/consensus';
@@ -76,8 +78,9 @@ export interface CoordinatorModules {
 /** The real components of one coordinator process. */
 export interface CoordinatorParts {
   readonly nodeId: NodeId;
+  readonly kernel: CoordinatorKernel;
   readonly replication: Replication;
-  readonly agents: Agents;
+  readonly workers: Workers;
   readonly catchUp: CatchUp;
   readonly history: History;
   readonly events: EventLog;
@@ -149,9 +152,7 @@ export class SimulatedCoordinator {
     this.disk.crash();
     this.modules.streams.processDied(process, machineIsUp);
     // The dead process can't affect anything any more. These calls only release its pending work.
-    parts?.agents.plannerLoop.yield();
-    parts?.agents.timeKeeper.yield();
-    parts?.agents.scheduleLoop.yield();
+    parts?.kernel.stopLeaderTasks();
     parts?.replication.host.stop();
     this.parts = undefined;
   }
@@ -189,88 +190,70 @@ export class SimulatedCoordinator {
     const die = (reason: string): void => this.die(process, reason, failing.flush);
     const roster = new Roster(nodeId, membersOf(log.identity));
     const parts = this.build(process, { log, image, roster, die });
-    const { replication, agents, catchUp } = parts;
+    const { kernel } = parts;
     modules.alter(parts);
     this.parts = parts;
     modules.observer.booted(this);
-    catchUp.gap.begin();
-    const written = async (): Promise<void> => replication.checkpointWriter.written();
-    const restoring = restoreModules(process.clock, FEATURE_LEVEL);
-    const { state } = replication;
-    const recovered = await recoverState({ ...restoring, log, image, state, written, logger: modules.logger });
+    const recovered = await kernel.load();
     if (!process.alive) return;
     modules.streams.listen(nodeId, { process, accept: (method, end) => this.accept(process, parts, method, end) });
     process.enter(() => {
       this.started = true;
-      replication.start(recovered);
-      agents.heartbeats.start();
+      kernel.start(recovered);
     });
-    this.trim(process, replication);
+    this.trim(process, kernel.replication);
   }
 
   private build(
     process: SimulatedProcess,
-    given: Pick<Parameters<typeof buildReplication>[0], 'log' | 'image' | 'roster' | 'die'>,
+    given: Pick<KernelOptions['storage'], 'log' | 'image' | 'roster'> & Pick<KernelOptions, 'die'>,
   ): CoordinatorParts {
     const { disk, modules, nodeId } = this;
     const { log, image, roster, die } = given;
-    const { observer, streams } = modules;
-    const time = { clock: process.clock, timers: process, logger: modules.logger };
+    const { logger, streams } = modules;
+    const { clock } = process;
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
-    const history = new History(disk.history, { ...time, groupId: 0, limits });
+    const history = new History(disk.history, { clock, timers: process, logger, groupId: 0, limits });
     const snapshots = new SimulatedSnapshots(disk.snapshots, image, CLUSTER_ID);
     const caller = { machine: nodeId, process, streams };
-    const replication: Replication = buildReplication({
-      ...time,
-      ...given,
+    const kernel = new CoordinatorKernel({
+      storage: { log, image, history, snapshots, roster },
       featureLevel: FEATURE_LEVEL,
       diskLevel: () => disk.level,
-      historyWritten: () => history.written(),
-      send: (message) => {
-        if (process.alive) modules.send(nodeId, message);
-      },
-      openForward: (leader) => new ClientCall(caller, leader, 'forward', METHODS.forward),
-      snapshots: {
-        fetch: (peer, aboveSlot) => {
-          observer.event('snapshotFetched');
-          catchUp.fetcher.fetch(peer, aboveSlot);
-        },
-        install: (slot) => {
-          observer.event('snapshotInstalled');
-          catchUp.fetcher.install(slot);
-        },
-        discard: (slot) => catchUp.fetcher.discard(slot),
-      },
-      servedSlots: () => catchUp.server.servedSlots(),
-    });
-    const catchUp: CatchUp = buildCatchUp({
-      ...time,
-      featureLevel: FEATURE_LEVEL,
-      replication,
       die,
-      durable: { log, image, history, snapshots, roster },
+      clock,
+      timers: process,
+      logger,
       transport: {
+        send: (message) => {
+          if (process.alive) modules.send(nodeId, message);
+        },
+        openForward: (leader) => new ClientCall(caller, leader, 'forward', METHODS.forward),
         fetchSnapshot: (peer, request, signal) =>
           serverStreamCall(caller, peer, 'fetchSnapshot', METHODS.fetchSnapshot, request, signal),
         fetchHistory: (peer, request) => serverStreamCall(caller, peer, 'fetchHistory', METHODS.fetchHistory, request),
       },
-      diskHasRoom: () => disk.level === 'ok',
     });
-    replication.state.onApplied((entry) => history.retired(entry.slot, entry.retired));
+    const { replication, catchUp, findJob } = kernel;
     this.observe(process, replication);
-    const agents = buildAgents({
-      ...time,
-      nodeId,
-      incarnation: log.incarnation,
-      replication,
-      findJob: catchUp.findJob,
-      jobLogsOf: () => undefined,
-      manyWorkers: this.plan.manyWorkers,
+    this.observeSnapshots(catchUp);
+
+    // The features that schedule jobs. Their order decides the order of listeners and timers, and so the digest of a run.
+    const propose = proposeForCallers(kernel.propose, kernel.view);
+    const workers = workersFeature(kernel, { propose, manyWorkers: this.plan.manyWorkers });
+    const placement = placementFeature(kernel, { workers: workers.exports });
+    const jobs = jobsFeature(kernel, {
+      propose,
+      findJob,
+      finishedJobs: history,
+      workers: workers.exports,
+      transport: { jobClient: () => undefined },
+      failed: () => undefined,
     });
-    const events = new EventLog(this.plan.keptEvents);
-    replication.state.onApplied((applied) => events.append(applied));
-    replication.state.onReplaced((slot) => events.skipTo(slot));
-    return { nodeId, replication, agents, catchUp, history, events };
+    const schedules = schedulesFeature(kernel, { propose, findJob });
+    const events = eventsFeature(kernel, { findJob, keptEvents: this.plan.keptEvents });
+    kernel.install([workers, placement, jobs, schedules, events]);
+    return { nodeId, kernel, replication, workers: workers.exports, catchUp, history, events: events.exports.log };
   }
 
   /** Trims the log more eagerly than the product does, so that members need snapshots even in a short run. */
@@ -306,6 +289,20 @@ export class SimulatedCoordinator {
       served = ballot;
       observer.serving(this, ballot);
     });
+  }
+
+  private observeSnapshots({ fetcher }: CatchUp): void {
+    const { observer } = this.modules;
+    const fetch = fetcher.fetch.bind(fetcher);
+    fetcher.fetch = (peer, aboveSlot) => {
+      observer.event('snapshotFetched');
+      fetch(peer, aboveSlot);
+    };
+    const install = fetcher.install.bind(fetcher);
+    fetcher.install = (slot) => {
+      observer.event('snapshotInstalled');
+      install(slot);
+    };
   }
 
   private die(process: SimulatedProcess, reason: string, expected: boolean): void {
@@ -365,7 +362,7 @@ export class SimulatedCoordinator {
   }
 
   /** Serves an agent session one message at a time, as the coordinator's real handler does. */
-  private session({ replication, agents }: CoordinatorParts, end: CallEnd): void {
+  private session({ replication, workers }: CoordinatorParts, end: CallEnd): void {
     const session = new AgentSession(
       {
         unsent: 0,
@@ -387,11 +384,11 @@ export class SimulatedCoordinator {
         foundOutdated: (workerId, found) => {
           throw new Error(`${workerId} has served a later cluster (${found}), and there is none`);
         },
-        opened: (opened) => agents.sessions.opened(opened),
+        opened: (opened) => workers.sessions.opened(opened),
       },
     );
     let turn = Promise.resolve();
-    const over = (): void => agents.sessions.closed(session);
+    const over = (): void => workers.sessions.closed(session);
     end.listener = {
       data: (bytes) => {
         const request = METHODS.session.requestDeserialize(Buffer.from(bytes));
@@ -406,23 +403,8 @@ export class SimulatedCoordinator {
     };
   }
 
-  private forward({ replication, agents }: CoordinatorParts, end: CallEnd): void {
-    const { host, proposals, board } = replication;
-    const { liveness, plannerLoop } = agents;
-    const modules = {
-      serving: () => host.serving,
-      ballot: () => board.current?.ballot ?? ZERO_BALLOT,
-      leader: () => board.current?.leader,
-      proposals,
-      read: () => host.read(),
-      heard: (workerId: string, incarnation: number) => {
-        if (liveness.heardFrom(workerId, incarnation)) plannerLoop.wake();
-      },
-      gone: (workerId: string, incarnation: number) => liveness.disconnected(workerId, incarnation),
-      compareStates: replication.comparison.report.bind(replication.comparison),
-      workersHeard: agents.heardWorkers.known.bind(agents.heardWorkers),
-      nodesRenewed: () => undefined,
-    };
+  private forward({ replication, workers }: CoordinatorParts, end: CallEnd): void {
+    const modules = forwardingOf(replication, workers, () => undefined);
     end.listener = {
       data: (bytes) => {
         const request = METHODS.forward.requestDeserialize(Buffer.from(bytes));
@@ -435,13 +417,13 @@ export class SimulatedCoordinator {
   }
 }
 
-function heartbeats({ agents }: CoordinatorParts, end: CallEnd): void {
+function heartbeats({ workers }: CoordinatorParts, end: CallEnd): void {
   end.listener = {
     data: (bytes) => {
       const mark = heartbeatFromWire(METHODS.heartbeat.requestDeserialize(Buffer.from(bytes)));
-      agents.heartbeats.received(mark, (heard, ballot) => {
+      workers.heartbeats.received(mark, (heard, ballot) => {
         const sequence = String(heard.sequence);
-        const response = { sequence, leader: ballotToWire(ballot), wantedIntervalMs: agents.pace.intervalMs };
+        const response = { sequence, leader: ballotToWire(ballot), wantedIntervalMs: workers.pace.intervalMs };
         end.send(METHODS.heartbeat.responseSerialize(response));
       });
     },

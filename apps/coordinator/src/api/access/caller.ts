@@ -1,7 +1,8 @@
 import { CommandRefusedError } from '@synod/contracts';
 import { coversQueue, queuesOfSpec } from '@synod/jobs';
-import type { CommandCaller, JobId, JobRecord, JobSpec, TokenRecord } from '@synod/jobs';
+import type { CommandCaller, JobSpec, TokenRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
+import type { FindJob } from '../../features/events/wanted-events.js';
 
 /** Whom the gate has found behind a call. */
 export interface Caller extends CommandCaller {
@@ -51,8 +52,6 @@ export function maySeeSpec(call: CallContext, spec: JobSpec): boolean {
 export function checkSpec(call: CallContext, spec: JobSpec): void {
   if (queuesOf(call).length > 0) for (const queue of queuesOfSpec(spec)) checkQueue(call, queue);
 }
-
-type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;
 
 /** Finds jobs for this caller: rejects with `wrongQueue` for one of a queue that it may not see. */
 export function findJobFor(call: CallContext, findJob: FindJob): FindJob {

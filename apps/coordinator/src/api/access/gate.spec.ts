@@ -6,6 +6,8 @@ import { CallContext } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import { advance, codeOf } from '../../testing/basics.spec-support.js';
 import { Gate } from './gate.js';
+import { PUBLIC, READ } from './permissions.js';
+import type { Permission } from './permissions.js';
 import { digestOf } from './token-secrets.js';
 
 const TOKEN: TokenRecord = {
@@ -17,6 +19,13 @@ const TOKEN: TokenRecord = {
   createdAtMs: 0,
   createdBy: '',
   revoked: false,
+};
+
+const PERMISSIONS: Record<string, Permission> = {
+  health: PUBLIC,
+  getJob: READ,
+  getClusterStatus: READ,
+  watchEvents: READ,
 };
 
 function aGate() {
@@ -48,7 +57,7 @@ function aGate() {
     const found = { outcome: 'open' as unknown, end: () => raw.emit('cancelled') };
     const context = new CallContext(raw, (error) => (found.outcome = codeOf(error)));
     await Promise.resolve()
-      .then(() => gate.guard(method)(context))
+      .then(() => gate.guard(method, PERMISSIONS[method])(context))
       .catch((error: unknown) => context.fail(error));
     return found;
   };

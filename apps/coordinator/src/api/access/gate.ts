@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { AccessMode, AccessView } from '@synod/jobs';
-import { clusterKeyIn, rpcError, tokenIn } from '@synod/rpc';
+import { clusterKeyIn, onlyFor, rpcError, tokenIn } from '@synod/rpc';
 import type { CallContext, Guard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
@@ -9,10 +9,8 @@ import { patienceMs } from '../rpc-context.js';
 import { knowsProcesses } from './access-options.js';
 import { callerOf, setCaller } from './caller.js';
 import type { Caller } from './caller.js';
-import { innerGuard } from '../../features/join/founding-guard.js';
 import { isProcessFor, judge, tokenName } from './judge.js';
 import type { Credentials, Denial } from './judge.js';
-import { permissionOf } from './permissions.js';
 import type { Permission } from './permissions.js';
 import type { Refusals } from './refusals.js';
 import { digestOf } from './token-secrets.js';
@@ -76,16 +74,16 @@ export class Gate {
     return this.modules.access.mode() ?? this.modules.firstMode;
   }
 
-  /** By the name of a method, or the `operationId` of a route. */
-  guard(method: string): Guard {
-    const permission = permissionOf(method);
+  /** The check for one RPC or HTTP route. Without a permission, every call is refused. */
+  guard(method: string, permission: Permission | undefined): Guard {
     if (permission === undefined) {
       return () => {
         throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `Nothing says who may call ${method}, so nobody may.`);
       };
     }
     const key = clusterKeyIn(this.modules.security);
-    const whileOpen = innerGuard(this.modules.security)(method);
+    // Inner RPCs share the port of clients and can forward any command, so even an open cluster guards them.
+    const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
     return (call) => {
       const secret = tokenIn(call.metadata);
       const visit = {

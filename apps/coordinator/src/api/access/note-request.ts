@@ -21,3 +21,6 @@ export async function noteRequest(
   // An open cluster that can't write its log can still be backed up, or be given another leader.
   else reply.catch(() => undefined);
 }
+
+/** {@link noteRequest}, bound to a coordinator. */
+export type NoteRequest = (call: CallContext, request: string, target?: string) => Promise<void>;

@@ -1,8 +1,9 @@
 import type { ExposedMetrics } from '@synod/observability';
-import type { JsonSchema } from './message-schemas.js';
+import { PUBLIC, READ } from '../access/permissions.js';
 import { liveness, readiness } from './health.js';
 import type { Health, HealthModules } from './health.js';
-import { problemOf, PROBLEM_TYPE } from './problems.js';
+import type { JsonSchema } from './message-schemas.js';
+import { PROBLEM_TYPE, problemOf } from './problems.js';
 import { OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 
@@ -11,6 +12,13 @@ export interface OperationsModules {
   readonly metrics: Pick<ExposedMetrics, 'exposition' | 'contentType'>;
   readonly document: () => unknown;
 }
+
+export const OPERATIONS_PERMISSIONS = {
+  health: PUBLIC,
+  readiness: PUBLIC,
+  openapi: PUBLIC,
+  metrics: { roles: READ.roles },
+};
 
 const HEALTH_SCHEMA: JsonSchema = {
   type: 'object',

@@ -4,7 +4,7 @@ import { readTime, TimeError } from '@synod/cron';
 import type { Route } from './route.js';
 
 /** A parameter that people type as they would a flag. */
-interface TypedTime {
+export interface TypedTime {
   readonly description: string;
   readonly read: (name: string, text: string) => string | number;
 }

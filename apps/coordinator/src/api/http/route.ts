@@ -52,7 +52,7 @@ export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** As in OpenAPI: `/v1/jobs/{jobId}:cancel`. */
   readonly path: string;
-  /** Also says who may call it: see `access/permissions.ts`. */
+  /** The name of the RPC, if the route serves one. */
   readonly operationId: string;
   readonly tag: string;
   readonly summary: string;

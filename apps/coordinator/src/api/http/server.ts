@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { Server as TlsServer } from 'node:tls';
-import fastify from 'fastify';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { formatAddress } from '@synod/base';
 import type { Histogram, Logger, Timers } from '@synod/base';
@@ -9,7 +8,7 @@ import type { ExposedMetrics } from '@synod/observability';
 import { httpsCredentials, onHandshakeRefused, onHttpsRenewed, parseAddress, RpcSetupError } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
 import type { Gate } from '../access/gate.js';
-import { permissionOf } from '../access/permissions.js';
+import type { Permissions } from '../access/permissions.js';
 import { admitConsoles, askForCertificates } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
@@ -18,17 +17,20 @@ import { isLoopbackAddress } from './guards.js';
 import { httpCall } from './http-call.js';
 import { readBody } from './json-body.js';
 import type { MemberOrigins } from './member-origins.js';
+import { noSuchPath } from './operations-routes.js';
 import { HttpError, PROBLEM_TYPE, problemOf, retryAfterHeader, toProblem, unreadable } from './problems.js';
 import type { ProblemModules } from './problems.js';
 import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
-import { noSuchPath } from './operations-routes.js';
 import { cookieName } from './session-routes.js';
 import { RequestChecks } from './validation.js';
+import fastify from 'fastify';
 
 export interface HttpServerModules extends ProblemModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
+  /** By the `operationId` of a route. */
+  readonly permissions: Permissions;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
   readonly handshakeRefused: (address: string, reason: string) => void;
@@ -190,9 +192,10 @@ function addRoute(
   calls: Set<AbortController>,
 ): void {
   const check = checks.of(route);
-  const guard = modules.gate.guard(route.operationId);
+  const permission = modules.permissions.get(route.operationId);
+  const guard = modules.gate.guard(route.operationId, permission);
   // Whether the others need a token is known only once the state is loaded.
-  const isPublic = permissionOf(route.operationId)?.public === true;
+  const isPublic = permission?.public === true;
   const cookie = cookieName(modules.clusterId);
   const admitted = new WeakMap<FastifyRequest, CallContext>();
   app.route({

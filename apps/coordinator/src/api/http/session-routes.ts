@@ -1,6 +1,9 @@
 import { tokenIn } from '@synod/rpc';
 import { callerOf } from '../access/caller.js';
+import { PUBLIC, READ } from '../access/permissions.js';
 import type { Route, RouteAnswer, RouteInput } from './route.js';
+
+export const SESSION_PERMISSIONS = { logIn: READ, logOut: PUBLIC };
 
 const KEPT_FOR_SECONDS = 30 * 86_400;
 

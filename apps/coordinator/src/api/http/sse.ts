@@ -1,4 +1,5 @@
 import type { Timers } from '@synod/base';
+import type { Parameter } from './route.js';
 
 /** One event of a stream of server-sent events. */
 export interface SseEvent {
@@ -96,3 +97,10 @@ function textOf({ id, event, data }: SseEvent): string {
   ];
   return `${lines.join('\n')}\n\n`;
 }
+
+export const SSE_SCHEMA = { type: 'string' };
+
+export const LAST_EVENT_ID: Parameter = {
+  schema: { type: 'string', maxLength: 200 },
+  description: 'The id of the last event that was received: goes on behind it. Browsers send it by themselves.',
+};

@@ -1,24 +1,22 @@
 import type { UnaryHandler } from '@synod/rpc';
-import { commentOf, methodShape, messageShape } from '@synod/wire';
+import { commentOf, messageShape, methodShape, services } from '@synod/wire';
+import type { RpcName, Rpcs } from '../rpc.js';
 import { inJsonWords } from './enum-names.js';
 import { jsonFromWire, wireFromJson } from './message-json.js';
 import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
 import type { FieldNames } from './problems.js';
+import { withTimes } from './query-time.js';
+import type { TypedTime } from './query-time.js';
 import type { Parameter, Route, RouteInput } from './route.js';
 
-/** The handlers of a gRPC service, as `libs/rpc` has them. */
-export type ServiceHandlers = Readonly<Record<string, unknown>>;
-
+/** How a unary RPC is reached over HTTP. The schemas come from its messages. */
 export interface UnaryRoute {
   readonly method: Route['method'];
   readonly path: string;
   readonly tag: string;
   readonly summary: string;
   readonly description?: string;
-  /** The gRPC service and its method, whose handler answers. */
-  readonly service: string;
-  readonly rpc: string;
   /** Fields of the request that the path has, the query has; all others are the body's. A GET or DELETE has none. */
   readonly inPath?: readonly string[];
   readonly inQuery?: readonly string[];
@@ -39,27 +37,30 @@ export interface UnaryRoute {
   readonly responseField?: string;
   readonly problems?: readonly number[];
   readonly fieldNames?: FieldNames;
+  /** Query parameters that are times or durations: `since` fills the field `sinceMs`. */
+  readonly times?: Readonly<Record<string, TypedTime>>;
 }
 
 /** Makes routes of gRPC methods: the same handler answers at both doors. */
 export class UnaryRoutes {
   constructor(
     private readonly schemas: MessageSchemas,
-    private readonly services: Readonly<Record<string, ServiceHandlers>>,
+    private readonly rpcs: Rpcs,
   ) {}
 
-  route(spec: UnaryRoute): Route {
-    const method = nameInSchema(spec.rpc);
-    const shape = methodShape(spec.service, method);
+  route(rpc: RpcName, spec: UnaryRoute): Route {
+    const service = serviceOf(rpc);
+    const method = nameInSchema(rpc);
+    const shape = methodShape(service, method);
     const { restOfQuery: rest } = spec;
     const body = this.bodyOf(spec, shape.request);
-    return {
+    const route: Route = {
       method: spec.method,
       path: spec.path,
-      operationId: spec.rpc,
+      operationId: rpc,
       tag: spec.tag,
       summary: spec.summary,
-      description: spec.description ?? inJsonWords(commentOf(`${spec.service}.${method}`)),
+      description: spec.description ?? inJsonWords(commentOf(`${service}.${method}`)),
       pathParameters: this.parameters(shape.request, spec.inPath),
       query: {
         ...this.parameters(shape.request, spec.inQuery, spec.required),
@@ -75,17 +76,18 @@ export class UnaryRoutes {
       ...(spec.fieldNames === undefined ? {} : { fieldNames: spec.fieldNames }),
       handle: async (input) => {
         const request = wireFromJson(shape.request, requestOf(spec, withMaps(rest?.message ?? shape.request, input)));
-        const response = await this.call(spec.service, spec.rpc, request, input);
+        const response = await this.call(rpc, request, input);
         const json = jsonFromWire(shape.response, response);
         return { status: 200, json: spec.responseField === undefined ? json : json[spec.responseField] };
       },
     };
+    return spec.times === undefined ? route : withTimes(route, spec.times);
   }
 
   /** Calls the handler that answers this method over gRPC, with the request as that takes it: decoded, or as bytes. */
-  async call(service: string, rpc: string, request: object, input: RouteInput): Promise<object> {
-    const handler = this.services[service]?.[rpc] as UnaryHandler<object, object> | undefined;
-    if (handler?.kind !== 'unary') throw new TypeError(`${service}.${rpc} answers no single request`);
+  async call(rpc: RpcName, request: object, input: RouteInput): Promise<object> {
+    const handler = this.rpcs[rpc].handler as unknown as UnaryHandler<object, object>;
+    if (handler.kind !== 'unary') throw new TypeError(`${rpc} answers no single request`);
     return handler.handle(request, input.call);
   }
 
@@ -136,7 +138,13 @@ function withMaps(request: string, input: RouteInput): RouteInput {
   return { ...input, query: { ...input.query, ...Object.fromEntries(read) } };
 }
 
-/** `submitJobs` is `SubmitJobs` there. */
+function serviceOf(rpc: RpcName): string {
+  const found = Object.entries(services).find(([, { service }]) => nameInSchema(rpc) in service);
+  if (found === undefined) throw new TypeError(`no service has the RPC ${rpc}`);
+  return found[0];
+}
+
+/** `submitJobs` is `SubmitJobs` in the protos. */
 function nameInSchema(rpc: string): string {
   return `${rpc.charAt(0).toUpperCase()}${rpc.slice(1)}`;
 }

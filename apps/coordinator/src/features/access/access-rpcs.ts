@@ -4,20 +4,23 @@ import type { TokenRequest } from '@synod/contracts';
 import { tokenState } from '@synod/jobs';
 import type { AccessMode, Command } from '@synod/jobs';
 import { bootstrapFile, failedPrecondition, rpcError, unary, unavailable } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services } from '@synod/wire';
-import { clusterReport, ownReport } from './access-report.js';
-import type { AccessReportModules } from './access-report.js';
+import type { CallContext } from '@synod/rpc';
 import { callerOf, setCaller } from '../../api/access/caller.js';
-import { methodsFor } from '../../api/access/permissions.js';
+import { ADMIN, ANY_TOKEN, methodsFor, OPERATE, PUBLIC, READ, RELAYED } from '../../api/access/permissions.js';
+import type { Permissions } from '../../api/access/permissions.js';
 import { digestOf, newSecret } from '../../api/access/token-secrets.js';
+import { time } from '../../api/http/query-time.js';
 import { isRelayed } from '../../api/relayed.js';
-import { listAudit } from './list-audit.js';
 import { expectReply, patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { clusterReport, ownReport } from './access-report.js';
+import type { AccessReportModules } from './access-report.js';
+import { listAudit } from './list-audit.js';
 
-export interface AccessServiceModules extends RpcContext, AccessReportModules {
+export interface AccessRpcModules extends RpcContext, AccessReportModules {
   readonly directory: string;
+  readonly permissions: () => Permissions;
   readonly wallMs: () => number;
 }
 
@@ -27,51 +30,120 @@ const PROOF_LIFETIME_MS = 120_000;
 
 const CALLER_PATIENCE_MS = 1_000;
 
-export function accessServiceHandlers(modules: AccessServiceModules): Handlers<(typeof services)['AccessService']> {
+export function accessRpcs(modules: AccessRpcModules) {
   const { view, reads, gate, wallMs } = modules;
-  return {
-    createToken: unary((request, call) => createToken(modules, createTokenFromWire(request, wallMs()), call)),
-    bootstrapToken: unary(({ proof }, call) => bootstrapToken(modules, proof, call)),
-    listTokens: unary(async (_, call) => {
-      await reads.pass(patienceMs(call.remainingMs));
-      return { tokens: view.access.tokens().map((token) => tokenToWire(token, wallMs())) };
-    }),
-    revokeToken: unary(async (request, call) => {
-      await change(modules, { type: 'revokeToken', tokenId: tokenIdFromWire(request) }, call);
-      return {};
-    }),
-    getCaller: unary(async (_, call) => {
-      // Also without a leader: the console asks this first, and is needed most then.
-      await reads.pass(Math.min(CALLER_PATIENCE_MS, patienceMs(call.remainingMs))).catch(() => undefined);
-      const { principal = '', token } = callerOf(call) ?? {};
-      return {
-        access: accessModes.toWire[gate.mode],
-        principal,
-        methods: methodsFor(gate.mode === 'tokens' ? token : undefined),
-        token: token ? tokenToWire(token, wallMs()) : null,
-      };
-    }),
-    getAccessReport: unary((_, call) => (isRelayed(call) ? ownReport(modules) : clusterReport(modules))),
-    setAccess: unary((request, call) => setAccess(modules, accessModeFromWire(request), call)),
-    listAudit: unary((request, call) => listAudit(modules, request, call)),
-  };
+  return defineRpcs({
+    createToken: {
+      permission: ADMIN,
+      http: {
+        method: 'POST',
+        path: '/v1/tokens',
+        tag: 'access',
+        summary: 'Make a token',
+        bodyRequired: true,
+        problems: [409],
+        example: { role: 'submitter', name: 'deploy' },
+      },
+      handler: unary((request, call) => createToken(modules, createTokenFromWire(request, wallMs()), call)),
+    },
+
+    bootstrapToken: {
+      // The handler demands a proof of its own.
+      permission: PUBLIC,
+      handler: unary(({ proof }, call) => bootstrapToken(modules, proof, call)),
+    },
+
+    listTokens: {
+      permission: { roles: ADMIN.roles },
+      http: { method: 'GET', path: '/v1/tokens', tag: 'access', summary: 'Tokens, without their secrets' },
+      handler: unary(async (_, call) => {
+        await reads.pass(patienceMs(call.remainingMs));
+        return { tokens: view.access.tokens().map((token) => tokenToWire(token, wallMs())) };
+      }),
+    },
+
+    revokeToken: {
+      permission: ADMIN,
+      http: {
+        method: 'DELETE',
+        path: '/v1/tokens/{id}',
+        tag: 'access',
+        summary: 'Revoke a token',
+        inPath: ['id'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        await change(modules, { type: 'revokeToken', tokenId: tokenIdFromWire(request) }, call);
+        return {};
+      }),
+    },
+
+    getCaller: {
+      permission: ANY_TOKEN,
+      http: { method: 'GET', path: '/v1/me', tag: 'access', summary: 'Who calls, with role and queues' },
+      handler: unary(async (_, call) => {
+        // Also without a leader: the console asks this first, and is needed most then.
+        await reads.pass(Math.min(CALLER_PATIENCE_MS, patienceMs(call.remainingMs))).catch(() => undefined);
+        const { principal = '', token } = callerOf(call) ?? {};
+        return {
+          access: accessModes.toWire[gate.mode],
+          principal,
+          methods: methodsFor(gate.mode === 'tokens' ? token : undefined, modules.permissions()),
+          token: token ? tokenToWire(token, wallMs()) : null,
+        };
+      }),
+    },
+
+    getAccessReport: {
+      permission: { roles: OPERATE.roles, ...RELAYED },
+      http: { method: 'GET', path: '/v1/access', tag: 'access', summary: 'Who is or would be refused' },
+      handler: unary((_, call) => (isRelayed(call) ? ownReport(modules) : clusterReport(modules))),
+    },
+
+    setAccess: {
+      permission: ADMIN,
+      http: {
+        method: 'PUT',
+        path: '/v1/access',
+        tag: 'access',
+        summary: 'Whether tokens are needed',
+        bodyRequired: true,
+        problems: [409],
+        example: { access: 'open' },
+      },
+      handler: unary((request, call) => setAccess(modules, accessModeFromWire(request), call)),
+    },
+
+    listAudit: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/audit',
+        tag: 'access',
+        summary: 'Who did what, newest first',
+        inQuery: ['subject', 'target', 'principal', 'before', 'pageSize'],
+        times: { since: time('Only what was done at this time or later') },
+      },
+      handler: unary((request, call) => listAudit(modules, request, call)),
+    },
+  });
 }
 
-async function change({ propose }: AccessServiceModules, command: Command, call: CallContext): Promise<void> {
+async function change({ propose }: AccessRpcModules, command: Command, call: CallContext): Promise<void> {
   expectReply(
     await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call),
     'accessChanged',
   );
 }
 
-async function createToken(modules: AccessServiceModules, request: TokenRequest, call: CallContext) {
+async function createToken(modules: AccessRpcModules, request: TokenRequest, call: CallContext) {
   const secret = newSecret();
   const token = { ...digestOf(secret), ...request };
   await change(modules, { type: 'createToken', token }, call);
   return { token: secret, id: token.tokenId };
 }
 
-async function bootstrapToken(modules: AccessServiceModules, proof: string, call: CallContext) {
+async function bootstrapToken(modules: AccessRpcModules, proof: string, call: CallContext) {
   const { directory, coordinatorId, view, gate } = modules;
   const file = await stat(bootstrapFile(directory, proof)).catch(() => undefined);
   const caller = callerOf(call);
@@ -94,7 +166,7 @@ async function bootstrapToken(modules: AccessServiceModules, proof: string, call
 }
 
 /** Neither the coordinators nor the last admin are locked out by it. */
-async function setAccess(modules: AccessServiceModules, mode: AccessMode, call: CallContext) {
+async function setAccess(modules: AccessRpcModules, mode: AccessMode, call: CallContext) {
   let adminToken = '';
   if (mode === 'tokens') {
     const { obstacles } = await clusterReport(modules);

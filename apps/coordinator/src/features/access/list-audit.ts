@@ -5,9 +5,9 @@ import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireListAuditRequest, WireListAuditResponseInput } from '@synod/wire';
 import { callerOf, checkSpec, maySeeSpec } from '../../api/access/caller.js';
-import { timingOfRecord } from '../schedules/schedule-timing.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { timingOfRecord } from '../schedules/index.js';
 
 /** Of the schedules in one page; a message may have 8 MiB. */
 const MAX_PAGE_BYTES = 2 * 1024 * 1024;

@@ -88,8 +88,8 @@ class Group {
   }
 
   lead(index: number): void {
-    for (const [at, keeper] of this.keepers.entries()) if (at !== index) keeper.yield();
-    this.keepers[index]?.lead();
+    for (const [at, keeper] of this.keepers.entries()) if (at !== index) keeper.onLeadershipLost();
+    this.keepers[index]?.onLeadershipGained();
   }
 
   /** The times of the backups that each coordinator has. */

@@ -1,6 +1,7 @@
 import { TypedError } from '@synod/base';
 import type { CancelTimer, Clock, Logger, NominalTimes, Timers } from '@synod/base';
 import { formatDuration } from '@synod/config';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { backupName } from './backup-store.js';
 import type { BackupStore, MadeBackup } from './backup-store.js';
 
@@ -55,7 +56,8 @@ export class BackupManagerError extends TypedError<{ readonly code: Code }> {}
  *
  * Whether one is due follows from the newest one that any member knows of: nothing has to be agreed on, or kept. The first is made at once.
  */
-export class BackupManager {
+export class BackupManager implements LeaderTask {
+  readonly runsWhileHeld = true;
   private last: MadeBackup | undefined;
   private problem = '';
   private failedAtMs = -Infinity;
@@ -79,12 +81,12 @@ export class BackupManager {
     this.lookLater();
   }
 
-  lead(): void {
+  onLeadershipGained(): void {
     this.leads = true;
     if (this.looking === undefined) this.lookLater();
   }
 
-  yield(): void {
+  onLeadershipLost(): void {
     this.leads = false;
     const message = 'another coordinator leads now, and sees to the backup';
     this.underWay.abort(new BackupManagerError({ code: 'leadChanged' }, message));
@@ -94,7 +96,7 @@ export class BackupManager {
   async stop(): Promise<void> {
     this.stopped = true;
     this.cancelLook();
-    this.yield();
+    this.onLeadershipLost();
     const tooLong = new Promise<void>((resolve) => void this.modules.timers.after(STOP_MS, resolve));
     await Promise.race([this.looking, tooLong]);
   }

@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { succeed } from '@synod/consensus';
 import type { FormerGroup, MemberSet } from '@synod/consensus';
+import { decodeCommand } from '@synod/contracts';
 import { callUnary, ClientPool } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
@@ -10,19 +11,18 @@ import { services } from '@synod/wire';
 import type { FoundingAccess } from '../../api/access/access-options.js';
 import { firstStart } from '../../kernel/members/first-start.js';
 import { membersOf } from '../../kernel/members/roster.js';
-import { recoverState } from '../../kernel/state/load-state.js';
-import { restoreModules } from '../../kernel/snapshots/catch-up.js';
-import { isMember, openDurable } from '../../kernel/storage/data-directory.js';
-import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
 import { newMachine } from '../../kernel/replica/replication.js';
+import { restoreModules } from '../../kernel/snapshots/catch-up.js';
+import { recoverState } from '../../kernel/state/load-state.js';
 import { ReplicatedState } from '../../kernel/state/replicated-state.js';
-import { decodeCommand } from '@synod/contracts';
+import { closeDurable, isMember, openDurable } from '../../kernel/storage/data-directory.js';
+import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
 import { beginWith } from './restore-backup.js';
 import { applyAll, inOrder, withSurvivors } from './survivors.js';
 import type { Survivor } from './survivors.js';
 import { recoverWhole } from './unfinished.js';
 
-export interface RecoverOptions extends DurableOptions {
+export interface RecoverOptions extends DurableOptions, Pick<FoundingAccess, 'access'> {
   /** Data directories of others that are left. */
   readonly survivors: readonly string[];
   /** Goes on without what was accepted and can't be read. */
@@ -112,13 +112,13 @@ async function readFormer(
     state.onApplied((applied) => history.retired(applied.slot, applied.retired));
     const restoring = restoreModules(modules.clock, modules.featureLevel);
     const written = (): Promise<void> => history.written();
-    const found = await recoverState({ ...restoring, log, image, state, written, logger: modules.logger });
+    const found = await recoverState({ restoring, log, image, state, written, logger: modules.logger });
     if (found.chosenThroughSlot < found.trimmedThroughSlot) {
       const message = `--data ${options.directory} has lost its state: name another survivor, or restore a backup`;
       throw new UsageError({ code: 'invalidValue', option: 'data' }, message);
     }
     const own = { directory: options.directory, log, found };
-    const ordered = inOrder(own, others, { ...options, ...modules });
+    const ordered = inOrder(own, others, { acceptLoss: options.acceptLoss, logger: modules.logger });
     await checkLost(identity, state.view.members ?? membersOf(identity), modules.security);
     await applyAll(state, own, ordered, written);
     return { state, identity };
@@ -151,9 +151,4 @@ async function checkLost(
   if (answering.length * 2 <= voters.length) return;
   const message = `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. Start without --recover`;
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
-}
-
-export async function closeDurable({ log, image, snapshots, history, logArchive }: Durable): Promise<void> {
-  await snapshots.close();
-  await Promise.all([image.close(), history.stop(), logArchive?.stop(), log.close()]);
 }

@@ -8,15 +8,15 @@ import type { Slot } from '@synod/consensus';
 import { decodeCommand, encodeCommand } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
+import { newMachine } from '../../kernel/replica/replication.js';
+import { restoreModules } from '../../kernel/snapshots/catch-up.js';
 import { recoverState } from '../../kernel/state/load-state.js';
 import { ReplicatedState } from '../../kernel/state/replicated-state.js';
-import { aSpec, ballot, quiet } from '../../testing/basics.spec-support.js';
-import { restoreModules } from '../../kernel/snapshots/catch-up.js';
-import { openDurable } from '../../kernel/storage/data-directory.js';
+import { closeDurable, openDurable } from '../../kernel/storage/data-directory.js';
 import type { DurableOptions } from '../../kernel/storage/data-directory.js';
-import { newMachine } from '../../kernel/replica/replication.js';
+import { aSpec, ballot, quiet } from '../../testing/basics.spec-support.js';
+import { recoverGroup } from './recover-group.js';
 import { beginWith } from './restore-backup.js';
-import { closeDurable, recoverGroup } from './recover-group.js';
 
 const time = { clock: systemClock, timers: systemTimers };
 const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
@@ -76,7 +76,15 @@ describe('recovery of a group of five with several survivors', () => {
     const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommand);
     const written = () => durable.history.written();
     const restoring = restoreModules(systemClock, MAX_FEATURE_LEVEL);
-    await recoverState({ ...restoring, ...durable, state, written, logger: quiet });
+    await recoverState({
+      restoring,
+      log: durable.log,
+      image: durable.image,
+      imaged: durable.imaged,
+      state,
+      written,
+      logger: quiet,
+    });
     await closeDurable(durable);
     return state.view
       .listJobs({ states: [], queue: '' }, undefined, 100)

@@ -3,8 +3,8 @@ import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { WireGetClusterStatusResponseInput } from '@synod/wire';
 import { ballot } from '../../testing/basics.spec-support.js';
-import { clusterServiceHandlers } from './cluster-rpcs.js';
-import type { ClusterServiceModules } from './cluster-rpcs.js';
+import { clusterRpcs } from './cluster-rpcs.js';
+import type { ClusterRpcModules } from './cluster-rpcs.js';
 import type { OwnStatus } from '../../kernel/member-status.js';
 
 const NOW_MS = 9_000;
@@ -19,7 +19,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
   async function leaderOf(own: Partial<OwnStatus>, heardAtMs: number): Promise<string | undefined> {
     const peers = ['c2', 'c3'].map((id) => ({ id, address: '127.0.0.1:1' }));
     const replica = { peers: peers.map(({ id }) => ({ nodeId: id, learner: false, heardAtMs })), unfitReason: '' };
-    const { getClusterStatus } = clusterServiceHandlers({
+    const { getClusterStatus } = clusterRpcs({
       coordinatorId: 'c1',
       clusterId: 'k',
       address: '127.0.0.1:2',
@@ -28,13 +28,20 @@ describe('the status of a cluster of three, two of which do not answer', () => {
       peers: () => peers,
       learners: () => [],
       own: () =>
-        ({ ballot: ballot(1), disk: 'ok', stores: [], nowMs: NOW_MS, replica, ...own }) as unknown as OwnStatus,
+        ({
+          ballot: ballot(1),
+          disk: 'ok',
+          stores: [],
+          backup: null,
+          nowMs: NOW_MS,
+          replica,
+          ...own,
+        }) as unknown as OwnStatus,
       client: () => pool.get('127.0.0.1:1'),
       view: { counts: () => ({}), workers: () => [] },
       clock: { wallMs: () => 0 },
-      ownBackups: () => null,
-    } as unknown as ClusterServiceModules);
-    const { handle } = getClusterStatus as UnaryHandler<object, WireGetClusterStatusResponseInput>;
+    } as unknown as ClusterRpcModules);
+    const { handle } = getClusterStatus.handler as UnaryHandler<object, WireGetClusterStatusResponseInput>;
     return (await handle({}, {} as CallContext)).leaderId;
   }
 

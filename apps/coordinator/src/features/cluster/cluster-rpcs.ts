@@ -1,44 +1,32 @@
 import type { Clock } from '@synod/base';
 import type { NodeId } from '@synod/consensus';
-import type { Command, CommandReply, JobsView } from '@synod/jobs';
-import { callUnary, invalidArgument, RpcError, serverStream, unary, writeWithBackpressure } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type {
-  ClusterServiceClient,
-  services,
-  WireBackupStatusInput,
-  WireInviteMemberRequest,
-  WireMemberInput,
-} from '@synod/wire';
-import { joinedBackups } from '../backup/backup-status.js';
-import type { MemberManager } from '../../kernel/members/member-manager.js';
+import type { JobsView } from '@synod/jobs';
+import { callUnary, invalidArgument, RpcError, unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { services, WireBackupStatusInput, WireMemberInput, WireRemoveMemberResponseInput } from '@synod/wire';
+import type { NoteRequest } from '../../api/access/note-request.js';
+import { ADMIN, OPERATE, READ, RELAYED } from '../../api/access/permissions.js';
 import { atLeader } from '../../api/at-leader.js';
-import { joinTokenExpiryMs, inviteWithCertificate, wantsCertificate } from '../join/invite.js';
-import type { InviteModules } from '../join/invite.js';
+import type { AtLeaderModules } from '../../api/at-leader.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
+import { defineRpcs } from '../../api/rpc.js';
 import { hearsMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
-import { releaseCluster, wireHold } from '../backup/release-cluster.js';
-import { patienceMs } from '../../api/rpc-context.js';
+import type { MemberManager } from '../../kernel/members/member-manager.js';
+import { joinedBackups, wireHold } from '../backup/index.js';
+import { healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
-import { lacksRoom, verdict } from './health-summary.js';
 
-export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules, 'transfer' | 'leadershipChange'> {
+export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 'transfer'> {
   readonly clock: Clock;
-  readonly keeper: Pick<MemberManager, 'invite' | 'remove'>;
-  readonly signer: InviteModules['signer'];
+  readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs' | 'workers'>;
+  readonly view: Pick<JobsView, 'counts' | 'hold' | 'workers'>;
   readonly base: number;
-  /** Resolves when all that was acknowledged before is applied here. */
-  readonly readPoint: () => Promise<unknown>;
-  readonly backup: (key: string) => AsyncIterable<Buffer>;
-  /** Null when this coordinator has no part in backups by schedule. */
-  readonly ownBackups: () => WireBackupStatusInput | null;
-  readonly propose: (command: Command, call: CallContext) => Promise<CommandReply>;
   /** Writes into the audit what is asked for. */
-  readonly note: (call: CallContext, request: string, target?: string) => Promise<void>;
+  readonly note: NoteRequest;
+  readonly atLeader: AtLeaderModules;
   readonly own: () => OwnStatus;
   readonly peers: () => readonly { readonly id: string; readonly address: string }[];
   /** Those that are about to join. */
@@ -49,118 +37,114 @@ export interface ClusterServiceModules extends OwnIdentity, Pick<TransferModules
 /** How long another coordinator may take to say how it is. */
 const PEER_DEADLINE_MS = 1_000;
 
-export function clusterServiceHandlers(modules: ClusterServiceModules): Handlers<(typeof services)['ClusterService']> {
-  return {
-    getMemberStatus: unary(({ brief }) => {
-      const own = modules.own();
-      const { clusterId, ownBackups } = modules;
-      return { clusterId, leaderId: own.leader ?? '', member: ownMember(modules, own, brief), backup: ownBackups() };
-    }),
-    getClusterStatus: unary(async ({ brief }) => {
-      const others = await Promise.all(modules.peers().map((peer) => peerStatus(modules, peer, brief)));
-      const own = modules.own();
-      const learners = modules.learners();
-      const ownBackups = { id: modules.coordinatorId, backup: modules.ownBackups() };
-      const members = [ownMember(modules, own, brief), ...others.map(({ member }) => member)]
-        .map((member) => (learners.includes(member.id ?? '') ? { ...member, learner: true } : member))
-        .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
-      const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
-      const backup = joinedBackups([ownBackups, ...others]);
-      return {
-        clusterId: modules.clusterId,
-        leaderId,
-        members,
-        jobsByState: { ...modules.view.counts() },
-        base: String(modules.base),
-        hold: wireHold(modules.view.hold),
-        verdict: verdict({
-          members,
-          leaderId,
-          workers: modules.view.workers(),
-          nowMs: modules.clock.wallMs(),
-          isHeld: modules.view.hold !== undefined,
-          backupFailed: (backup?.problem ?? '') !== '',
-        }),
-        backup,
-      };
-    }),
-    transferLeadership: unary(async ({ targetId }, call) => {
-      await modules.note(call, 'lead', targetId);
-      const relayed = isRelayed(call);
-      return transferLeadership(transferModules(modules, call), targetId, { relayed, remainingMs: call.remainingMs });
-    }),
-    makeBackup: serverStream(async ({ key }, stream, call) => {
-      await modules.note(call, 'backup');
-      for await (const data of modules.backup(key)) await writeWithBackpressure(stream, { data });
-    }),
-    releaseCluster: unary(({ dryRun }, call) =>
-      releaseCluster({ ...modules, propose: (command) => modules.propose(command, call) }, dryRun),
-    ),
-    inviteMember: unary(async (request, call) => {
-      await modules.note(call, 'invitation', `${request.role} ${request.name}`.trim());
-      return invite(modules, request, call);
-    }),
-    removeMember: unary(async (request, call) => {
-      await modules.note(call, 'removal', request.id);
-      return asked(modules, call, 'removeMember', request, async () => {
-        if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
-        const wasMember = await modules.keeper.remove(request.id);
-        const others = modules.peers().map(({ id }) => id);
-        return { wasMember, memberIds: [modules.coordinatorId, ...others].sort() };
-      });
-    }),
-  };
-}
-
-function invite(modules: ClusterServiceModules, request: WireInviteMemberRequest, call: CallContext) {
-  const { clock, keeper, signer } = modules;
-  const here = async () => {
-    const expiresAtMs = joinTokenExpiryMs(request, clock.wallMs());
-    return { token: await keeper.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
-  };
-  if (!wantsCertificate(request)) return asked(modules, call, 'inviteMember', request, here);
-  const others = isRelayed(call) ? [] : modules.peers().map(({ id }) => id);
-  const remainingMs = patienceMs(call.remainingMs);
-  const ask = (other: NodeId) => {
-    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
-    return callUnary(modules.client(other), 'inviteMember', request, options);
-  };
-  // Who has the key asks the leader, even when another has asked it.
-  const intoGroup = () => asked(modules, call, 'inviteMember', { ttlMs: request.ttlMs }, here, false);
-  return inviteWithCertificate({ clock, signer, others, ask, intoGroup }, request);
-}
-
-/** The leader's answer to a call of this service. */
-function asked<Name extends 'inviteMember' | 'removeMember', Answer>(
-  modules: ClusterServiceModules,
-  call: CallContext,
-  name: Name,
-  request: Parameters<ClusterServiceClient[Name]>[0],
-  here: () => Promise<Answer>,
-  relayed = isRelayed(call),
-): Promise<Answer> {
-  const { coordinatorId, clock, leadershipChange } = modules;
-  return atLeader(
-    { coordinatorId, clock, leadershipChange, leader: () => modules.own().leader },
-    { relayed, remainingMs: call.remainingMs },
-    {
-      here,
-      there: (leader, deadlineMs) =>
-        callUnary(modules.client(leader), name, request as never, {
-          deadlineMs,
-          metadata: relayedMetadata(call),
-        }) as Promise<Answer>,
+export function clusterRpcs(modules: ClusterRpcModules) {
+  return defineRpcs({
+    getMemberStatus: {
+      permission: { ...READ, ...RELAYED },
+      handler: unary(({ brief }) => {
+        const own = modules.own();
+        const { clusterId } = modules;
+        return { clusterId, leaderId: own.leader ?? '', member: ownMember(modules, own, brief), backup: own.backup };
+      }),
     },
-  );
+
+    getClusterStatus: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/cluster',
+        tag: 'cluster',
+        summary: 'The coordinators, who leads, and what is wrong with whom',
+        inQuery: ['brief'],
+      },
+      handler: unary(async ({ brief }) => {
+        const others = await Promise.all(modules.peers().map((peer) => peerStatus(modules, peer, brief)));
+        const own = modules.own();
+        const learners = modules.learners();
+        const ownBackups = { id: modules.coordinatorId, backup: own.backup };
+        const members = [ownMember(modules, own, brief), ...others.map(({ member }) => member)]
+          .map((member) => (learners.includes(member.id ?? '') ? { ...member, learner: true } : member))
+          .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
+        const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
+        const backup = joinedBackups([ownBackups, ...others]);
+        return {
+          clusterId: modules.clusterId,
+          leaderId,
+          members,
+          jobsByState: { ...modules.view.counts() },
+          base: String(modules.base),
+          hold: wireHold(modules.view.hold),
+          verdict: healthSummary({
+            members,
+            leaderId,
+            workers: modules.view.workers(),
+            nowMs: modules.clock.wallMs(),
+            isHeld: modules.view.hold !== undefined,
+            backupFailed: (backup?.problem ?? '') !== '',
+          }),
+          backup,
+        };
+      }),
+    },
+
+    transferLeadership: {
+      permission: OPERATE,
+      http: {
+        method: 'POST',
+        path: '/v1/cluster:transferLeadership',
+        tag: 'cluster',
+        summary: 'Hand the lead to another coordinator',
+        problems: [409],
+        example: { targetId: 'c2' },
+      },
+      handler: unary(async ({ targetId }, call) => {
+        await modules.note(call, 'lead', targetId);
+        const relayed = isRelayed(call);
+        return transferLeadership(transferModules(modules, call), targetId, { relayed, remainingMs: call.remainingMs });
+      }),
+    },
+
+    removeMember: {
+      permission: ADMIN,
+      http: {
+        method: 'POST',
+        path: '/v1/cluster:remove',
+        tag: 'cluster',
+        summary: 'Take a coordinator out of the cluster',
+        problems: [409],
+        example: { id: 'c2' },
+      },
+      handler: unary(async (request, call) => {
+        await modules.note(call, 'removal', request.id);
+        return atLeader<WireRemoveMemberResponseInput>(
+          modules.atLeader,
+          { relayed: isRelayed(call), remainingMs: call.remainingMs },
+          {
+            here: async () => {
+              if (request.id === '') throw invalidArgument([{ field: 'id', description: 'say which coordinator' }]);
+              const wasMember = await modules.memberManager.remove(request.id);
+              const others = modules.peers().map(({ id }) => id);
+              return { wasMember, memberIds: [modules.coordinatorId, ...others].sort() };
+            },
+            there: (leader, deadlineMs) =>
+              callUnary(modules.client(leader), 'removeMember', request, {
+                deadlineMs,
+                metadata: relayedMetadata(call),
+              }),
+          },
+        );
+      }),
+    },
+  });
 }
 
-function transferModules(modules: ClusterServiceModules, call: CallContext): TransferModules {
+function transferModules(modules: ClusterRpcModules, call: CallContext): TransferModules {
   return {
     coordinatorId: modules.coordinatorId,
     memberIds: [modules.coordinatorId, ...modules.peers().map(({ id }) => id)].sort(),
     leader: () => modules.own().leader,
     transfer: modules.transfer,
-    leadershipChange: modules.leadershipChange,
+    leadershipChange: modules.atLeader.leadershipChange,
     relay: (leader, targetId, remainingMs) => {
       const options = { deadlineMs: remainingMs, metadata: relayedMetadata(call) };
       return callUnary(modules.client(leader), 'transferLeadership', { targetId }, options);
@@ -183,7 +167,7 @@ interface PeerStatus {
 }
 
 async function peerStatus(
-  modules: ClusterServiceModules,
+  modules: ClusterRpcModules,
   { id, address }: { readonly id: string; readonly address: string },
   brief: boolean,
 ): Promise<PeerStatus> {

@@ -1,5 +1,6 @@
 import type { WireMemberInput } from '@synod/wire';
-import { lacksRoom, verdict, type Standing } from './health-summary.js';
+import { healthSummary, lacksRoom } from './health-summary.js';
+import type { Standing } from './health-summary.js';
 
 /** Members by a letter each: `v` votes, `x` votes and is away, `l` has no vote yet. */
 function members(letters: string, ...problems: readonly string[]): WireMemberInput[] {
@@ -27,7 +28,7 @@ const lost = (workerId: string, agoMs: number, movedJobs = 0): Workers[number] =
 };
 
 function verdictOn(changes: Partial<Standing>): string {
-  return verdict({
+  return healthSummary({
     members: members('vvv'),
     leaderId: 'c1',
     workers: [ONLINE],

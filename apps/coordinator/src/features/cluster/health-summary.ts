@@ -22,7 +22,7 @@ type SummaryWorker = Pick<
 const MOST_NAMED = 3;
 
 /** How the cluster is, in one line: "all well", or what is wrong, the worst first. */
-export function verdict(standing: Standing): string {
+export function healthSummary(standing: Standing): string {
   const { members, leaderId } = standing;
   const outdated = members.map(({ problem = '' }) => OUTDATED[problem]).find((text) => text !== undefined);
   if (outdated !== undefined) return outdated;

@@ -1,24 +1,22 @@
-import type { Clock, Logger, Timers } from '@synod/base';
+import type { Logger } from '@synod/base';
 import { consulSettings, zookeeperSettings } from '@synod/config';
 import type { ConsulValues, ZooKeeperValues } from '@synod/config';
 import { createConsulNodeStore, createEmbeddedNodeStore, createZooKeeperNodeStore } from '@synod/discovery';
 import type { EmbeddedNodeStore, NodeStore } from '@synod/discovery';
 import type { NodeRecord } from '@synod/jobs';
 import { systemRandom } from '@synod/observability';
+import type { Kernel } from '../../kernel/kernel.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
-import type { Replication } from '../../kernel/replica/replication.js';
 
 /** The node store in this group's own log. */
-export function buildNodeStore(
-  replication: Replication,
-  modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
-): EmbeddedNodeStore {
-  const { state, board, host, link } = replication;
+export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
+  const { view, leadership, clock, timers, logger } = kernel;
+  const { link } = leadership;
   return createEmbeddedNodeStore(
     {
-      propose: (command) => replication.propose(command, { sheddable: false, timeoutMs: PROPOSE_TIMEOUT_MS }),
-      nodes: () => state.view.nodes(),
-      leading: () => host.serving,
+      propose: (command) => kernel.propose(command, { sheddable: false, timeoutMs: PROPOSE_TIMEOUT_MS }),
+      nodes: () => view.nodes(),
+      leading: () => leadership.serving,
       relay: (renewals) => {
         const marks = renewals.map(({ nodeId, incarnation }) => ({ workerId: nodeId, incarnation, sequence: 0 }));
         link.relayHeartbeats([], [], marks).catch(() => undefined);
@@ -26,20 +24,20 @@ export function buildNodeStore(
       },
       onChange: (listener) => {
         let listening = true;
-        state.onApplied(({ events }) => {
+        kernel.onApplied(({ events }) => {
           if (listening && events.some(({ type }) => type === 'nodeChanged')) listener();
         });
-        for (const changes of [board.onChange.bind(board), state.onReplaced.bind(state)]) {
-          changes(() => {
-            if (listening) listener();
-          });
-        }
+        const changed = (): void => {
+          if (listening) listener();
+        };
+        leadership.onChange(changed);
+        kernel.onReplaced(changed);
         return () => {
           listening = false;
         };
       },
     },
-    { ...modules, random: systemRandom },
+    { clock, timers, logger, random: systemRandom },
   );
 }
 
@@ -57,11 +55,11 @@ export interface OutsideNodeStore {
 /** Where this coordinator makes itself known besides the group's own log: Consul and ZooKeeper, when their addresses are given. */
 export function outsideNodeStores(
   settings: DiscoverySettings,
-  modules: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
+  { clock, timers, logger }: Pick<Kernel, 'clock' | 'timers' | 'logger'>,
 ): readonly OutsideNodeStore[] {
   const { consul: url } = settings;
   const zookeeper = zookeeperSettings(settings);
-  const discovery = { ...modules, random: systemRandom };
+  const discovery = { clock, timers, logger, random: systemRandom };
   const stores: OutsideNodeStore[] = [];
   if (url !== undefined) {
     const store = createConsulNodeStore(consulSettings(url, settings), discovery);
@@ -82,7 +80,7 @@ export function statusOfNodeStore({ place, store }: OutsideNodeStore): StoreStat
 }
 
 /** Registers the node in each store. A store that is away is tried again by itself, and keeps nobody from serving. */
-export function join(stores: readonly NodeStore[], node: NodeRecord, logger: Logger): void {
+export function registerNode(stores: readonly NodeStore[], node: NodeRecord, logger: Logger): void {
   for (const store of stores) {
     store.register(node).catch((error: unknown) => {
       logger.warn({ error }, 'this coordinator is not in a node store yet');

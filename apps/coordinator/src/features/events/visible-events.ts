@@ -1,14 +1,14 @@
 import type { CallContext } from '@synod/rpc';
 import type { WireWatchEventsResponseInput } from '@synod/wire';
-import { CHANGES_OMITTED } from './event-watch.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 import { maySeeSpec, queuesOf } from '../../api/access/caller.js';
+import { CHANGES_OMITTED } from './event-watch.js';
+import type { FindJob } from './wanted-events.js';
 
 /** A caller that is kept to some queues gets the events of their jobs, and no others. */
 export async function* visibleEvents(
   responses: AsyncIterable<WireWatchEventsResponseInput>,
   call: CallContext,
-  findJob: RpcContext['findJob'],
+  findJob: FindJob,
 ): AsyncGenerator<WireWatchEventsResponseInput> {
   for await (const response of responses) {
     if (queuesOf(call).length === 0) {

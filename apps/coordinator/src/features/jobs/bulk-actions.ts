@@ -3,16 +3,19 @@ import type { Selection } from '@synod/contracts';
 import { lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
-import type { services, StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
+import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
 import { checkQueue } from '../../api/access/caller.js';
+import { SUBMIT_MANY } from '../../api/access/permissions.js';
+import type { Route } from '../../api/http/route.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
-import { patienceMs } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHistory'> {
   readonly describe: (error: unknown) => StatusDescription | undefined;
@@ -35,45 +38,93 @@ const AT_ONCE = 200;
 /** Of one job. Any other error would meet the rest too, and ends the call. */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
 
-export function bulkHandlers(
-  modules: BulkModules,
-): Pick<Handlers<(typeof services)['JobService']>, 'cancelJobs' | 'retryJobs' | 'changeJobs'> {
-  return {
-    cancelJobs: unary((request, call) => {
-      const { reason, ...selection } = cancelJobsFromWire(request);
-      return act(modules, selection, call, {
-        states: ['waiting', 'ready', 'assigned', 'running'],
-        denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
-        async apply(changing, { jobId, revision }) {
-          // Who cancels what waits doesn't mean what has started meanwhile.
-          const { states } = selection.filter;
-          const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
-          const hadEnded = await cancelJob(changing, { type: 'cancelJob', jobId, reason, ...condition });
-          return hadEnded ? 'it has ended meanwhile' : undefined;
-        },
-      });
-    }),
-    retryJobs: unary((request, call) =>
-      act(modules, retryJobsFromWire(request), call, {
-        states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
-        usualStates: ['failed', 'expired'],
-        denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-        apply: async (changing, { jobId, revision: ifRevision }) =>
-          void (await retryJob(changing, { type: 'retryJob', jobId, ifRevision })),
+export function bulkRpcs(modules: BulkModules) {
+  return defineRpcs({
+    cancelJobs: {
+      permission: SUBMIT_MANY,
+      http: (tools) =>
+        withEmptyLists(
+          tools.unaryRoute({
+            method: 'POST',
+            path: '/v1/jobs:cancel',
+            tag: 'jobs',
+            summary: 'Cancel many jobs',
+            bodyRequired: true,
+            responseField: 'result',
+            problems: [409],
+            example: { filter: { queue: 'mail' }, dryRun: true },
+          }),
+        ),
+      handler: unary((request, call) => {
+        const { reason, ...selection } = cancelJobsFromWire(request);
+        return act(modules, selection, call, {
+          states: ['waiting', 'ready', 'assigned', 'running'],
+          denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
+          async apply(changing, { jobId, revision }) {
+            // Who cancels what waits doesn't mean what has started meanwhile.
+            const { states } = selection.filter;
+            const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
+            const hadEnded = await cancelJob(changing, { type: 'cancelJob', jobId, reason, ...condition });
+            return hadEnded ? 'it has ended meanwhile' : undefined;
+          },
+        });
       }),
-    ),
-    changeJobs: unary((request, call) => {
-      const { priority, queue, ...selection } = changeJobsFromWire(request);
-      if (queue !== undefined) checkQueue(call, queue);
-      return act(modules, selection, call, {
-        states: ['waiting', 'ready'],
-        denial: ({ spec: { priority: own = 0, queue: its } }) =>
-          (priority ?? own) === own && (queue ?? its) === its ? 'it has that already' : undefined,
-        apply: async (changing, { jobId, revision: ifRevision }) =>
-          void (await changeJob(changing, { type: 'changeJob', jobId, ifRevision, priority, queue })),
-      });
-    }),
-  };
+    },
+
+    retryJobs: {
+      permission: SUBMIT_MANY,
+      http: (tools) =>
+        withEmptyLists(
+          tools.unaryRoute({
+            method: 'POST',
+            path: '/v1/jobs:retry',
+            tag: 'jobs',
+            summary: 'Run many jobs again',
+            bodyRequired: true,
+            responseField: 'result',
+            problems: [409],
+            example: { filter: { queue: 'mail' }, dryRun: true },
+          }),
+        ),
+      handler: unary((request, call) =>
+        act(modules, retryJobsFromWire(request), call, {
+          states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
+          usualStates: ['failed', 'expired'],
+          denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
+          apply: async (changing, { jobId, revision: ifRevision }) =>
+            void (await retryJob(changing, { type: 'retryJob', jobId, ifRevision })),
+        }),
+      ),
+    },
+
+    changeJobs: {
+      permission: SUBMIT_MANY,
+      http: (tools) =>
+        withEmptyLists(
+          tools.unaryRoute({
+            method: 'POST',
+            path: '/v1/jobs:change',
+            tag: 'jobs',
+            summary: 'Change the priority or the queue of many jobs',
+            bodyRequired: true,
+            responseField: 'result',
+            problems: [409],
+            example: { filter: { queue: 'mail' }, dryRun: true, priority: 5 },
+          }),
+        ),
+      handler: unary((request, call) => {
+        const { priority, queue, ...selection } = changeJobsFromWire(request);
+        if (queue !== undefined) checkQueue(call, queue);
+        return act(modules, selection, call, {
+          states: ['waiting', 'ready'],
+          denial: ({ spec: { priority: own = 0, queue: its } }) =>
+            (priority ?? own) === own && (queue ?? its) === its ? 'it has that already' : undefined,
+          apply: async (changing, { jobId, revision: ifRevision }) =>
+            void (await changeJob(changing, { type: 'changeJob', jobId, ifRevision, priority, queue })),
+        });
+      }),
+    },
+  });
 }
 
 async function act(
@@ -157,4 +208,11 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
   const refusal = describe(error);
   if (refusal === undefined || !REFUSALS.has(refusal.status)) throw error;
   return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
+}
+
+/** The ids of a preview that found nothing are no job. The wire can't tell them from none, and would take the whole filter. */
+function withEmptyLists(route: Route): Route {
+  const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };
+  const isEmpty = (jobIds: unknown): boolean => Array.isArray(jobIds) && jobIds.length === 0;
+  return { ...route, handle: (input) => (isEmpty(input.body['jobIds']) ? nothing : route.handle(input)) };
 }

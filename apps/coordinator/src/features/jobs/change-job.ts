@@ -1,32 +1,69 @@
 import { cancelJobFromWire, changeJobFromWire, retryJobFromWire } from '@synod/contracts';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services } from '@synod/wire';
-import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/change-children.js';
-import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
+import type { CallContext } from '@synod/rpc';
+import { SUBMIT } from '../../api/access/permissions.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { cancelOfChild, changeOfChild, retryOfChild } from '../workflows/index.js';
+import { cancelJob, changeJob, changingFor, retryJob } from './ended-jobs.js';
 
 /** Changes of one job, or of one part. */
-export function changeHandlers(
-  context: RpcContext,
-): Pick<Handlers<(typeof services)['JobService']>, 'cancelJob' | 'retryJob' | 'changeJob'> {
+export function changeRpcs(context: RpcContext) {
   const modulesFor = (call: CallContext) => ({
     ...changingFor(context, call),
     readPoint: () => context.reads.pass(patienceMs(call.remainingMs)),
   });
-  return {
-    cancelJob: unary(async (request, call) => {
-      const modules = modulesFor(call);
-      return { alreadyFinal: await cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request))) };
-    }),
-    retryJob: unary(async (request, call) => {
-      const modules = modulesFor(call);
-      return { revision: await retryJob(modules, await retryOfChild(modules, retryJobFromWire(request))) };
-    }),
-    changeJob: unary(async (request, call) => {
-      const modules = modulesFor(call);
-      return { revision: await changeJob(modules, await changeOfChild(modules, changeJobFromWire(request))) };
-    }),
-  };
+  return defineRpcs({
+    cancelJob: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/jobs/{jobId}:cancel',
+        tag: 'jobs',
+        summary: 'Cancel a job',
+        inPath: ['jobId'],
+        problems: [404, 409],
+        example: { reason: 'no longer needed' },
+      },
+      handler: unary(async (request, call) => {
+        const modules = modulesFor(call);
+        return { alreadyFinal: await cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request))) };
+      }),
+    },
+
+    retryJob: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/jobs/{jobId}:retry',
+        tag: 'jobs',
+        summary: 'Run a job again',
+        inPath: ['jobId'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const modules = modulesFor(call);
+        return { revision: await retryJob(modules, await retryOfChild(modules, retryJobFromWire(request))) };
+      }),
+    },
+
+    changeJob: {
+      permission: SUBMIT,
+      http: {
+        method: 'PATCH',
+        path: '/v1/jobs/{jobId}',
+        tag: 'jobs',
+        summary: 'Change the priority or the queue of a job that no worker has',
+        inPath: ['jobId'],
+        bodyRequired: true,
+        problems: [404, 409],
+        example: { priority: 5 },
+      },
+      handler: unary(async (request, call) => {
+        const modules = modulesFor(call);
+        return { revision: await changeJob(modules, await changeOfChild(modules, changeJobFromWire(request))) };
+      }),
+    },
+  });
 }

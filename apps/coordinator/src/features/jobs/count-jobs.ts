@@ -1,27 +1,22 @@
-import { setTimeout } from 'node:timers/promises';
-import { countJobsFromWire, statsFromWire } from '@synod/contracts';
+import { countJobsFromWire } from '@synod/contracts';
 import type { CountQuery } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services, WireCountJobsResponseInput } from '@synod/wire';
-import { checkQueue, queuesOf } from '../../api/access/caller.js';
-import type { JobStats } from '../stats/job-stats.js';
-import { matchingJobs } from './matching-jobs.js';
-import type { MatchingModules } from './matching-jobs.js';
+import type { CallContext } from '@synod/rpc';
+import type { WireCountJobsResponseInput } from '@synod/wire';
+import { READ } from '../../api/access/permissions.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
+import { matchingJobs } from './matching-jobs.js';
+import type { MatchingModules } from './matching-jobs.js';
 
-export interface FigureModules extends RpcContext, Pick<MatchingModules, 'ownHistory'> {
-  readonly stats: Pick<JobStats, 'read' | 'readEarlier'>;
-  readonly wallMs: () => number;
-}
+type CountModules = MatchingModules & Pick<RpcContext, 'reads'>;
 
 const MAX_GROUPS = 1_000;
 /** A count ends this long before its caller gives up. */
 const ANSWER_MS = 500;
-/** A short history is waited for; a long one is read behind the answer. */
-const HISTORY_PATIENCE_MS = 200;
 
 const GROUP_OF = {
   state: (job) => job.state,
@@ -30,28 +25,31 @@ const GROUP_OF = {
   worker: (job) => job.attempts.at(-1)?.workerId ?? '',
 } satisfies Record<string, (job: JobRecord) => string>;
 
-export function figureHandlers(
-  modules: FigureModules,
-): Pick<Handlers<(typeof services)['JobService']>, 'countJobs' | 'getStats'> {
-  const { reads, stats } = modules;
-  return {
-    countJobs: unary(async (request, call) => {
-      const query = countJobsFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      return countJobs(modules, query, call);
-    }),
-    getStats: unary(async (request, call) => {
-      const query = statsFromWire(request, modules.wallMs());
-      if (query.queue !== '') checkQueue(call, query.queue);
-      await reads.pass(patienceMs(call.remainingMs));
-      await Promise.race([stats.readEarlier(), setTimeout(HISTORY_PATIENCE_MS, undefined, { ref: false })]);
-      return stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
-    }),
-  };
+export function countRpcs(modules: CountModules) {
+  const { reads } = modules;
+  return defineRpcs({
+    countJobs: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs:count',
+        tag: 'jobs',
+        summary: 'How many jobs a filter finds',
+        inQuery: ['groupBy'],
+        restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER_FIELDS },
+        times: SUBMITTED_TIMES,
+      },
+      handler: unary(async (request, call) => {
+        const query = countJobsFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        return countJobs(modules, query, call);
+      }),
+    },
+  });
 }
 
 async function countJobs(
-  modules: FigureModules,
+  modules: CountModules,
   { filter, groupBy }: CountQuery,
   call: CallContext,
 ): Promise<WireCountJobsResponseInput> {

@@ -1,15 +1,15 @@
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { Handlers } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
-import { LOST_AFTER_DEFAULT_MS, type services, WORDS } from '@synod/wire';
+import { LOST_AFTER_DEFAULT_MS, WORDS } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
-import type { HeardWorkers } from '../workers/heard-workers.js';
-import { isChildName } from '../workflows/change-children.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import type { RpcHandlers } from '../../api/rpc.js';
+import type { HeardWorkers } from '../workers/index.js';
+import { isChildName } from '../workflows/index.js';
 
 /** What jobs get that don't say it, by what is set of their queue as this replica knows it. */
 export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
@@ -28,7 +28,7 @@ interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> 
 }
 
 /** Linearizable, but for what only the leader knows of workers: those of which it says nothing count as heard. */
-export function explainJobHandler(modules: ExplainModules): Handlers<(typeof services)['JobService']>['explainJob'] {
+export function explainJobHandler(modules: ExplainModules): RpcHandlers['explainJob'] {
   const { view, reads, findJob, heardWorkers } = modules;
   return unary(async (request, call) => {
     const jobId = jobIdFromWire(request);

@@ -1,19 +1,15 @@
 import {
   jobIdFromWire,
-  jobLinesFromWire,
-  jobLogsFromWire,
   jobToWire,
   listJobsFromWire,
   RequestRefusedError,
   resubmitJobFromWire,
   submitJobFromWire,
-  watchEventsFromWire,
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
-import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, serverStream, toRpcError, unary } from '@synod/rpc';
-import { writeWithBackpressure } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
+import { bidi, callUnary, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
 import type {
   services,
@@ -27,39 +23,36 @@ import type {
   WireSubmitStreamResponseInput,
 } from '@synod/wire';
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
-import { visibleEvents } from '../events/visible-events.js';
-import type { HeardWorkers } from '../workers/heard-workers.js';
-import type { Pacing } from '../../kernel/pacing.js';
-import { listChildren } from '../workflows/list-children.js';
-import { untilEnded } from './until-ended.js';
-import type { History } from '../../kernel/history/history.js';
-import type { EventWatch } from '../events/event-watch.js';
-import type { JobChanges } from '../../kernel/state/job-changes.js';
-import { readJobLines } from '../logs/job-lines.js';
-import type { JobLogs } from '../logs/job-logs.js';
+import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
-import { bulkHandlers } from './bulk-actions.js';
-import { checkAttempt } from '../logs/check-attempt.js';
-import { checkFenceHandler } from './check-fence.js';
-import { explainJobHandler, queueDefaults } from './explain-job.js';
-import { changeHandlers } from './change-job.js';
+import { isRelayed, relayedMetadata } from '../../api/relayed.js';
+import { patienceMs, readableBy } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import { specToResubmit } from './ended-jobs.js';
-import { figureHandlers } from './count-jobs.js';
-import type { FigureModules } from './count-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import type { Pacing } from '../../kernel/pacing.js';
+import type { JobChanges } from '../../kernel/state/job-changes.js';
+import type { HeardWorkers } from '../workers/index.js';
+import { listChildren } from '../workflows/index.js';
+import { bulkRpcs } from './bulk-actions.js';
+import { changeRpcs } from './change-job.js';
+import { checkFenceHandler } from './check-fence.js';
+import { countRpcs } from './count-jobs.js';
+import { specToResubmit } from './ended-jobs.js';
+import { explainJobHandler, queueDefaults } from './explain-job.js';
+import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { checkStepsInSlices, readEncodedSubmission, readSubmission } from './read-submission.js';
-import { isRelayed, relayedMetadata } from '../../api/relayed.js';
-import { patienceMs, readableBy } from '../../api/rpc-context.js';
 import type { Submissions } from './submissions.js';
+import { submitRoute } from './submit-route.js';
+import { untilEnded } from './until-ended.js';
 
-export interface JobServiceModules extends FigureModules {
+export interface JobRpcModules extends RpcContext {
   readonly submissions: Submissions;
   readonly pacing: Pick<Pacing, 'begin'>;
-  readonly jobLogs: JobLogs;
-  readonly eventWatch: EventWatch;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
   /** Without what only a task store has. */
@@ -77,87 +70,149 @@ const MAX_STREAM_IN_FLIGHT = 256;
 /** Of one message of answers: ids take 24 bytes, and a message 8 MiB at the most. */
 const MAX_BUNDLED_JOB_IDS = 50_000;
 
-/** JobService as clients see it. */
-export function jobServiceHandlers(modules: JobServiceModules): Handlers<(typeof services)['JobService']> {
-  return {
-    ...figureHandlers(modules),
-    ...bulkHandlers(modules),
-    ...outputHandlers(modules),
-    submitJob: unary(async (request, call) => {
-      if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
-      const { jobIds, replayed } = await submit(
-        modules,
-        submitJobFromWire(request, queueDefaults(modules.view)),
-        call,
-        () => 'spec',
-      );
-      return { jobId: jobIds[0] ?? '', replayed };
-    }),
-    submitJobs: encodedUnary(async (request, call) =>
-      submit(modules, await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin()), call),
-    ),
-    submitStream: bidi((stream, call) =>
-      answerEach(stream, call, {
-        maxInFlight: MAX_STREAM_IN_FLIGHT,
-        requestsOf: ({ submissions }: WireSubmitStreamRequest) => submissions,
-        answer: (submission) => answerOnStream(modules, submission, call),
-        repliesOf: bundles,
+export function jobRpcs(modules: JobRpcModules) {
+  return defineRpcs({
+    ...countRpcs(modules),
+
+    ...bulkRpcs(modules),
+
+    submitJob: {
+      // The route of `submitJobs` serves this RPC too.
+      permission: SUBMIT,
+      handler: unary(async (request, call) => {
+        if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
+        const { jobIds, replayed } = await submit(
+          modules,
+          submitJobFromWire(request, queueDefaults(modules.view)),
+          call,
+          () => 'spec',
+        );
+        return { jobId: jobIds[0] ?? '', replayed };
       }),
-    ),
-    getJob: unary(async (request, call) => {
-      const jobId = jobIdFromWire(request);
-      await modules.reads.pass(patienceMs(call.remainingMs));
-      if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
-      return { job: jobToWire(await knownJob(modules, jobId, call)) };
-    }),
-    resubmitJob: unary(async (request, call) => {
-      const jobId = jobIdFromWire(request);
-      const submission = resubmitJobFromWire(request);
-      await modules.reads.pass(patienceMs(call.remainingMs));
-      const specs = [specToResubmit(await knownJob(modules, jobId, call))];
-      const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
-      return { jobId: jobIds[0] ?? '', replayed };
-    }),
-    listJobs: unary((request, call) => listVisible(modules, request, call)),
-    ...changeHandlers(modules),
-    explainJob: explainJobHandler(modules),
-    planJobs: planJobsHandler(modules),
-    watchEvents: serverStream(async (request, stream, call) => {
-      const query = watchEventsFromWire(request);
-      // A watch from now must stand behind everything that was acknowledged before it was asked for.
-      await modules.reads.pass(patienceMs(call.remainingMs));
-      for await (const response of visibleEvents(modules.eventWatch.watch(query, call.signal), call, modules.findJob)) {
-        await writeWithBackpressure(stream, response);
-      }
-    }),
-    checkFence: checkFenceHandler(modules),
-  };
-}
+    },
 
-function outputHandlers(
-  modules: JobServiceModules,
-): Pick<Handlers<(typeof services)['JobService']>, 'getJobLines' | 'getJobLogs'> {
-  return {
-    getJobLines: unary(async (request, call) => {
-      const query = jobLinesFromWire(request);
-      await modules.reads.pass(patienceMs(call.remainingMs));
-      const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
-      return readJobLines(modules.jobLogs, job, query, call.signal);
-    }),
-    getJobLogs: serverStream(async (request, stream, call) => {
-      const query = jobLogsFromWire(request);
-      const relayed = isRelayed(call);
-      if (!relayed) {
+    submitJobs: {
+      permission: SUBMIT,
+      http: submitRoute,
+      handler: encodedUnary(async (request, call) =>
+        submit(
+          modules,
+          await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin()),
+          call,
+        ),
+      ),
+    },
+
+    submitStream: {
+      permission: SUBMIT_MANY,
+      handler: bidi((stream, call) =>
+        answerEach(stream, call, {
+          maxInFlight: MAX_STREAM_IN_FLIGHT,
+          requestsOf: ({ submissions }: WireSubmitStreamRequest) => submissions,
+          answer: (submission) => answerOnStream(modules, submission, call),
+          repliesOf: bundles,
+        }),
+      ),
+    },
+
+    getJob: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}',
+        tag: 'jobs',
+        summary: 'One job with its attempts',
+        inPath: ['jobId'],
+        responseField: 'job',
+        problems: [404],
+      },
+      handler: unary(async (request, call) => {
+        const jobId = jobIdFromWire(request);
         await modules.reads.pass(patienceMs(call.remainingMs));
-        await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
-      }
-      for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))
-        await writeWithBackpressure(stream, chunk);
-    }),
-  };
+        if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
+        return { job: jobToWire(await knownJob(modules, jobId, call)) };
+      }),
+    },
+
+    resubmitJob: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/jobs/{jobId}:resubmit',
+        tag: 'jobs',
+        summary: 'Submit a new job like this one',
+        inPath: ['jobId'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const jobId = jobIdFromWire(request);
+        const submission = resubmitJobFromWire(request);
+        await modules.reads.pass(patienceMs(call.remainingMs));
+        const specs = [specToResubmit(await knownJob(modules, jobId, call))];
+        const { jobIds, replayed } = await submit(modules, { ...submission, specs }, call);
+        return { jobId: jobIds[0] ?? '', replayed };
+      }),
+    },
+
+    listJobs: {
+      permission: { ...READ, ...RELAYED },
+      http: {
+        method: 'GET',
+        path: '/v1/jobs',
+        tag: 'jobs',
+        summary: 'Jobs, newest first, a page at a time',
+        inQuery: ['pageSize', 'pageToken', ...FILTER_FIELDS, 'parent', 'view'],
+        times: SUBMITTED_TIMES,
+      },
+      handler: unary((request, call) => listVisible(modules, request, call)),
+    },
+
+    ...changeRpcs(modules),
+
+    explainJob: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/explain',
+        tag: 'jobs',
+        summary: 'Why a job does not run, and what would start it',
+        inPath: ['jobId'],
+        problems: [404],
+      },
+      handler: explainJobHandler(modules),
+    },
+
+    planJobs: {
+      permission: READ,
+      http: {
+        method: 'POST',
+        path: '/v1/jobs:plan',
+        tag: 'jobs',
+        summary: 'What a submission would do now',
+        bodyRequired: true,
+        example: { specs: [{ exec: { command: 'true' }, resources: { cpu: 1 } }] },
+      },
+      handler: planJobsHandler(modules),
+    },
+
+    checkFence: {
+      permission: ANY_TOKEN,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/fence',
+        tag: 'jobs',
+        summary: 'Whether a fencing token may still write',
+        inPath: ['jobId'],
+        inQuery: ['fencingToken'],
+        required: ['fencingToken'],
+        problems: [404],
+      },
+      handler: checkFenceHandler(modules),
+    },
+  });
 }
 
-async function knownJob({ findJob }: JobServiceModules, jobId: string, call: CallContext): Promise<JobRecord> {
+async function knownJob({ findJob }: JobRpcModules, jobId: string, call: CallContext): Promise<JobRecord> {
   const job = await findJobFor(call, findJob)(jobId);
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   return job;
@@ -165,7 +220,7 @@ async function knownJob({ findJob }: JobServiceModules, jobId: string, call: Cal
 
 /** A page of the jobs that the caller may see; it may be short, or empty, and not the last. */
 async function listVisible(
-  modules: JobServiceModules,
+  modules: JobRpcModules,
   asked: WireListJobsRequest,
   call: CallContext,
 ): Promise<WireListJobsResponseInput> {
@@ -184,12 +239,12 @@ async function listVisible(
   return { jobs: jobs.filter(({ spec }) => isVisible(spec)), nextPageToken };
 }
 
-async function pageOf(modules: JobServiceModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
+async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
   const { parent: jobId } = query.filter;
   if (jobId === undefined) return listJobs(modules, query, ({ spec }) => maySeeSpec(call, spec));
   const parent = await findJobFor(call, modules.findJob)(jobId);
   if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-  return listChildren({ ...modules, history: modules.ownHistory }, parent, query);
+  return listChildren({ view: modules.view, findJob: modules.findJob, history: modules.ownHistory }, parent, query);
 }
 
 /** A list that would be short here, as another member gives it; one that misses records itself refuses a relayed call. */
@@ -212,7 +267,7 @@ async function listElsewhere(
 }
 
 async function submit(
-  modules: JobServiceModules,
+  modules: JobRpcModules,
   submission: SubmitJobs,
   call: CallContext,
   fieldOf = (index: number) => `specs[${index}]`,
@@ -226,7 +281,7 @@ async function submit(
 }
 
 async function answerOnStream(
-  modules: JobServiceModules,
+  modules: JobRpcModules,
   submission: WireSubmission,
   call: CallContext,
 ): Promise<WireSubmissionAnswerInput> {

@@ -2,16 +2,16 @@ import { ContractError } from '@synod/contracts';
 import { stepsOf } from '@synod/jobs';
 import type { JobSpec, JobsView } from '@synod/jobs';
 import { invalidArgument, unary } from '@synod/rpc';
-import type { Handlers } from '@synod/rpc';
 import { SubmissionPlan } from '@synod/scheduling';
 import { STEPS_MAX } from '@synod/wire';
-import type { services, WirePlannedJobInput } from '@synod/wire';
+import type { WirePlannedJobInput } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import type { RpcHandlers } from '../../api/rpc.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import { queueDefaults } from './explain-job.js';
 import { readSubmission } from './read-submission.js';
-import { patienceMs } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 
 /** Jobs or steps that are held against all workers before others get their turn. */
 const LOOKED_AT_ONCE = 50;
@@ -21,9 +21,7 @@ export function planJobsHandler({
   view,
   reads,
   pacing,
-}: Pick<RpcContext, 'view' | 'reads'> & { readonly pacing: Pick<Pacing, 'begin'> }): Handlers<
-  (typeof services)['JobService']
->['planJobs'] {
+}: Pick<RpcContext, 'view' | 'reads'> & { readonly pacing: Pick<Pacing, 'begin'> }): RpcHandlers['planJobs'] {
   return unary(async (request, call) => {
     const { specs } = await readSubmission(
       { specs: request.specs, idempotencyKey: '' },

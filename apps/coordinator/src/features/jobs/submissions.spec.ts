@@ -30,7 +30,7 @@ describe('a large submission (N=3)', () => {
     const { clock } = group;
     const submissions = new Submissions({
       view: node.replication.state.view,
-      jobChanges: node.agents.jobChanges,
+      jobChanges: node.kernel.jobChanges,
       clock,
       timers: clock,
       pacing: node.replication.pacing,

@@ -1,102 +1,11 @@
-import { methodShape, IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
+import { IDEMPOTENCY_KEY_MAX_CHARACTERS, methodShape, SUBMIT_MAX_JOBS } from '@synod/wire';
 import { bytesFromJson, jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
-import type { JsonSchema, MessageSchemas } from '../../api/http/message-schemas.js';
+import type { JsonSchema } from '../../api/http/message-schemas.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
-import type { UnaryRoute, UnaryRoutes } from '../../api/http/unary-route.js';
+import type { RouteTools } from '../../api/rpc.js';
 
 /** A request of 4 MiB of jobs as the log holds them, and what JSON needs for the same. */
 const SUBMIT_BODY_MAX_BYTES = 8 * 1024 * 1024;
-
-const OF_JOB = { tag: 'jobs', service: 'JobService', inPath: ['jobId'] } as const;
-const PATH = '/v1/jobs/{jobId}';
-
-const ROUTES: readonly UnaryRoute[] = [
-  {
-    ...OF_JOB,
-    method: 'POST',
-    path: '/v1/jobs:plan',
-    rpc: 'planJobs',
-    inPath: [],
-    bodyRequired: true,
-    summary: 'What a submission would do now',
-    example: { specs: [{ exec: { command: 'true' }, resources: { cpu: 1 } }] },
-  },
-  {
-    ...OF_JOB,
-    method: 'GET',
-    path: PATH,
-    rpc: 'getJob',
-    responseField: 'job',
-    summary: 'One job with its attempts',
-    problems: [404],
-  },
-  {
-    ...OF_JOB,
-    method: 'PATCH',
-    path: PATH,
-    rpc: 'changeJob',
-    bodyRequired: true,
-    summary: 'Change the priority or the queue of a job that no worker has',
-    problems: [404, 409],
-    example: { priority: 5 },
-  },
-  {
-    ...OF_JOB,
-    method: 'POST',
-    path: `${PATH}:cancel`,
-    rpc: 'cancelJob',
-    summary: 'Cancel a job',
-    problems: [404, 409],
-    example: { reason: 'no longer needed' },
-  },
-  {
-    ...OF_JOB,
-    method: 'POST',
-    path: `${PATH}:retry`,
-    rpc: 'retryJob',
-    summary: 'Run a job again',
-    problems: [404, 409],
-  },
-  {
-    ...OF_JOB,
-    method: 'POST',
-    path: `${PATH}:resubmit`,
-    rpc: 'resubmitJob',
-    summary: 'Submit a new job like this one',
-    problems: [404, 409],
-  },
-  {
-    ...OF_JOB,
-    method: 'GET',
-    path: `${PATH}/lines`,
-    rpc: 'getJobLines',
-    inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
-    summary: 'Some lines of the output, from any place, and its size',
-    problems: [404],
-  },
-  {
-    ...OF_JOB,
-    method: 'GET',
-    path: `${PATH}/explain`,
-    rpc: 'explainJob',
-    summary: 'Why a job does not run, and what would start it',
-    problems: [404],
-  },
-  {
-    ...OF_JOB,
-    method: 'GET',
-    path: `${PATH}/fence`,
-    rpc: 'checkFence',
-    inQuery: ['fencingToken'],
-    required: ['fencingToken'],
-    summary: 'Whether a fencing token may still write',
-    problems: [404],
-  },
-];
-
-export function jobRoutes(unary: UnaryRoutes, schemas: MessageSchemas): Route[] {
-  return [submitRoute(unary, schemas), ...ROUTES.map((spec) => unary.route(spec))];
-}
 
 const TEXT: JsonSchema = { type: 'string' };
 const SUBMITTED_ONE: JsonSchema = {
@@ -111,7 +20,7 @@ const SUBMITTED_MANY: JsonSchema = {
 };
 
 /** One job as the whole body, or several that are submitted together. */
-function submitRoute(unary: UnaryRoutes, schemas: MessageSchemas): Route {
+export function submitRoute({ schemas, call }: RouteTools): Route {
   const spec = schemas.inRequest('JobSpec');
   const several = {
     type: 'object',
@@ -165,7 +74,7 @@ function submitRoute(unary: UnaryRoutes, schemas: MessageSchemas): Route {
       if (field === 'file') return 'Synod-File';
       return field.replace(/^specs\b/, 'jobs').replace(/^spec(?:\.|$)/, '');
     },
-    handle: (input) => submit(unary, input),
+    handle: (input) => submit(call, input),
   };
 }
 
@@ -177,7 +86,7 @@ function textOf(description: unknown): { readonly description?: string } {
   return typeof description === 'string' ? { description } : {};
 }
 
-async function submit(unary: UnaryRoutes, input: RouteInput): Promise<RouteAnswer> {
+async function submit(call: RouteTools['call'], input: RouteInput): Promise<RouteAnswer> {
   const { headers, body } = input;
   const key = {
     idempotencyKey: headers['Idempotency-Key'],
@@ -191,7 +100,7 @@ async function submit(unary: UnaryRoutes, input: RouteInput): Promise<RouteAnswe
   const wire = isOne
     ? wireFromJson(request, { spec: body, ...key })
     : await bytesFromJson(request, { specs: body['jobs'], ...key }, 'specs');
-  const json = jsonFromWire(response, await unary.call('JobService', rpc, wire, input));
+  const json = jsonFromWire(response, await call(rpc, wire, input));
   const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
   return {
     status: json['replayed'] === true ? 200 : 201,

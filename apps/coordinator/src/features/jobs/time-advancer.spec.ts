@@ -1,4 +1,5 @@
 import { VirtualClock } from '@synod/testkit';
+import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
 import { TimeAdvancer } from './time-advancer.js';
 
@@ -37,7 +38,7 @@ function setUp() {
 describe('the time keeper of a leader', () => {
   it('tells the log that a time has come, within a millisecond of it, and nothing before', async () => {
     const { clock, keeper, proposed, submit, stateOf } = setUp();
-    keeper.lead();
+    startLeaderTask(keeper);
     const startMs = clock.wallMs();
     const [early, late] = submit(1_500, 4_000);
     await advance(clock, 1_499, 1);
@@ -52,7 +53,7 @@ describe('the time keeper of a leader', () => {
 
   it('is told by a new entry that something is due sooner', async () => {
     const { clock, keeper, proposed, submit } = setUp();
-    keeper.lead();
+    startLeaderTask(keeper);
     submit(900);
     await advance(clock, 100, 10);
     submit(50);
@@ -65,11 +66,11 @@ describe('the time keeper of a leader', () => {
     const [jobId] = submit(100);
     await advance(clock, 1_000, 100);
     expect(proposed).toEqual([]);
-    keeper.lead();
+    startLeaderTask(keeper);
     await settled();
     expect(stateOf(jobId)).toBe('ready');
     submit(100);
-    keeper.yield();
+    stopLeaderTask(keeper);
     await advance(clock, 1_000, 100);
     expect(proposed).toHaveLength(1);
     expect(clock.pendingEvents).toBe(0);
@@ -80,7 +81,7 @@ describe('the time keeper of a leader', () => {
     state.nowMs = clock.wallMs();
     state.submit(2_500, { delayMs: 10 });
     await advance(clock, 10, 10);
-    keeper.lead();
+    startLeaderTask(keeper);
     await settled();
     await settled();
     expect(proposed).toHaveLength(3);
@@ -97,7 +98,7 @@ describe('the time keeper of a leader', () => {
     const { clock, keeper, proposed, log, submit, stateOf } = setUp();
     log.refuses = true;
     const [jobId] = submit(10);
-    keeper.lead();
+    startLeaderTask(keeper);
     await advance(clock, 50, 10);
     expect(proposed).toHaveLength(1);
     log.refuses = false;
@@ -113,7 +114,7 @@ describe('the time keeper of a leader', () => {
     const [jobId] = state.submit(1, { delayMs: 0, runAtMs: state.nowMs + 100 });
     state.nowMs += 100;
     state.submit(1);
-    keeper.lead();
+    startLeaderTask(keeper);
     await settled();
     expect(proposed).toHaveLength(1);
     expect(stateOf(jobId)).toBe('ready');

@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 
 export interface TimeAdvancerModules {
   readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs'>;
@@ -28,21 +29,15 @@ const RETRY_AFTER_MS = 100;
  * On the leader: when something in the state is due by the clock, proposes the entry that says so. Time enters the log by stamps alone,
  * and this is the one command that is there for its stamp. One is under way at a time.
  */
-export class TimeAdvancer {
+export class TimeAdvancer implements LeaderTask {
   private readonly loop: LeaderLoop;
+  readonly loops: readonly LeaderLoop[];
   /** What the next look is for; undefined: it is for anything. */
   private awaitedDueMs: number | undefined;
 
   constructor(private readonly modules: TimeAdvancerModules) {
     this.loop = new LeaderLoop(() => this.look(), modules);
-  }
-
-  lead(): void {
-    this.loop.lead();
-  }
-
-  yield(): void {
-    this.loop.yield();
+    this.loops = [this.loop];
   }
 
   /** An entry was applied: something else may be due next. Cheap when nothing is. */

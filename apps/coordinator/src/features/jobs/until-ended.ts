@@ -1,8 +1,8 @@
 import type { CallContext } from '@synod/rpc';
-import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
-import { isChildName } from '../workflows/change-children.js';
+import { isChildName } from '../workflows/index.js';
 
 interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
   readonly jobChanges: Pick<JobChanges, 'ended'>;

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { TypedError } from '@synod/base';
 import type { Logger, Timers } from '@synod/base';
-import { memberSetFromWire } from '@synod/contracts';
 import { UsageError } from '@synod/config';
 import type { MemberSet } from '@synod/consensus';
+import { memberSetFromWire } from '@synod/contracts';
 import { callUnary, checkSpeaksAs, ClientPool, createRpcServer, failedPrecondition, RpcError, unary } from '@synod/rpc';
 import type { RpcSecurity, RpcServer } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
 import { services } from '@synod/wire';
 import type { WireGreetRequest, WireGreetResponse, WireGroupIdentity } from '@synod/wire';
-import { innerGuard } from './founding-guard.js';
 import { EXIT_STATUS, howToReplace } from '../../kernel/death.js';
-import type { Member } from '../../options.js';
 import type { FirstStart } from '../../kernel/members/first-start.js';
+import type { Member } from '../../kernel/members/member.js';
+import { foundingGuard } from './founding-guard.js';
 import { refuseAll } from './not-yet.js';
 
 export interface FoundingModules {
@@ -74,7 +74,7 @@ export async function foundGroup(modules: FoundingModules): Promise<LogIdentity>
 /** Tells the others with which directory this one takes part, until there is a group; clients are told to wait. */
 async function answerOthers(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
   const { security, logger, first, listen } = modules;
-  const server = createRpcServer({ security, logger, reflection: false, guard: innerGuard(security) });
+  const server = createRpcServer({ security, logger, reflection: false, guard: foundingGuard(security) });
   const why = (): string =>
     `A new group is founded by all of its members together: ${modules.id} waits for ${missing()
       .map(({ id, address }) => `${id} at ${address}`)
@@ -143,7 +143,7 @@ function admitted(modules: FoundingModules, group: WireGroupIdentity): LogIdenti
   const set = memberSetFromWire(group.members);
   const own = set.members.find(({ nodeId }) => nodeId === id);
   if (own?.storageId === first.storageId)
-    return identityOf({ ...modules, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
+    return identityOf({ id, first, needsTokens: group.needsTokens }, group.clusterId, Number(group.base), set);
   const others = members.filter((member) => member.id !== id).map(({ address }) => address);
   if (own === undefined) {
     throw unusable(
@@ -173,7 +173,7 @@ function foundedBy(modules: FoundingModules, answers: ReadonlyMap<string, FirstS
 }
 
 function identityOf(
-  { id, first, needsTokens }: FoundingModules,
+  { id, first, needsTokens }: Pick<FoundingModules, 'id' | 'first' | 'needsTokens'>,
   clusterId: string,
   base: number,
   set: MemberSet,

@@ -6,7 +6,7 @@ import { connect, createRpcServer, toRpcError } from '@synod/rpc';
 import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
 import { services } from '@synod/wire';
 import { refuseAll } from './not-yet.js';
-import { innerGuard } from './founding-guard.js';
+import { foundingGuard } from './founding-guard.js';
 
 /** What only processes of the cluster may call. */
 const INNER = [
@@ -40,7 +40,7 @@ describe('every method of a coordinator', () => {
   /** The paths of those that say this to a caller. */
   async function saying(reason: string, of: RpcSecurity, caller: RpcSecurity): Promise<string[]> {
     // Its handlers refuse all that gets so far.
-    server = createRpcServer({ security: of, reflection: false, guard: innerGuard(of) });
+    server = createRpcServer({ security: of, reflection: false, guard: foundingGuard(of) });
     refuseAll(server, () => 'there is no group', {});
     const address = await server.listen('127.0.0.1:0');
     const answers = (Object.values(services) as ServiceConstructor[]).map(async (service) => {

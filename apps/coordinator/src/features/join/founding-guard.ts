@@ -1,11 +1,17 @@
+import { registryGuard } from '@synod/discovery';
 import { onlyFor } from '@synod/rpc';
-import type { CallContext, RpcSecurity } from '@synod/rpc';
-import { methodAt, permissionOf } from '../../api/access/permissions.js';
+import type { Guard, RpcSecurity } from '@synod/rpc';
+import { MEMBERS, WORK } from '../../api/access/permissions.js';
 
-/** What even an open cluster asks of callers of an inner method, by its path or name. They share the port of clients, and forwarding takes any command. */
-export function innerGuard(security: RpcSecurity): (path: string) => ((call: CallContext) => void) | undefined {
+/**
+ * Guards the inner RPCs while a group is founded. No feature exists yet to declare permissions, so this goes by the service.
+ * A test checks that it agrees with the permissions of the running coordinator.
+ */
+export function foundingGuard(security: RpcSecurity): (path: string) => Guard | undefined {
+  const guardRegistry = registryGuard(security);
   return (path) => {
-    const { inner, processes = [] } = permissionOf(methodAt(path)) ?? {};
-    return inner ? onlyFor(processes, security) : undefined;
+    if (path.startsWith('/synod.v1.PaxosService/')) return onlyFor(MEMBERS.processes, security);
+    if (path.startsWith('/synod.v1.AgentService/')) return onlyFor(WORK.processes, security);
+    return guardRegistry(path);
   };
 }

@@ -30,7 +30,11 @@ export class Signer {
     private readonly modules: SignerModules,
   ) {
     this.book = new JoinTokenStore(modules.directory, modules);
-    this.server = new JoinServer({ ...modules, sign: (order, from) => this.sign(order, from) });
+    this.server = new JoinServer({
+      clock: modules.clock,
+      logger: modules.logger,
+      sign: (order, from) => this.sign(order, from),
+    });
   }
 
   async start(): Promise<void> {

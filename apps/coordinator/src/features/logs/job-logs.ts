@@ -1,10 +1,10 @@
-import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import { RequestRefusedError } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
+import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponse, WireGetJobLogsResponseInput } from '@synod/wire';
-import type { AgentSession } from '../workers/agent-session.js';
 import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
+import type { AgentSession } from '../workers/index.js';
 import type { LogArchive } from './log-archive.js';
 import type { LogTails, TailRequest } from './log-tails.js';
 import { logIncomplete, recordedRest } from './recorded-output.js';

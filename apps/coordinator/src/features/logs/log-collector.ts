@@ -1,6 +1,6 @@
 import type { Logger, Timers } from '@synod/base';
 import type { AppliedEntry, JobEvent } from '@synod/jobs';
-import type { AgentSession } from '../workers/agent-session.js';
+import type { AgentSession } from '../workers/index.js';
 import type { LogArchive } from './log-archive.js';
 import type { LogTails } from './log-tails.js';
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Timers } from '@synod/base';
 import { resourceExhausted, unavailable } from '@synod/rpc';
 import type { WireGetJobLogsResponse } from '@synod/wire';
-import type { AgentSession } from '../workers/agent-session.js';
+import type { AgentSession } from '../workers/index.js';
 
 /** Which part of a log is wanted. */
 export interface TailRequest {

@@ -1,124 +1,32 @@
 import type { Timers } from '@synod/base';
-import { EVENT_TYPES, jobLinesFromWire, jobLogsFromWire, watchEventsFromWire } from '@synod/contracts';
+import { jobLinesFromWire, jobLogsFromWire } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
-import type { JobRecord } from '@synod/jobs';
-import type {
-  WireGetJobLinesRequest,
-  WireGetJobLogsRequest,
-  WireWatchEventsRequest,
-  WireWatchEventsResponseInput,
-} from '@synod/wire';
+import type { WireGetJobLinesRequest, WireGetJobLogsRequest } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
-import { visibleEvents } from '../events/visible-events.js';
-import type { EventWatch } from '../events/event-watch.js';
-import type { ReadGate } from '../../kernel/leadership/read-gate.js';
+import { jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
+import { invalid } from '../../api/http/problems.js';
+import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
+import { LAST_EVENT_ID, SSE_SCHEMA, SSE_TYPE, sseText } from '../../api/http/sse.js';
+import type { SseEvent } from '../../api/http/sse.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import type { RouteTools } from '../../api/rpc.js';
+import { checkAttempt } from './check-attempt.js';
 import { wantedLines } from './job-lines.js';
 import type { JobLogs } from './job-logs.js';
-import { logHasGap } from './recorded-output.js';
-import { checkAttempt } from './check-attempt.js';
-import { patienceMs } from '../../api/rpc-context.js';
 import { LogFollower, placeFromId, placeToId } from './log-follower.js';
 import type { LogPlace, LogStreamName, PlacedChunk } from './log-follower.js';
-import { jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
-import type { MessageSchemas } from '../../api/http/message-schemas.js';
-import { invalid } from '../../api/http/problems.js';
-import { duration, withTimes } from '../../api/http/query-time.js';
-import type { Parameter, Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
-import { SSE_TYPE, sseText } from '../../api/http/sse.js';
-import type { SseEvent } from '../../api/http/sse.js';
+import { logHasGap } from './recorded-output.js';
 
-export interface StreamModules {
-  readonly eventWatch: EventWatch;
+export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
   readonly jobLogs: JobLogs;
-  readonly reads: Pick<ReadGate, 'pass'>;
-  readonly findJob: (jobId: string) => Promise<JobRecord | undefined>;
   readonly timers: Timers;
-  /** What a reader is told when its stream fails in the middle. */
-  readonly problem: (error: unknown) => unknown;
 }
 
 const BY_LINES = ['tail', 'limit', 'search'];
-const SSE_SCHEMA = { type: 'string' };
-const LAST_EVENT_ID: Parameter = {
-  schema: { type: 'string', maxLength: 200 },
-  description: 'The id of the last event that was received: goes on behind it. Browsers send it by themselves.',
-};
 
-export function streamRoutes(modules: StreamModules, schemas: MessageSchemas): Route[] {
-  const every = duration(
-    'Merges changes, such as 500ms: the last event of each job, worker, queue and schedule in that time, and `changesOmitted` beyond 50.',
-  );
-  return [withTimes(eventsRoute(modules, schemas), { every }), logsRoute(modules, schemas)];
-}
-
-function eventsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
-  const parameter = (name: string) => ({ schema: schemas.property('WatchEventsRequest', name) });
-  schemas.inResponse('Event');
-  return {
-    method: 'GET',
-    path: '/v1/events',
-    operationId: 'watchEvents',
-    tag: 'events',
-    summary: 'Changes of jobs and workers as they happen',
-    description:
-      'Server-sent events: `event` is the type, `data` an Event as JSON, `id` a cursor that every coordinator understands. Without Last-Event-ID ' +
-      'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
-    query: {
-      cursor: parameter('cursor'),
-      jobIds: parameter('jobIds'),
-      queue: parameter('queue'),
-      schedule: parameter('schedule'),
-      parent: parameter('parent'),
-      types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
-    },
-    headers: { 'Last-Event-ID': LAST_EVENT_ID },
-    responses: {
-      200: { description: 'A stream that goes on until it is closed.', content: { [SSE_TYPE]: SSE_SCHEMA } },
-    },
-    problems: [410, 429],
-    handle: (input) => watchEvents(modules, input),
-  };
-}
-
-async function watchEvents(modules: StreamModules, input: RouteInput): Promise<RouteAnswer> {
-  const { query, headers, call } = input;
-  const { signal } = call;
-  // What a browser remembers is newer than what its page was made with.
-  const cursor = headers['Last-Event-ID'] ?? query['cursor'] ?? '';
-  const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
-  const watch = watchEventsFromWire(request);
-  // A watch from now must stand behind everything that was acknowledged before it was asked for.
-  await modules.reads.pass(patienceMs(call.remainingMs));
-  const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
-  // A cursor that is too old is told with a status.
-  const first = await responses.next();
-  // Its place among the watches is free again even if the answer is never sent.
-  call.onEnd(() => void responses.return(undefined));
-  const events = eventsOf(first.done === true ? [] : [first.value], responses);
-  return { status: 200, chunks: sseText(events, { ...modules, signal }), contentType: SSE_TYPE };
-}
-
-async function* eventsOf(
-  first: readonly WireWatchEventsResponseInput[],
-  rest: AsyncGenerator<WireWatchEventsResponseInput>,
-): AsyncGenerator<SseEvent> {
-  try {
-    for (const response of first) yield* oneByOne(response);
-    for await (const response of rest) yield* oneByOne(response);
-  } finally {
-    await rest.return(undefined);
-  }
-}
-
-function* oneByOne({ events = [], cursor = '' }: WireWatchEventsResponseInput): Generator<SseEvent> {
-  for (const event of events) {
-    const json = jsonFromWire('Event', event);
-    yield { id: String(json['cursor']), event: String(json['type']), data: json };
-  }
-  if (events.length === 0) yield { id: cursor };
-}
-
-function logsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
+/** GetJobLogs as plain bytes or as server-sent events. */
+export function logsRoute(modules: LogsRouteModules, { schemas, problem }: RouteTools): Route {
   const parameter = (name: string) => ({ schema: schemas.property('GetJobLogsRequest', name) });
   schemas.inResponse('GetJobLogsResponse');
   return {
@@ -148,11 +56,16 @@ function logsRoute(modules: StreamModules, schemas: MessageSchemas): Route {
       200: { description: 'The output.', content: { 'text/plain': { type: 'string' }, [SSE_TYPE]: SSE_SCHEMA } },
     },
     problems: [404, 429],
-    handle: (input) => (BY_LINES.some((name) => name in input.query) ? readLines : readLogs)(modules, input),
+    handle: (input) =>
+      BY_LINES.some((name) => name in input.query) ? readLines(modules, input) : readLogs(modules, input, problem),
   };
 }
 
-async function readLogs(modules: StreamModules, input: RouteInput): Promise<RouteAnswer> {
+async function readLogs(
+  modules: LogsRouteModules,
+  input: RouteInput,
+  problem: RouteTools['problem'],
+): Promise<RouteAnswer> {
   const { path, query, call, accept } = input;
   const { signal } = call;
   const { stream, ...fields } = query;
@@ -172,7 +85,11 @@ async function readLogs(modules: StreamModules, input: RouteInput): Promise<Rout
     stream as LogStreamName | undefined,
   );
   if (accept.includes(SSE_TYPE)) {
-    return { status: 200, chunks: sseText(outputEvents(chunks), { ...modules, signal }), contentType: SSE_TYPE };
+    return {
+      status: 200,
+      chunks: sseText(outputEvents(chunks), { timers: modules.timers, problem, signal }),
+      contentType: SSE_TYPE,
+    };
   }
   return {
     status: 200,
@@ -181,7 +98,7 @@ async function readLogs(modules: StreamModules, input: RouteInput): Promise<Rout
   };
 }
 
-async function readLines(modules: StreamModules, { path, query, call }: RouteInput): Promise<RouteAnswer> {
+async function readLines(modules: LogsRouteModules, { path, query, call }: RouteInput): Promise<RouteAnswer> {
   const { follow, lossless: _, ...fields } = query;
   if (follow === true)
     throw invalid([

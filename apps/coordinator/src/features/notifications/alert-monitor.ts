@@ -3,9 +3,10 @@ import type { PeerStatus } from '@synod/consensus';
 import { incidentDueMs, isCalming } from '@synod/jobs';
 import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { isHeard } from '../../kernel/replica/fitness.js';
-import { ScheduleTimes } from '../schedules/schedule-times.js';
-import type { OwedSuccess } from '../schedules/schedule-times.js';
+import { ScheduleTimes } from '../schedules/index.js';
+import type { OwedSuccess } from '../schedules/index.js';
 
 export interface AlertMonitorModules {
   readonly coordinatorId: string;
@@ -25,8 +26,8 @@ const AWAY_AFTER_MS = 10_000;
 const SCHEDULES_AT_ONCE = 200;
 
 /** On the leader: sees the troubles that no entry of the log brings about, late schedules and members that are away, and tells the log. */
-export class AlertMonitor {
-  private readonly loop: LeaderLoop;
+export class AlertMonitor implements LeaderTask {
+  readonly loops: readonly LeaderLoop[];
   private readonly times = new ScheduleTimes();
   /** Schedules of which it is to be found out when they are late; undefined: all. */
   private changed: Set<string> | undefined;
@@ -36,17 +37,15 @@ export class AlertMonitor {
   private leadsSinceMs = 0;
 
   constructor(private readonly modules: AlertMonitorModules) {
-    this.loop = new LeaderLoop(() => this.look(), modules);
+    this.loops = [new LeaderLoop(() => this.look(), modules)];
   }
 
-  lead(): void {
+  onLeadershipGained(): void {
     this.leadsSinceMs = this.modules.clock.monotonicMs();
     this.forget();
-    this.loop.lead();
   }
 
-  yield(): void {
-    this.loop.yield();
+  onLeadershipLost(): void {
     this.forget();
   }
 

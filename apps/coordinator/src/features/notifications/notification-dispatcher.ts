@@ -2,6 +2,7 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import { shownReceiver } from '@synod/contracts';
 import type { Command, JobsView, OutboxMessage } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { messageOf } from './message.js';
 import type { MessageSource } from './message.js';
 import type { Send } from './send.js';
@@ -27,21 +28,15 @@ const MAX_FOR_ONE_RECEIVER = 4;
  * On the leader: sends what lies in the outbox, and tells the log how that went. A leader that dies between the two leaves the message to the
  * next one, which sends it under the same id. The messages of one incident reach a receiver in order.
  */
-export class NotificationDispatcher {
+export class NotificationDispatcher implements LeaderTask {
   private readonly loop: LeaderLoop;
+  readonly loops: readonly LeaderLoop[];
   /** Receivers, by the order of their message. */
   private readonly underWay = new Map<number, string>();
 
   constructor(private readonly modules: NotificationDispatcherModules) {
     this.loop = new LeaderLoop(() => this.look(), modules);
-  }
-
-  lead(): void {
-    this.loop.lead();
-  }
-
-  yield(): void {
-    this.loop.yield();
+    this.loops = [this.loop];
   }
 
   /** An entry was applied. */

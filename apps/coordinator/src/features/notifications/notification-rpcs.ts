@@ -8,16 +8,18 @@ import {
 } from '@synod/contracts';
 import type { Command, NotificationSpec } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services, WireNotificationInput, WireSetNotificationResponseInput } from '@synod/wire';
+import type { CallContext } from '@synod/rpc';
+import type { WireNotificationInput, WireSetNotificationResponseInput } from '@synod/wire';
+import { OPERATE, READ } from '../../api/access/permissions.js';
+import { expectReply, patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 import { incidentKeyOf, messageOf, testMessage, titleOf } from './message.js';
 import type { MessageSource } from './message.js';
 import { NO_MAIL_SERVER } from './send.js';
 import type { Send } from './send.js';
-import { expectReply, patienceMs } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 
-export interface NotificationModules extends RpcContext, MessageSource {
+export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, MessageSource {
   readonly send: Send;
   readonly canMail: boolean;
   /** It makes backups by itself, and has no passphrase for them. */
@@ -29,55 +31,112 @@ const KEY_BYTES = 32;
 const MAX_SHOWN_MESSAGES = 100;
 
 /** NotificationService as clients see it. */
-export function notificationServiceHandlers(
-  modules: NotificationModules,
-): Handlers<(typeof services)['NotificationService']> {
+export function notificationRpcs(modules: NotificationRpcModules) {
   const { view, reads } = modules;
-  return {
-    setNotification: unary((request, call) =>
-      set(modules, notificationNameFromWire(request), notificationSpecFromWire(request), call),
-    ),
-    deleteNotification: unary(async (request, call) => {
-      expectReply(
-        await propose(modules, { type: 'deleteNotification', name: notificationNameFromWire(request) }, call),
-        'notificationChanged',
-      );
-      return {};
-    }),
-    redriveNotification: unary(async (request, call) => {
-      const reply = await propose(
-        modules,
-        { type: 'redriveNotification', name: notificationNameFromWire(request) },
-        call,
-      );
-      return { redriven: expectReply(reply, 'notificationRedriven').redriven };
-    }),
-    listNotifications: unary(async (_, call) => {
-      await reads.pass(patienceMs(call.remainingMs));
-      return { notifications: list(modules) };
-    }),
-    testNotification: unary(async (request, call) => {
-      const name = notificationNameFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      call.signal.throwIfAborted();
-      const spec = view.notifications.get(name)?.spec;
-      if (spec === undefined) throw new CommandRefusedError({ code: 'notificationUnknown', name });
-      const message = testMessage(name, modules.wallMs(), modules);
-      const tried = spec.to.map(async (to, index) => {
-        const { error } = await modules.send({ ...message, id: `${message.id}-${index}` }, to, spec.signingKey);
-        return { to: shownReceiver(to), error };
-      });
-      return { receivers: await Promise.all(tried) };
-    }),
-  };
+  return defineRpcs({
+    setNotification: {
+      permission: OPERATE,
+      http: {
+        method: 'PUT',
+        path: '/v1/notifications/{name}',
+        tag: 'notifications',
+        summary: 'Make a notification, or replace it',
+        inPath: ['name'],
+        problems: [404, 409],
+        bodyRequired: true,
+        example: { spec: { to: ['mailto:ops@example.org'] } },
+      },
+      handler: unary((request, call) =>
+        set(modules, notificationNameFromWire(request), notificationSpecFromWire(request), call),
+      ),
+    },
+
+    deleteNotification: {
+      permission: OPERATE,
+      http: {
+        method: 'DELETE',
+        path: '/v1/notifications/{name}',
+        tag: 'notifications',
+        summary: 'Delete a notification',
+        inPath: ['name'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        expectReply(
+          await propose(modules, { type: 'deleteNotification', name: notificationNameFromWire(request) }, call),
+          'notificationChanged',
+        );
+        return {};
+      }),
+    },
+
+    redriveNotification: {
+      permission: OPERATE,
+      http: {
+        method: 'POST',
+        path: '/v1/notifications/{name}:redrive',
+        tag: 'notifications',
+        summary: 'Send again what did not arrive',
+        inPath: ['name'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const reply = await propose(
+          modules,
+          { type: 'redriveNotification', name: notificationNameFromWire(request) },
+          call,
+        );
+        return { redriven: expectReply(reply, 'notificationRedriven').redriven };
+      }),
+    },
+
+    listNotifications: {
+      permission: { roles: READ.roles },
+      http: {
+        method: 'GET',
+        path: '/v1/notifications',
+        tag: 'notifications',
+        summary: 'Notifications, with their incidents',
+      },
+      handler: unary(async (_, call) => {
+        await reads.pass(patienceMs(call.remainingMs));
+        return { notifications: list(modules) };
+      }),
+    },
+
+    testNotification: {
+      permission: { roles: OPERATE.roles },
+      http: {
+        method: 'POST',
+        path: '/v1/notifications/{name}:test',
+        tag: 'notifications',
+        summary: 'Send a test message',
+        inPath: ['name'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const name = notificationNameFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        call.signal.throwIfAborted();
+        const spec = view.notifications.get(name)?.spec;
+        if (spec === undefined) throw new CommandRefusedError({ code: 'notificationUnknown', name });
+        const message = testMessage(name, modules.wallMs(), modules);
+        const tried = spec.to.map(async (to, index) => {
+          const { error } = await modules.send({ ...message, id: `${message.id}-${index}` }, to, spec.signingKey);
+          return { to: shownReceiver(to), error };
+        });
+        return { receivers: await Promise.all(tried) };
+      }),
+    },
+  });
 }
 
-function propose(modules: NotificationModules, command: Command, call: CallContext) {
+function propose(modules: NotificationRpcModules, command: Command, call: CallContext) {
   return modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
 }
 
 async function set(
-  modules: NotificationModules,
+  modules: NotificationRpcModules,
   name: string,
   spec: NotificationSpec,
   call: CallContext,
@@ -100,7 +159,7 @@ async function set(
   return { change, warnings, signingKey: modules.view.notifications.get(name)?.spec.signingKey === made ? made : '' };
 }
 
-function list(modules: NotificationModules): WireNotificationInput[] {
+function list(modules: NotificationRpcModules): WireNotificationInput[] {
   const { notifications } = modules.view;
   const incidents = notifications.incidents();
   const outbox = notifications.outbox();

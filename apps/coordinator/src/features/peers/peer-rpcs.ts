@@ -1,36 +1,36 @@
 import { Metadata } from '@grpc/grpc-js';
-import { decodePaxosMessage, encodePaxosMessage, memberSetToWire, RequestRefusedError } from '@synod/contracts';
 import type { Logger } from '@synod/base';
 import { MESSAGE_FORMAT_VERSION } from '@synod/consensus';
 import type { MemberSet, Message, NodeId } from '@synod/consensus';
+import { decodePaxosMessage, encodePaxosMessage, memberSetToWire, RequestRefusedError } from '@synod/contracts';
 import {
   bidi,
   checkSpeaksAs,
   closed,
   failedPrecondition,
-  notFound,
   serverStream,
   unary,
   writeWithBackpressure,
 } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
 import type {
-  services,
   WireExchangeRequest,
   WireFetchHistoryRequest,
   WireFetchHistoryResponseInput,
   WireGroupIdentityInput,
-  WireJoinGroupRequest,
 } from '@synod/wire';
+import { MEMBERS } from '../../api/access/permissions.js';
+import { answerEach } from '../../api/grpc/answer-each.js';
+import { defineRpcs } from '../../api/rpc.js';
 import type { Roster } from '../../kernel/members/roster.js';
 import type { SnapshotServer } from '../../kernel/snapshots/snapshot-server.js';
 import { GROUP_SUPERSEDED } from '../../kernel/transport/peer-exchange.js';
 import { ADDRESS_HEADER } from '../../kernel/transport/transport.js';
-import { answerEach } from '../../api/grpc/answer-each.js';
 import { answerForwarded } from './forwarding.js';
 import type { ForwardingModules } from './forwarding.js';
 
-export interface PaxosServiceModules extends ForwardingModules {
+export interface PeerRpcModules {
+  readonly forwarding: ForwardingModules;
   readonly receive: (message: Message) => void;
   readonly peerDisconnected: (peer: NodeId) => void;
   readonly logger: Logger;
@@ -42,88 +42,96 @@ export interface PaxosServiceModules extends ForwardingModules {
   /** As the peer was first heard; undefined when it never was. */
   readonly storageIdOf: (peer: NodeId) => string | undefined;
   readonly snapshots: Pick<SnapshotServer, 'serve'>;
-  /** The leader's answer to a coordinator that joins. */
-  readonly join: (request: WireJoinGroupRequest, call: CallContext) => Promise<MemberSet>;
   readonly roster: Roster;
   readonly base: number;
   /** What the group was called before it was restored or recovered, each time. */
   readonly formerClusterIds: readonly string[];
   readonly needsTokens: () => boolean;
   readonly history: (request: WireFetchHistoryRequest) => AsyncIterable<WireFetchHistoryResponseInput>;
-  /** The bytes of a backup that is here; undefined: it isn't. */
-  readonly backup: (name: string) => Promise<AsyncIterable<Uint8Array> | undefined> | undefined;
 }
 
 /** Requests of one follower that wait for an answer, at most; its gateway sends fewer. */
 const MAX_FORWARDED_IN_FLIGHT = 4_096;
 
 /** PaxosService as the other coordinators see it. */
-export function paxosServiceHandlers(modules: PaxosServiceModules): Handlers<(typeof services)['PaxosService']> {
-  return {
-    exchange: bidi(async (stream, call) => {
-      let from: NodeId | undefined;
-      let fellSilent = (): void => undefined;
-      // Says that the stream stands: without an answer the sender would never hear of it.
-      stream.sendMetadata(new Metadata());
-      // Events, and no loop: an iterator's turns would cost each message more than its handling. Nothing waits here.
-      stream.on('data', ({ messages }: WireExchangeRequest) => {
-        try {
-          for (const wire of messages) {
-            const message = decodePaxosMessage(wire);
-            if (wire.from !== from) checkSpeaksAs(wire.from, call);
-            if (from === undefined) {
-              checkVersion(message, modules.logger);
-              if (modules.formerClusterIds.includes(wire.clusterId))
-                throw superseded(wire.clusterId, modules.clusterId);
-              const [address = ''] = stream.metadata.get(ADDRESS_HEADER).map(String);
-              fellSilent = modules.exchangeOpened(
-                wire.from,
-                address,
-                (answer) => void stream.write({ messages: [encodePaxosMessage(answer)] }),
-              );
+export function peerRpcs(modules: PeerRpcModules) {
+  return defineRpcs({
+    exchange: {
+      permission: MEMBERS,
+      handler: bidi(async (stream, call) => {
+        let from: NodeId | undefined;
+        let fellSilent = (): void => undefined;
+        // Says that the stream stands: without an answer the sender would never hear of it.
+        stream.sendMetadata(new Metadata());
+        // Events, and no loop: an iterator's turns would cost each message more than its handling. Nothing waits here.
+        stream.on('data', ({ messages }: WireExchangeRequest) => {
+          try {
+            for (const wire of messages) {
+              const message = decodePaxosMessage(wire);
+              if (wire.from !== from) checkSpeaksAs(wire.from, call);
+              if (from === undefined) {
+                checkVersion(message, modules.logger);
+                if (modules.formerClusterIds.includes(wire.clusterId))
+                  throw superseded(wire.clusterId, modules.clusterId);
+                const [address = ''] = stream.metadata.get(ADDRESS_HEADER).map(String);
+                fellSilent = modules.exchangeOpened(
+                  wire.from,
+                  address,
+                  (answer) => void stream.write({ messages: [encodePaxosMessage(answer)] }),
+                );
+              }
+              from = wire.from;
+              modules.receive(message);
             }
-            from = wire.from;
-            modules.receive(message);
+          } catch (error) {
+            call.fail(error);
           }
-        } catch (error) {
-          call.fail(error);
-        }
-      });
-      await closed(stream);
-      fellSilent();
-      if (from !== undefined) modules.peerDisconnected(from);
-    }),
-    forward: bidi((stream, call) =>
-      answerEach(stream, call, {
-        maxInFlight: MAX_FORWARDED_IN_FLIGHT,
-        requestsOf: (request) => [request],
-        answer: (request) => {
-          const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
-          if (member !== undefined) checkSpeaksAs(member, call);
-          return answerForwarded(modules, request);
-        },
-        repliesOf: (answers) => answers,
+        });
+        await closed(stream);
+        fellSilent();
+        if (from !== undefined) modules.peerDisconnected(from);
       }),
-    ),
-    fetchSnapshot: serverStream(async (request, stream, call) => {
-      checkMember(modules, request, call);
-      for await (const response of modules.snapshots.serve(request.nodeId, request)) {
-        await writeWithBackpressure(stream, response);
-      }
-    }),
-    fetchHistory: serverStream(async (request, stream, call) => {
-      checkMember(modules, request, call);
-      for await (const response of modules.history(request)) await writeWithBackpressure(stream, response);
-    }),
-    fetchBackup: serverStream(async (request, stream, call) => {
-      checkMember(modules, request, call);
-      const parts = await modules.backup(request.name);
-      if (parts === undefined) throw notFound('BACKUP_UNKNOWN', `There is no backup ${request.name} here.`);
-      for await (const data of parts) await writeWithBackpressure(stream, { data: Buffer.from(data) });
-    }),
-    greet: unary(() => ({ group: groupIdentity(modules, modules.roster.set) })),
-    joinGroup: unary(async (request, call) => ({ group: groupIdentity(modules, await modules.join(request, call)) })),
-  };
+    },
+
+    forward: {
+      permission: MEMBERS,
+      handler: bidi((stream, call) =>
+        answerEach(stream, call, {
+          maxInFlight: MAX_FORWARDED_IN_FLIGHT,
+          requestsOf: (request) => [request],
+          answer: (request) => {
+            const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
+            if (member !== undefined) checkSpeaksAs(member, call);
+            return answerForwarded(modules.forwarding, request);
+          },
+          repliesOf: (answers) => answers,
+        }),
+      ),
+    },
+
+    fetchSnapshot: {
+      permission: MEMBERS,
+      handler: serverStream(async (request, stream, call) => {
+        checkMember(modules, request, call);
+        for await (const response of modules.snapshots.serve(request.nodeId, request)) {
+          await writeWithBackpressure(stream, response);
+        }
+      }),
+    },
+
+    fetchHistory: {
+      permission: MEMBERS,
+      handler: serverStream(async (request, stream, call) => {
+        checkMember(modules, request, call);
+        for await (const response of modules.history(request)) await writeWithBackpressure(stream, response);
+      }),
+    },
+
+    greet: {
+      permission: MEMBERS,
+      handler: unary(() => ({ group: groupIdentity(modules, modules.roster.set) })),
+    },
+  });
 }
 
 /** To a member of the group as it was: with others of them it could be a majority, and serve what is long outdated. */
@@ -133,8 +141,8 @@ function superseded(formerClusterId: string, clusterId: string): Error {
 }
 
 /** Without the key of invitations: anybody may ask. */
-function groupIdentity(
-  { clusterId, formerClusterIds, groupId, base, needsTokens }: PaxosServiceModules,
+export function groupIdentity(
+  { clusterId, formerClusterIds, groupId, base, needsTokens }: PeerRpcModules,
   { version, members }: MemberSet,
 ): WireGroupIdentityInput {
   return {
@@ -157,8 +165,8 @@ function checkVersion({ header: { from, formatVersion } }: Message, logger: Logg
 }
 
 /** State and history are for members only. */
-function checkMember(
-  modules: PaxosServiceModules,
+export function checkMember(
+  modules: PeerRpcModules,
   asker: { readonly clusterId: string; readonly groupId: number; readonly nodeId: string; readonly storageId: string },
   call: CallContext,
 ): void {

@@ -4,8 +4,8 @@ import type { RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { aWorker, codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
-import { callPatiently } from '../../testing/calls.spec-support.js';
-import { placementServiceHandlers } from './placement-rpcs.js';
+import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { placementRpcs } from './placement-rpcs.js';
 
 const SECURITY = { insecure: true } as never;
 
@@ -19,7 +19,10 @@ describe('the placement service', () => {
     state = new TestState();
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     const reads = { pass: () => Promise.resolve() } as unknown as ReadGate;
-    server.addService(services.PlacementService, placementServiceHandlers({ view: state.machine, reads }));
+    server.addService(
+      services.PlacementService,
+      handlersFor(services.PlacementService, placementRpcs({ view: state.machine, reads })),
+    );
     address = await server.listen('127.0.0.1:0');
     pool = new ClientPool(services.PlacementService, SECURITY);
   });

@@ -8,58 +8,78 @@ import {
 import type { SimulatePlacementQuery } from '@synod/contracts';
 import type { JobsView, WorkerRecord } from '@synod/jobs';
 import { failedPrecondition, unary } from '@synod/rpc';
-import type { Handlers } from '@synod/rpc';
 import { showPlacement, simulatePlacement } from '@synod/scheduling';
-import type { services } from '@synod/wire';
+import { READ } from '../../api/access/permissions.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 
 /** Questions about placement: they read the state as it is, and change nothing. */
-export function placementServiceHandlers({
-  view,
-  reads,
-}: Pick<RpcContext, 'view' | 'reads'>): Handlers<(typeof services)['PlacementService']> {
-  return {
-    showPlacement: unary(async (request, call) => {
-      const query = showPlacementFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      const { owner, chosen, preferred, keyPlace, ringOwners } = showPlacement(view, query);
-      return {
-        owner: owner ?? '',
-        chosen: chosen ?? '',
-        keyPlace,
-        ringOwners,
-        preferred: preferred.map(({ worker, weight, verdict }) => ({
-          workerId: worker.workerId,
-          verdict: placementVerdicts.toWire[verdict],
-          weight,
-          activeAttempts: worker.activeAttempts,
-          capacity: worker.capacity,
-        })),
-      };
-    }),
-    simulatePlacement: unary(async (request, call) => {
-      const query = simulatePlacementFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      const { workers, moves, ...figures } = simulatePlacement(view, {
-        queue: query.queue,
-        add: joining(view, query),
-        remove: leaving(view, query),
-        placement: query.placement,
-      });
-      return {
-        ...figures,
-        moves: moves.map(({ key, from, to }) => ({ key, from: from ?? '', to: to ?? '' })),
-        workers: workers.map(({ worker, change, ...effect }) => ({
-          ...effect,
-          workerId: worker.workerId,
-          change: workerChanges.toWire[change],
-          activeAttempts: worker.activeAttempts,
-          capacity: worker.capacity,
-        })),
-      };
-    }),
-  };
+export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'>) {
+  return defineRpcs({
+    showPlacement: {
+      permission: { roles: READ.roles },
+      http: {
+        method: 'POST',
+        path: '/v1/placement:show',
+        tag: 'placement',
+        summary: 'Who owns a key, and where a job of it would go now',
+        problems: [404, 409],
+        example: { key: 'customer-1' },
+      },
+      handler: unary(async (request, call) => {
+        const query = showPlacementFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        const { owner, chosen, preferred, keyPlace, ringOwners } = showPlacement(view, query);
+        return {
+          owner: owner ?? '',
+          chosen: chosen ?? '',
+          keyPlace,
+          ringOwners,
+          preferred: preferred.map(({ worker, weight, verdict }) => ({
+            workerId: worker.workerId,
+            verdict: placementVerdicts.toWire[verdict],
+            weight,
+            activeAttempts: worker.activeAttempts,
+            capacity: worker.capacity,
+          })),
+        };
+      }),
+    },
+
+    simulatePlacement: {
+      permission: { roles: READ.roles },
+      http: {
+        method: 'POST',
+        path: '/v1/placement:simulate',
+        tag: 'placement',
+        summary: 'What would move if workers came or went',
+        problems: [404, 409],
+        example: { add: 1 },
+      },
+      handler: unary(async (request, call) => {
+        const query = simulatePlacementFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        const { workers, moves, ...figures } = simulatePlacement(view, {
+          queue: query.queue,
+          add: joining(view, query),
+          remove: leaving(view, query),
+          placement: query.placement,
+        });
+        return {
+          ...figures,
+          moves: moves.map(({ key, from, to }) => ({ key, from: from ?? '', to: to ?? '' })),
+          workers: workers.map(({ worker, change, ...effect }) => ({
+            ...effect,
+            workerId: worker.workerId,
+            change: workerChanges.toWire[change],
+            activeAttempts: worker.activeAttempts,
+            capacity: worker.capacity,
+          })),
+        };
+      }),
+    },
+  });
 }
 
 function leaving(view: JobsView, { remove }: SimulatePlacementQuery): ReadonlySet<string> {

@@ -1,11 +1,12 @@
 import type { AssignJobs, Command, CommandReply } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import { VirtualClock } from '@synod/testkit';
-import { WorkerLiveness } from '../workers/worker-liveness.js';
+import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { aWorker, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
 import { LostDeclarer } from '../workers/lost-declarer.js';
-import { PlannerLoop } from './planner-loop.js';
 import { WorkerEvictor } from '../workers/worker-evictor.js';
+import { WorkerLiveness } from '../workers/worker-liveness.js';
+import { PlannerLoop } from './planner-loop.js';
 
 interface Proposed {
   readonly command: Command;
@@ -79,7 +80,7 @@ class TestLoop {
 describe('planner loop', () => {
   it('many wakes of one turn make one pass', async () => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1');
     test.state.submit(3);
     for (let count = 0; count < 10; count += 1) test.loop.wake();
@@ -93,17 +94,17 @@ describe('planner loop', () => {
     test.state.submit(1);
     test.loop.wake();
     await settled();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1');
-    test.loop.yield();
-    test.loop.yield();
+    stopLeaderTask(test.loop);
+    stopLeaderTask(test.loop);
     await test.pass(1_000, ['w1']);
     expect(test.proposed).toEqual([]);
   });
 
   it('a job and a worker that nobody told of meet within 200 ms', async () => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1');
     test.state.submit(1);
     await test.pass(200);
@@ -113,7 +114,7 @@ describe('planner loop', () => {
   it('a worker that is not heard gets nothing until it is', async () => {
     const test = new TestLoop();
     test.open('w1');
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.state.submit(1);
     await test.pass(1_000);
     expect(test.proposed).toEqual([]);
@@ -124,7 +125,7 @@ describe('planner loop', () => {
 
   it('four passes of a thousand are under way at most; each that is applied makes room for the next', async () => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1', 10_000);
     test.state.submit(6_500);
     test.loop.wake();
@@ -141,7 +142,7 @@ describe('planner loop', () => {
   it('a pass that takes long is cut short, and the next goes on behind it', async () => {
     const test = new TestLoop();
     test.msPerRead = 1;
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1', 10_000);
     test.state.submit(300);
     test.loop.wake();
@@ -154,7 +155,7 @@ describe('planner loop', () => {
 
   it('a plan that was refused is planned again', async () => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1');
     test.state.submit(2);
     test.loop.wake();
@@ -167,14 +168,14 @@ describe('planner loop', () => {
 
   it('what an earlier leadership had under way counts for nothing in the next, even when it is settled then', async () => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1');
     test.state.submit(2);
     test.loop.wake();
     await settled();
     const old = test.proposed.shift();
-    test.loop.yield();
-    test.loop.lead();
+    stopLeaderTask(test.loop);
+    startLeaderTask(test.loop);
     test.liveness.heardFrom('w1', 1);
     test.loop.wake();
     await settled();
@@ -188,7 +189,7 @@ describe('planner loop', () => {
 describe('declaring lost', () => {
   const assigned = async (jobs: number, lostAfterMs = 10_000): Promise<TestLoop> => {
     const test = new TestLoop();
-    test.loop.lead();
+    startLeaderTask(test.loop);
     test.open('w1', 20_000);
     for (let left = jobs; left > 0; left -= 1_000) {
       for (const jobId of test.state.submit(Math.min(left, 1_000), { lostAfterMs })) test.state.assign(jobId, 'w1');
@@ -247,7 +248,7 @@ describe('declaring lost', () => {
   it('a leadership that ended during the confirmation declares nothing', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(4_000);
-    test.loop.yield();
+    stopLeaderTask(test.loop);
     test.confirms[0]?.resolve();
     await settled();
     expect(test.proposed).toEqual([]);

@@ -1,10 +1,9 @@
 import type { Clock, Timers } from '@synod/base';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
-import type { WorkerLiveness } from '../workers/worker-liveness.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
-import type { LostDeclarer } from '../workers/lost-declarer.js';
-import type { WorkerEvictor } from '../workers/worker-evictor.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import type { LostDeclarer, WorkerEvictor, WorkerLiveness } from '../workers/index.js';
 
 export interface PlannerLoopModules {
   readonly planner: Planner;
@@ -30,7 +29,8 @@ const MAX_PASSES_IN_FLIGHT = 4;
 const LOOK_INTERVAL_MS = 200;
 
 /** What only the leader does: plans when something changed, and looks for what was unheard too long or drains for too long. */
-export class PlannerLoop {
+export class PlannerLoop implements LeaderTask {
+  readonly loops: readonly LeaderLoop[];
   private readonly planning: LeaderLoop;
   private readonly looking: LeaderLoop;
   private inFlight = 0;
@@ -38,6 +38,7 @@ export class PlannerLoop {
   constructor(private readonly modules: PlannerLoopModules) {
     this.planning = new LeaderLoop(() => this.plan(), modules);
     this.looking = new LeaderLoop(() => this.look(), modules);
+    this.loops = [this.planning, this.looking];
   }
 
   /** Passes whose command is neither applied nor refused. */
@@ -45,20 +46,13 @@ export class PlannerLoop {
     return this.inFlight;
   }
 
-  /** This node leads and serves; the state holds all that was recovered. */
-  lead(): void {
-    if (!this.planning.lead()) return;
+  onLeadershipGained(): void {
     this.inFlight = 0;
     this.modules.planner.reset();
     this.modules.liveness.reset();
-    this.looking.lead();
   }
 
-  /** This node no longer leads, or stops. */
-  yield(): void {
-    if (!this.planning.leading) return;
-    this.planning.yield();
-    this.looking.yield();
+  onLeadershipLost(): void {
     this.modules.planner.reset();
   }
 

@@ -10,17 +10,16 @@ import {
 } from '@synod/contracts';
 import type { Command, QueueRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services } from '@synod/wire';
+import type { CallContext } from '@synod/rpc';
 import { checkQueue, maySee } from '../../api/access/caller.js';
-import { headWaitsMs, readyForMs } from '../stats/job-times.js';
+import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
 import { expectReply, patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { headWaitsMs, readyForMs } from '../stats/index.js';
 
 /** QueueService as clients see it. */
-export function queueServiceHandlers(
-  modules: RpcContext & { readonly wallMs: () => number },
-): Handlers<(typeof services)['QueueService']> {
+export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'> & { readonly wallMs: () => number }) {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
     const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
@@ -37,33 +36,119 @@ export function queueServiceHandlers(
       oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
     }));
   };
-  return {
-    listQueues: unary(async (_, call) => {
-      await reads.pass(patienceMs(call.remainingMs));
-      return { queues: shown(view.queues().filter(({ queue }) => maySee(call, queue))) };
-    }),
-    getQueue: unary(async (request, call) => {
-      const queue = queueNameFromWire(request);
-      checkQueue(call, queue);
-      await reads.pass(patienceMs(call.remainingMs));
-      const record = view.queue(queue);
-      if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
-      return { queue: shown([record])[0] };
-    }),
-    setQueue: unary((request, call) => change(setQueueFromWire(request), call)),
-    pauseQueue: unary((request, call) => change(pauseQueueFromWire(request), call)),
-    resumeQueue: unary((request, call) => change(resumeQueueFromWire(request), call)),
-    resetQueue: unary(async (request, call) => {
-      await change(resetQueueFromWire(request), call);
-      return {};
-    }),
-    redriveQueue: unary(async (request, call) => {
-      const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
-      const { redriven, more } = expectReply(
-        await propose(redriveQueueFromWire(request), options, call),
-        'queueRedriven',
-      );
-      return { redriven, more };
-    }),
-  };
+  return defineRpcs({
+    listQueues: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/queues',
+        tag: 'queues',
+        summary: 'Queues with their limits and how many jobs they hold',
+      },
+      handler: unary(async (_, call) => {
+        await reads.pass(patienceMs(call.remainingMs));
+        return { queues: shown(view.queues().filter(({ queue }) => maySee(call, queue))) };
+      }),
+    },
+
+    getQueue: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/queues/{queue}',
+        tag: 'queues',
+        summary: 'One queue',
+        inPath: ['queue'],
+        responseField: 'queue',
+        problems: [404],
+      },
+      handler: unary(async (request, call) => {
+        const queue = queueNameFromWire(request);
+        checkQueue(call, queue);
+        await reads.pass(patienceMs(call.remainingMs));
+        const record = view.queue(queue);
+        if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
+        return { queue: shown([record])[0] };
+      }),
+    },
+
+    setQueue: {
+      permission: OPERATE_QUEUE,
+      http: {
+        method: 'PUT',
+        path: '/v1/queues/{queue}',
+        tag: 'queues',
+        summary: 'Set the limits of a queue',
+        inPath: ['queue'],
+        bodyRequired: true,
+        problems: [409],
+        example: { settings: { maxRunning: 4 } },
+      },
+      handler: unary((request, call) => change(setQueueFromWire(request), call)),
+    },
+
+    pauseQueue: {
+      permission: OPERATE_QUEUE,
+      http: {
+        method: 'POST',
+        path: '/v1/queues/{queue}:pause',
+        tag: 'queues',
+        summary: 'Start nothing more of a queue',
+        inPath: ['queue'],
+        problems: [409],
+        example: { reason: 'the server is down' },
+      },
+      handler: unary((request, call) => change(pauseQueueFromWire(request), call)),
+    },
+
+    resumeQueue: {
+      permission: OPERATE_QUEUE,
+      http: {
+        method: 'POST',
+        path: '/v1/queues/{queue}:resume',
+        tag: 'queues',
+        summary: 'End a pause',
+        inPath: ['queue'],
+        problems: [409],
+      },
+      handler: unary((request, call) => change(resumeQueueFromWire(request), call)),
+    },
+
+    resetQueue: {
+      permission: OPERATE_QUEUE,
+      http: {
+        method: 'DELETE',
+        path: '/v1/queues/{queue}',
+        tag: 'queues',
+        summary: 'Take off all that is set of a queue; its jobs stay',
+        inPath: ['queue'],
+        inQuery: ['ifRevision'],
+        problems: [409],
+      },
+      handler: unary(async (request, call) => {
+        await change(resetQueueFromWire(request), call);
+        return {};
+      }),
+    },
+
+    redriveQueue: {
+      permission: OPERATE_QUEUE,
+      http: {
+        method: 'POST',
+        path: '/v1/queues/{queue}:redrive',
+        tag: 'queues',
+        summary: 'Run failed and expired jobs of a queue again',
+        inPath: ['queue'],
+        problems: [409],
+      },
+      handler: unary(async (request, call) => {
+        const options = { sheddable: false, timeoutMs: patienceMs(call.remainingMs) };
+        const { redriven, more } = expectReply(
+          await propose(redriveQueueFromWire(request), options, call),
+          'queueRedriven',
+        );
+        return { redriven, more };
+      }),
+    },
+  });
 }

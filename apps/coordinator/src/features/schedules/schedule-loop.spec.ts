@@ -1,6 +1,7 @@
 import { formatTiming } from '@synod/cron';
 import type { Command, CommandReply, ScheduleSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
+import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { ScheduleLoop } from './schedule-loop.js';
 
@@ -31,7 +32,7 @@ function setUp() {
       },
     });
     loops.push(loop);
-    loop.lead();
+    startLeaderTask(loop);
     return loop;
   };
   const set = (scheduleId: string, changes: Partial<ScheduleSpec> = {}) => {
@@ -64,7 +65,7 @@ describe('the schedule loop of a leader', () => {
     await advance(clock, 3_000, 1);
     log.loses = true;
     await advance(clock, 2_500, 1);
-    first.yield();
+    stopLeaderTask(first);
     log.loses = false;
     newLeader();
     await advance(clock, 2_000, 1);

@@ -4,6 +4,7 @@ import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs';
 import { DueSchedules } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 
 export interface ScheduleLoopModules {
   readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs'>;
@@ -27,7 +28,8 @@ const SETTLED_AT_ONCE = 20;
  * the state machine, which takes a proposal only if it was computed from the state that it finds. So whatever becomes of this leader,
  * the next one goes on exactly behind what was decided.
  */
-export class ScheduleLoop {
+export class ScheduleLoop implements LeaderTask {
+  readonly loops: readonly LeaderLoop[];
   private readonly due: DueSchedules;
   private readonly times = new KeptTimes();
   /** Computes next times in portions: between two of them the event loop is free. */
@@ -42,19 +44,15 @@ export class ScheduleLoop {
       return isMore ? 0 : Infinity;
     }, modules);
     this.deciding = new LeaderLoop(() => this.decide(), modules);
+    this.loops = [this.deciding, this.settling];
   }
 
-  lead(): void {
-    if (this.settling.leading) return;
+  onLeadershipGained(): void {
     this.due.reset();
     for (const scheduleId of this.modules.view.scheduleIds()) this.due.changed(scheduleId);
-    this.deciding.lead();
-    this.settling.lead();
   }
 
-  yield(): void {
-    this.settling.yield();
-    this.deciding.yield();
+  onLeadershipLost(): void {
     this.due.reset();
     this.times.clear();
   }

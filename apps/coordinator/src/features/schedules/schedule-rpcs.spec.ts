@@ -6,8 +6,8 @@ import { services } from '@synod/wire';
 import type { WireScheduleSpecInput } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
-import { callPatiently } from '../../testing/calls.spec-support.js';
-import { scheduleServiceHandlers } from './schedule-rpcs.js';
+import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { scheduleRpcs } from './schedule-rpcs.js';
 
 const SECURITY = { insecure: true } as never;
 const SECOND = 1_000;
@@ -43,7 +43,7 @@ describe('the schedule service', () => {
       return Promise.resolve(state.apply(command).replies[0] as CommandReply);
     };
     const context = { view: state.machine, reads, propose, wallMs: () => state.nowMs };
-    server.addService(services.ScheduleService, scheduleServiceHandlers(context as never));
+    server.addService(services.ScheduleService, handlersFor(services.ScheduleService, scheduleRpcs(context as never)));
     address = await server.listen('127.0.0.1:0');
     pool = new ClientPool(services.ScheduleService, SECURITY);
   });

@@ -17,21 +17,24 @@ import { previewTimes } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services, WireScheduleInput } from '@synod/wire';
+import type { CallContext } from '@synod/rpc';
+import type { WireScheduleInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
-import { ScheduleTimes } from './schedule-times.js';
-import { calendar } from './calendar.js';
-import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
+import { READ, SUBMIT } from '../../api/access/permissions.js';
+import { time } from '../../api/http/query-time.js';
 import { expectReply, patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { calendar } from './calendar.js';
+import { ScheduleTimes } from './schedule-times.js';
+import { timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { setSchedule } from './set-schedule.js';
 
-interface Modules extends ScheduleServiceModules {
+interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
 }
 
-export interface ScheduleServiceModules extends RpcContext {
+export interface ScheduleRpcModules extends RpcContext {
   readonly wallMs: () => number;
 }
 
@@ -39,71 +42,203 @@ const MAX_PAGE_BYTES = 4 * 2 ** 20;
 const SHOWN_AT_ONCE = 20;
 
 /** ScheduleService as clients see it. */
-export function scheduleServiceHandlers(given: ScheduleServiceModules): Handlers<(typeof services)['ScheduleService']> {
-  const modules: Modules = { ...given, times: new ScheduleTimes() };
-  const { view, reads } = modules;
+export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
+  const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes() };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
     expectReply(await propose(command, call), 'scheduleChanged');
-  return {
-    setSchedule: unary(async (request, call) => {
-      const readPoint = () => reads.pass(patienceMs(call.remainingMs));
-      const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
-      const { revision, change: what } = expectReply(reply, 'scheduleChanged');
-      return { revision, change: what };
-    }),
-    getSchedule: unary(async (request, call) => {
-      const scheduleId = scheduleIdFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      const record = known(modules, scheduleId);
-      checkSpec(call, record.spec.job);
-      return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
-    }),
-    listSchedules: unary(async (request, call) => {
-      const { limit, afterScheduleId } = listSchedulesFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      const page = view.listSchedules(afterScheduleId, limit + 1);
-      const records = fitting(page.slice(0, limit));
-      const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
-      const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
-      return { schedules: await allShown(modules, visible), nextPageToken };
-    }),
-    deleteSchedule: unary(async (request, call) => {
-      await change(deleteScheduleFromWire(request), call);
-      return {};
-    }),
-    pauseSchedule: unary(async (request, call) => {
-      const reply = await change(pauseScheduleFromWire(request, true), call);
-      return { changed: reply.change !== 'unchanged' };
-    }),
-    resumeSchedule: unary(async (request, call) => {
-      const reply = await change(pauseScheduleFromWire(request, false), call);
-      return { changed: reply.change !== 'unchanged' };
-    }),
-    triggerSchedule: unary(async (request, call) => {
-      const reply = expectReply(await propose(triggerScheduleFromWire(request), call), 'scheduleTriggered');
-      const { outcome, reason, jobId = '' } = reply;
-      return { outcome: firingOutcomes.toWire[outcome], reason, jobId };
-    }),
-    backfillSchedule: unary(async (request, call) => {
-      const query = backfillScheduleFromWire(request, modules.wallMs());
-      await reads.pass(patienceMs(call.remainingMs));
-      checkSpec(call, known(modules, query.scheduleId).spec.job);
-      return backfill(modules, query, (command) => propose(command, call));
-    }),
-    getCalendar: unary(async (request, call) => {
-      const query = calendarFromWire(request, modules.wallMs());
-      await reads.pass(patienceMs(call.remainingMs));
-      return calendar(modules, query, call);
-    }),
-    previewSchedule: unary(async (request, call) => {
-      const query = previewScheduleFromWire(request);
-      await reads.pass(patienceMs(call.remainingMs));
-      if ('scheduleId' in query.of) checkSpec(call, known(modules, query.of.scheduleId).spec.job);
-      return { nominalMs: preview(modules, query) };
-    }),
-  };
+  return defineRpcs({
+    setSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'PUT',
+        path: '/v1/schedules/{scheduleId}',
+        tag: 'schedules',
+        summary: 'Make a schedule, or replace its definition',
+        inPath: ['scheduleId'],
+        bodyRequired: true,
+        problems: [409],
+        example: {
+          spec: {
+            cron: '30 2 * * *',
+            timeZone: 'Europe/Berlin',
+            job: { exec: { command: 'echo', args: ['good night'] } },
+          },
+        },
+      },
+      handler: unary(async (request, call) => {
+        const readPoint = () => reads.pass(patienceMs(call.remainingMs));
+        const reply = await setSchedule({ view, readPoint, propose: (command) => propose(command, call) }, request);
+        const { revision, change: what } = expectReply(reply, 'scheduleChanged');
+        return { revision, change: what };
+      }),
+    },
+
+    getSchedule: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/schedules/{scheduleId}',
+        tag: 'schedules',
+        summary: 'One schedule with its ledger of firings',
+        inPath: ['scheduleId'],
+        responseField: 'schedule',
+        problems: [404],
+      },
+      handler: unary(async (request, call) => {
+        const scheduleId = scheduleIdFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        const record = known(modules, scheduleId);
+        checkSpec(call, record.spec.job);
+        return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
+      }),
+    },
+
+    listSchedules: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/schedules',
+        tag: 'schedules',
+        summary: 'Schedules in order of their ids, a page at a time',
+        inQuery: ['pageSize', 'pageToken'],
+      },
+      handler: unary(async (request, call) => {
+        const { limit, afterScheduleId } = listSchedulesFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        const page = view.listSchedules(afterScheduleId, limit + 1);
+        const records = fitting(page.slice(0, limit));
+        const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
+        const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
+        return { schedules: await allShown(modules, visible), nextPageToken };
+      }),
+    },
+
+    deleteSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'DELETE',
+        path: '/v1/schedules/{scheduleId}',
+        tag: 'schedules',
+        summary: 'Delete a schedule; its jobs go on',
+        inPath: ['scheduleId'],
+        inQuery: ['ifRevision'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        await change(deleteScheduleFromWire(request), call);
+        return {};
+      }),
+    },
+
+    pauseSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules/{scheduleId}:pause',
+        tag: 'schedules',
+        summary: 'Fire no more until it is resumed',
+        inPath: ['scheduleId'],
+        problems: [404, 409],
+        example: { reason: 'holidays' },
+      },
+      handler: unary(async (request, call) => {
+        const reply = await change(pauseScheduleFromWire(request, true), call);
+        return { changed: reply.change !== 'unchanged' };
+      }),
+    },
+
+    resumeSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules/{scheduleId}:resume',
+        tag: 'schedules',
+        summary: 'End a pause',
+        inPath: ['scheduleId'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const reply = await change(pauseScheduleFromWire(request, false), call);
+        return { changed: reply.change !== 'unchanged' };
+      }),
+    },
+
+    triggerSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules/{scheduleId}:trigger',
+        tag: 'schedules',
+        summary: 'Fire now',
+        inPath: ['scheduleId'],
+        problems: [404, 409],
+      },
+      handler: unary(async (request, call) => {
+        const reply = expectReply(await propose(triggerScheduleFromWire(request), call), 'scheduleTriggered');
+        const { outcome, reason, jobId = '' } = reply;
+        return { outcome: firingOutcomes.toWire[outcome], reason, jobId };
+      }),
+    },
+
+    backfillSchedule: {
+      permission: SUBMIT,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules/{scheduleId}:backfill',
+        tag: 'schedules',
+        summary: 'Fire for the nominal times of a stretch of time',
+        inPath: ['scheduleId'],
+        bodyRequired: true,
+        problems: [404, 409],
+        example: { fromMs: '1767225600000', toMs: '1767312000000' },
+      },
+      handler: unary(async (request, call) => {
+        const query = backfillScheduleFromWire(request, modules.wallMs());
+        await reads.pass(patienceMs(call.remainingMs));
+        checkSpec(call, known(modules, query.scheduleId).spec.job);
+        return backfill(modules, query, (command) => propose(command, call));
+      }),
+    },
+
+    getCalendar: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/schedules:calendar',
+        tag: 'schedules',
+        summary: 'Past and coming times of schedules',
+        inQuery: ['scheduleId', 'pageToken'],
+        problems: [404],
+        times: { from: time('Nominal times from this one on'), to: time('Nominal times before this one', true) },
+      },
+      handler: unary(async (request, call) => {
+        const query = calendarFromWire(request, modules.wallMs());
+        await reads.pass(patienceMs(call.remainingMs));
+        return calendar(modules, query, call);
+      }),
+    },
+
+    previewSchedule: {
+      permission: READ,
+      http: {
+        method: 'POST',
+        path: '/v1/schedules:preview',
+        tag: 'schedules',
+        summary: 'The next times of a schedule, or of a timing',
+        bodyRequired: true,
+        problems: [404],
+        example: { cron: '30 2 * * *', timeZone: 'Europe/Berlin', count: 5 },
+      },
+      handler: unary(async (request, call) => {
+        const query = previewScheduleFromWire(request);
+        await reads.pass(patienceMs(call.remainingMs));
+        if ('scheduleId' in query.of) checkSpec(call, known(modules, query.of.scheduleId).spec.job);
+        return { nominalMs: preview(modules, query) };
+      }),
+    },
+  });
 }
 
 /** The first that one message has room for: one at least. */

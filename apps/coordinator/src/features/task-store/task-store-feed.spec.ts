@@ -5,6 +5,7 @@ import { MemoryHistoryStore } from '@synod/storage';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { VirtualClock } from '@synod/testkit';
 import { History } from '../../kernel/history/history.js';
+import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
 import { StayingJobs } from './staying-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
@@ -72,7 +73,7 @@ describe('the feed of a task store', () => {
     const { clock, store, feed, end, deadLetters } = setUp();
     deadLetters.push(aFinishedJob(99, { state: 'failed' }));
     const ids = [...end(1), mintJobId(0, 99, 0)];
-    feed.lead();
+    startLeaderTask(feed);
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
     store.jobs.clear();
@@ -93,7 +94,7 @@ describe('the feed of a task store', () => {
       await advance(clock, 60_000);
     }
     store.away = false;
-    feed.lead();
+    startLeaderTask(feed);
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
     for (let minute = 0; minute < 3; minute += 1) await advance(clock, 60_000);
@@ -105,7 +106,7 @@ describe('the feed of a task store', () => {
     const ids = end(3);
     await advance(clock, 1_000);
     expect([store.jobs.size, feed.status]).toEqual([0, undefined]);
-    feed.lead();
+    startLeaderTask(feed);
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
     ids.push(...end(2));
@@ -114,7 +115,7 @@ describe('the feed of a task store', () => {
     const [, second = new Uint8Array()] = store.jobs.values();
     expect(decodeJobJson(second)).toEqual(aFinishedJob(2, { finishedAtMs: clock.wallMs() - 1_400 }));
     expect(feed.status).toEqual({ use: 'taskStore', place: 'Redis', problem: '', sinceMs: undefined });
-    feed.yield();
+    stopLeaderTask(feed);
     end(1);
     await advance(clock, 10_000);
     expect(store.jobs.size).toBe(5);
@@ -122,7 +123,7 @@ describe('the feed of a task store', () => {
 
   it('catches up by itself after an outage, and says so meanwhile', async () => {
     const { clock, store, feed, end } = setUp();
-    feed.lead();
+    startLeaderTask(feed);
     end(2);
     await advance(clock, 200);
     store.away = true;
@@ -142,7 +143,7 @@ describe('the feed of a task store', () => {
     ['went back to an earlier state', '3.0'],
   ])('a store that %s is filled again from there, though no job ends', async (_what, position) => {
     const { clock, store, feed, end } = setUp();
-    feed.lead();
+    startLeaderTask(feed);
     const ids = end(10);
     await advance(clock, 200);
     store.at = position;
@@ -153,7 +154,7 @@ describe('the feed of a task store', () => {
 
   it('a new leader goes on where the store is, also when the one before is still at work', async () => {
     const { clock, store, feed, feedOf, end } = setUp();
-    feed.lead();
+    startLeaderTask(feed);
     end(5);
     await advance(clock, 200);
     const next = feedOf();
@@ -165,8 +166,8 @@ describe('the feed of a task store', () => {
     const [sixth = ''] = end(1);
     await advance(clock, 200);
     expect(store.jobs.has(sixth)).toBe(false);
-    feed.yield();
-    next.lead();
+    stopLeaderTask(feed);
+    startLeaderTask(next);
     const [seventh] = end(1);
     await advance(clock, 6_000);
     expect([[...store.jobs.keys()].at(-1), store.at]).toEqual([seventh, '7.0']);
@@ -176,7 +177,7 @@ describe('the feed of a task store', () => {
     const { clock, store, history, feed, end } = setUp();
     end(2);
     await history.skipTo(5, 'c2');
-    feed.lead();
+    startLeaderTask(feed);
     await advance(clock, 6_000);
     expect(store.at).toBe('');
     await history.fetched([], { slot: 6, part: 0 });
@@ -187,7 +188,7 @@ describe('the feed of a task store', () => {
   it('says when the store has dropped something to make room', async () => {
     const { clock, store, feed } = setUp();
     store.evictedKeys = 7;
-    feed.lead();
+    startLeaderTask(feed);
     await advance(clock, 100);
     expect(feed.status?.problem).toMatch(/dropped 7 keys .*allkeys-lru/);
   });

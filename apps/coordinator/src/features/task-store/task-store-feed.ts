@@ -4,10 +4,11 @@ import type { JobRecord } from '@synod/jobs';
 import type { BlockKey, BlockRecords } from '@synod/storage';
 import { TaskStoreError } from '@synod/task-store';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
-import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { History, HistoryReader } from '../../kernel/history/history.js';
-import type { StayingJobs } from './staying-jobs.js';
+import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
+import type { StayingJobs } from './staying-jobs.js';
 
 export interface TaskStoreFeedModules {
   readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
@@ -44,8 +45,10 @@ const BEHIND_MS = 10_000;
  * place in the log that it has reached, and takes only what follows it. So a new leader goes on where the one before ended; a store that went
  * back to an earlier state, or lost everything, is filled again from there; and nothing waits for any of that.
  */
-export class TaskStoreFeed implements HistoryReader {
+export class TaskStoreFeed implements HistoryReader, LeaderTask {
+  readonly runsWhileHeld = true;
   private readonly loop: LeaderLoop;
+  readonly loops: readonly LeaderLoop[];
   /** Undefined: the store has to be asked. */
   private position: string | undefined;
   /** Where this leader has left it. */
@@ -64,6 +67,7 @@ export class TaskStoreFeed implements HistoryReader {
 
   constructor(private readonly modules: TaskStoreFeedModules) {
     this.loop = new LeaderLoop(() => this.look(), modules);
+    this.loops = [this.loop];
   }
 
   /** Undefined where another coordinator feeds it. */
@@ -74,14 +78,12 @@ export class TaskStoreFeed implements HistoryReader {
     return { use: 'taskStore', place: this.modules.place, problem, sinceMs: this.failingSinceMs };
   }
 
-  lead(): void {
+  onLeadershipGained(): void {
     this.position = undefined;
-    this.loop.lead();
   }
 
-  yield(): void {
+  onLeadershipLost(): void {
     this.modules.staying.forget();
-    this.loop.yield();
   }
 
   /** Jobs have ended. */

@@ -1,16 +1,9 @@
-import type { Clock } from '@synod/base';
-import type { JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
-import { ScheduleTimes } from '../schedules/schedule-times.js';
-import { durationMs, waitMs } from '../stats/job-times.js';
-import { OUTCOMES } from '../stats/tally.js';
-
-// What became of jobs, schedules and notifications.
+import { durationMs, OUTCOMES, waitMs } from '../stats/index.js';
 
 /** Seconds. */
 const JOB_BUCKETS = [0.01, 0.1, 0.5, 1, 5, 15, 60, 300, 900, 3_600, 14_400, 86_400];
-/** As many as one metric shows. */
-const MAX_SCHEDULES = 1_000;
 
 /** For the leader: told of the jobs that end. So the sum over all coordinators has each job once. */
 export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRecord[]) => void {
@@ -43,70 +36,4 @@ export function endedJobMetrics(metrics: ExposedMetrics): (jobs: readonly JobRec
     for (const [queue, ofQueue] of counts)
       for (const outcome of OUTCOMES) finished.add(ofQueue[outcome] ?? 0, { queue, outcome });
   };
-}
-
-export function addScheduleMetrics(
-  metrics: ExposedMetrics,
-  view: Pick<JobsView, 'listSchedules'>,
-  clock: Pick<Clock, 'wallMs'>,
-): void {
-  const times = new ScheduleTimes();
-  const ofSchedules = (
-    name: string,
-    help: string,
-    read: (schedule: ScheduleRecord) => number | boolean | undefined,
-  ): void => {
-    metrics.observed(name, help, ['schedule'], () =>
-      view.listSchedules('', MAX_SCHEDULES).flatMap((record) => {
-        const value = read(record);
-        return value === undefined ? [] : { value: Number(value), labels: { schedule: record.scheduleId } };
-      }),
-    );
-  };
-  ofSchedules(
-    'synod_schedule_last_success_timestamp_seconds',
-    'When a job of it last succeeded; absent before the first',
-    ({ results }) => results?.lastSuccessMs && results.lastSuccessMs / 1_000,
-  );
-  ofSchedules('synod_schedule_failed', '1 when its last job failed or expired', ({ results }) =>
-    ['failed', 'expired'].includes(results?.lastResult?.state ?? ''),
-  );
-  ofSchedules(
-    'synod_schedule_late',
-    '1 while it is late',
-    (record) => times.lateSinceMs(record, clock.wallMs()) !== undefined,
-  );
-  ofSchedules('synod_schedule_paused', '1 while it is paused', ({ paused }) => paused);
-  ofSchedules(
-    'synod_schedule_missed_times',
-    'Nominal times that were decided too late to fire',
-    ({ counts }) => counts.missed,
-  );
-  ofSchedules(
-    'synod_schedule_skipped_times',
-    'Nominal times that its overlap policy or a limit was against',
-    ({ counts }) => counts.skipped,
-  );
-}
-
-export function addNotificationMetrics(
-  metrics: ExposedMetrics,
-  { notifications }: Pick<JobsView, 'notifications'>,
-): void {
-  metrics.observed(
-    'synod_notification_unsent_messages',
-    'Messages that are still tried (waiting), or no longer (dead)',
-    ['notification', 'state'],
-    () => {
-      const outbox = notifications.outbox();
-      return notifications.all().flatMap(({ name: notification }) => {
-        const unsent = outbox.filter(({ incident }) => incident.notification === notification);
-        const dead = unsent.filter(({ nextTryMs }) => nextTryMs === undefined).length;
-        return [
-          { value: unsent.length - dead, labels: { notification, state: 'waiting' } },
-          { value: dead, labels: { notification, state: 'dead' } },
-        ];
-      });
-    },
-  );
 }

@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { JobRecord } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { attributes, spansOf } from './job-spans.js';
 
 export interface TraceExportModules {
@@ -16,8 +17,9 @@ const SPANS_AT_ONCE = 1_000;
 const MAX_WAITING_SPANS = 20_000;
 
 /** On the leader: sends a trace of each job that ends to a collector. What doesn't get there is dropped: nothing waits for traces. */
-export class TraceExport {
+export class TraceExport implements LeaderTask {
   private readonly loop: LeaderLoop;
+  readonly loops: readonly LeaderLoop[];
   private readonly url: string;
   private waiting: object[] = [];
   private isDropping = false;
@@ -28,14 +30,10 @@ export class TraceExport {
   ) {
     this.url = endpoint.replace(/(?:\/v1\/traces)?$/, '/v1/traces');
     this.loop = new LeaderLoop(() => (this.waiting.length === 0 ? Infinity : this.send()), modules);
+    this.loops = [this.loop];
   }
 
-  lead(): void {
-    this.loop.lead();
-  }
-
-  yield(): void {
-    this.loop.yield();
+  onLeadershipLost(): void {
     this.waiting = [];
   }
 

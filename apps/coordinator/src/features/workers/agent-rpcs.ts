@@ -1,38 +1,27 @@
 import { attemptRefFromWire, ballotToWire, heartbeatFromWire, RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandReply } from '@synod/jobs';
-import {
-  bidi,
-  checkSpeaksAs,
-  clientStream,
-  invalidArgument,
-  messagesOf,
-  resourceExhausted,
-  rpcError,
-  tryWrite,
-  unary,
-  unavailable,
-} from '@synod/rpc';
-import type { CallContext, Handlers } from '@synod/rpc';
-import type { services, WireGetJobLogsResponse, WireHeartbeatRequest, WirePushLogsRequest } from '@synod/wire';
-import { checkHello, isOwnHeartbeat, sessionModulesFor } from './worker-calls.js';
+import { bidi, checkSpeaksAs, messagesOf, resourceExhausted, tryWrite, unary } from '@synod/rpc';
+import type { WireHeartbeatRequest } from '@synod/wire';
+import { WORK } from '../../api/access/permissions.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { RpcHandlers } from '../../api/rpc.js';
 import { AgentSession } from './agent-session.js';
 import type { AgentSessionModules } from './agent-session.js';
 import type { AgentSessions } from './agent-sessions.js';
 import type { Acknowledge, HeartbeatHub } from './heartbeat-hub.js';
 import type { HeartbeatPace } from './heartbeat-pace.js';
-import type { LogTails } from '../logs/log-tails.js';
-import { patienceMs } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
+import { checkHello, isOwnHeartbeat, sessionModulesFor } from './worker-calls.js';
 
-export interface AgentServiceModules {
+export interface AgentRpcModules {
   readonly session: AgentSessionModules;
   readonly sessions: AgentSessions;
   readonly heartbeats: HeartbeatHub;
   readonly pace: HeartbeatPace;
-  readonly tails: LogTails;
   readonly propose: (command: Command, timeoutMs: number) => Promise<CommandReply>;
   /** For workers that show a token. */
-  readonly proposeFor: RpcContext['propose'];
+  readonly proposeFor: ProposeFor;
 }
 
 /** Session streams at a time, at most; a cluster of three serves 10,000 workers with one coordinator down. */
@@ -40,41 +29,51 @@ const MAX_SESSIONS = 10_000;
 const RETRY_AFTER_MS = 1_000;
 
 /** AgentService as workers see it. */
-export function agentServiceHandlers(modules: AgentServiceModules): Handlers<(typeof services)['AgentService']> {
-  return {
-    session: sessionHandler(modules),
-    heartbeat: bidi((stream, call) => {
-      // One that does not read its acknowledgements loses them, and with them its leases.
-      const acknowledge: Acknowledge = ({ sequence }, ballot) => {
-        const wantedIntervalMs = modules.pace.intervalMs;
-        tryWrite(stream, { sequence: String(sequence), leader: ballotToWire(ballot), wantedIntervalMs });
-      };
-      // Events, and no loop: with thousands of workers an iterator's turns for each message cost as much as all the rest. Nothing waits here.
-      stream.on('data', (request: WireHeartbeatRequest) => {
-        try {
-          const isOwn = isOwnHeartbeat(request.workerId, call, modules.session.view);
-          checkCluster(request, modules.session.clusterId);
-          if (isOwn) modules.heartbeats.received(heartbeatFromWire(request), acknowledge);
-        } catch (error) {
-          call.fail(error);
-        }
-      });
-      stream.on('error', () => undefined);
-      stream.on('end', () => stream.end());
-    }),
-    pushLogs: pushLogsHandler(modules),
-    reportGuardEnded: unary(async ({ workerId, incarnation, ended }, call) => {
-      const worker = heartbeatFromWire({ workerId, incarnation, sequence: '0' });
-      checkSpeaksAs(workerId, call);
-      ended.forEach((ref) => attemptRefFromWire(ref));
-      const { workerId: id } = worker;
-      await modules.propose(
-        { type: 'closeWorker', workerId: id, incarnation: worker.incarnation, cause: 'guardEnded' },
-        patienceMs(call.remainingMs),
-      );
-      return {};
-    }),
-  };
+export function agentRpcs(modules: AgentRpcModules) {
+  return defineRpcs({
+    session: {
+      permission: WORK,
+      handler: sessionHandler(modules),
+    },
+
+    heartbeat: {
+      permission: WORK,
+      handler: bidi((stream, call) => {
+        // One that does not read its acknowledgements loses them, and with them its leases.
+        const acknowledge: Acknowledge = ({ sequence }, ballot) => {
+          const wantedIntervalMs = modules.pace.intervalMs;
+          tryWrite(stream, { sequence: String(sequence), leader: ballotToWire(ballot), wantedIntervalMs });
+        };
+        // Events, and no loop: with thousands of workers an iterator's turns for each message cost as much as all the rest. Nothing waits here.
+        stream.on('data', (request: WireHeartbeatRequest) => {
+          try {
+            const isOwn = isOwnHeartbeat(request.workerId, call, modules.session.view);
+            checkCluster(request, modules.session.clusterId);
+            if (isOwn) modules.heartbeats.received(heartbeatFromWire(request), acknowledge);
+          } catch (error) {
+            call.fail(error);
+          }
+        });
+        stream.on('error', () => undefined);
+        stream.on('end', () => stream.end());
+      }),
+    },
+
+    reportGuardEnded: {
+      permission: { ...WORK, roles: [] },
+      handler: unary(async ({ workerId, incarnation, ended }, call) => {
+        const worker = heartbeatFromWire({ workerId, incarnation, sequence: '0' });
+        checkSpeaksAs(workerId, call);
+        ended.forEach((ref) => attemptRefFromWire(ref));
+        const { workerId: id } = worker;
+        await modules.propose(
+          { type: 'closeWorker', workerId: id, incarnation: worker.incarnation, cause: 'guardEnded' },
+          patienceMs(call.remainingMs),
+        );
+        return {};
+      }),
+    },
+  });
 }
 
 /** An answer would prolong leases of which only the worker's own cluster decides. */
@@ -82,7 +81,7 @@ function checkCluster({ clusterId }: WireHeartbeatRequest, own: string): void {
   if (clusterId !== '' && clusterId !== own) throw new RequestRefusedError({ code: 'wrongCluster', clusterId: own });
 }
 
-function sessionHandler({ sessions, session: shared, proposeFor }: AgentServiceModules): AgentHandlers['session'] {
+function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModules): RpcHandlers['session'] {
   let streams = 0;
   return bidi(async (stream, call) => {
     if (streams >= MAX_SESSIONS) {
@@ -115,38 +114,4 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentServiceM
       sessions.closed(session);
     }
   });
-}
-
-function pushLogsHandler({ tails }: AgentServiceModules): AgentHandlers['pushLogs'] {
-  return clientStream(async (stream, call) => {
-    const messages = messagesOf(stream);
-    const first = await messages.next();
-    if (first.done === true || first.value.tailId === '') {
-      throw invalidArgument([{ field: 'tail_id', description: 'the first message names the tail that was asked for' }]);
-    }
-    const { tailId, chunk } = first.value;
-    const complete = await new Promise<boolean>((release) => {
-      call.signal.addEventListener('abort', () => {
-        release(false);
-      });
-      if (!tails.attach(tailId, { chunks: chunksOf(chunk, messages, call), release })) release(false);
-    });
-    if (!complete) throw rpcError('CANCELLED', 'TAIL_UNKNOWN', 'nobody reads this log any more');
-    return {};
-  });
-}
-
-type AgentHandlers = Handlers<(typeof services)['AgentService']>;
-
-/** The chunks of a pushed log. A worker that is lost in the middle is no end of its log. */
-async function* chunksOf(
-  first: WirePushLogsRequest['chunk'],
-  rest: AsyncIterable<WirePushLogsRequest>,
-  call: CallContext,
-): AsyncGenerator<WireGetJobLogsResponse> {
-  if (first !== null) yield first;
-  for await (const { chunk } of rest) if (chunk !== null) yield chunk;
-  // grpc-js tells of a broken stream as of one that its client has finished, and says a moment later that it was cancelled.
-  await new Promise((resolve) => setImmediate(resolve));
-  if (call.cancelled) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
 }

@@ -9,9 +9,9 @@ import {
   workerDescriptionFromHello,
 } from '@synod/contracts';
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
-import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
 import { clusterOutdated, failedPrecondition, invalidArgument, resourceExhausted, rpcError } from '@synod/rpc';
-import type { OutdatedCluster } from './agent-sessions.js';
+import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
+import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportParts } from './session-messages.js';
 

@@ -1,6 +1,7 @@
-import type { ActiveAttempt, AppliedEntry, AttemptRef, JobEvent, JobsView } from '@synod/jobs';
 import { RequestRefusedError } from '@synod/contracts';
+import type { ActiveAttempt, AppliedEntry, AttemptRef, JobEvent, JobsView } from '@synod/jobs';
 import { rpcError, unavailable } from '@synod/rpc';
+import type { OutdatedCluster } from '../../kernel/member-status.js';
 import type { AgentSession, CancelledAttempt } from './agent-session.js';
 
 export interface AgentSessionsModules {
@@ -9,12 +10,6 @@ export interface AgentSessionsModules {
   /** The worker's session here is gone and no other took its place here. */
   readonly disconnected: (workerId: string, incarnation: number) => void;
 }
-
-/**
- * Why workers don't obey this cluster. `oldCopies`: a later state of it was served, so its disks are older copies. `leftBehind`: one that was
- * restored or recovered later was served, perhaps from this one.
- */
-export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
 /** The agent sessions that this coordinator holds, and what the log says to their workers. */
 export class AgentSessions {

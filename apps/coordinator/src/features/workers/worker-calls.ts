@@ -1,9 +1,9 @@
 import type { Command, JobsView, TokenRecord } from '@synod/jobs';
 import { checkSpeaksAs, invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import type { AgentSessionModules } from './agent-session.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 import { callerOf } from '../../api/access/caller.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { AgentSessionModules } from './agent-session.js';
 
 // An agent's certificate names it. A token names no worker: the first session binds the worker's id to it.
 
@@ -14,10 +14,16 @@ const MAX_AHEAD_MS = 300_000;
 export function sessionModulesFor(
   call: CallContext,
   shared: AgentSessionModules,
-  propose: RpcContext['propose'],
+  propose: ProposeFor,
 ): AgentSessionModules {
   return {
-    ...shared,
+    coordinatorId: shared.coordinatorId,
+    clusterId: shared.clusterId,
+    base: shared.base,
+    view: shared.view,
+    logger: shared.logger,
+    readPoint: shared.readPoint,
+    opened: shared.opened,
     propose: async (command, timeoutMs) => {
       const { token, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;

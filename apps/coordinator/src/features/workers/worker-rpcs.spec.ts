@@ -1,14 +1,13 @@
-import type { Command, CommandReply, JobId } from '@synod/jobs';
 import { describeError } from '@synod/contracts';
+import type { Command, CommandReply, JobId } from '@synod/jobs';
 import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 import { aWorker, codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
-import { callPatiently } from '../../testing/calls.spec-support.js';
-import { checkFenceHandler } from '../jobs/check-fence.js';
-import { jobServiceHandlers } from '../jobs/job-rpcs.js';
-import type { JobServiceModules } from '../jobs/job-rpcs.js';
-import { workerServiceHandlers } from './worker-rpcs.js';
+import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { jobRpcs } from '../jobs/job-rpcs.js';
+import type { JobRpcModules } from '../jobs/job-rpcs.js';
+import { workerRpcs } from './worker-rpcs.js';
 
 const SECURITY = { insecure: true } as never;
 const NOW_MS = 1_700_000_000_000;
@@ -50,14 +49,17 @@ describe('scheduling of workers and fences over gRPC', () => {
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     server.addService(
       services.WorkerService,
-      workerServiceHandlers({
-        ...context,
-        heardWorkers: { ask: () => Promise.resolve(new Map([['w1', HEARD]])) },
-        wallMs: () => NOW_MS,
-      }),
+      handlersFor(
+        services.WorkerService,
+        workerRpcs({
+          ...context,
+          heardWorkers: { ask: () => Promise.resolve(new Map([['w1', HEARD]])) },
+          wallMs: () => NOW_MS,
+        }),
+      ),
     );
-    const others = context as unknown as JobServiceModules;
-    server.addService(services.JobService, { ...jobServiceHandlers(others), checkFence: checkFenceHandler(context) });
+    const others = context as unknown as JobRpcModules;
+    server.addService(services.JobService, handlersFor(services.JobService, jobRpcs(others)));
     address = await server.listen('127.0.0.1:0');
     workers = new ClientPool(services.WorkerService, SECURITY);
     jobs = new ClientPool(services.JobService, SECURITY);

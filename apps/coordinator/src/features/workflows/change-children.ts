@@ -1,12 +1,13 @@
 import { CommandRefusedError } from '@synod/contracts';
 import type { CancelJob, ChangeJob, JobRecord, RetryJob } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
-import type { EndedJobModules } from '../jobs/ended-jobs.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
+import type { FindJob } from '../events/index.js';
 
 // The log knows a part by its own id, or by parent and index. These functions turn what people name into that; other commands stay as they are.
 
-export interface ChildChangeModules extends Pick<EndedJobModules, 'findJob'> {
+export interface ChildChangeModules {
+  readonly findJob: FindJob;
   /** Resolves when all that was acknowledged before can be found. */
   readonly readPoint: () => Promise<unknown>;
 }

@@ -1,19 +1,18 @@
 import {
+  childGroupOf,
+  ChildStates,
   FINAL_JOB_STATES,
   graphOf,
   hasEnded,
   indexSpec,
-  childGroupOf,
   partName,
-  ChildStates,
   stepsOf,
   stepSpec,
 } from '@synod/jobs';
-import type { JobId, JobRecord, JobState, JobsView, ChildrenRecord, PartState } from '@synod/jobs';
+import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } from '@synod/jobs';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
-
-type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;
+import type { FindJob } from '../events/index.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'livePart'>;

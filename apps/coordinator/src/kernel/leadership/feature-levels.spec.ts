@@ -3,6 +3,7 @@ import type { Command, CommandReply } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { quiet, settled } from '../../testing/basics.spec-support.js';
 import { FeatureLevels } from './feature-levels.js';
+import { startLeaderTask, stopLeaderTask } from './leader-tasks.js';
 
 function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
   const clock = new VirtualClock();
@@ -46,8 +47,8 @@ function setUp(ownLevel: number, levels: Readonly<Record<string, number>>) {
 describe('feature levels', () => {
   it('the highest that all support begins as soon as a leader leads, and is proposed once', async () => {
     const { featureLevels, proposed, pass } = setUp(3, { c2: 2, c3: 3 });
-    featureLevels.lead();
-    featureLevels.lead();
+    startLeaderTask(featureLevels);
+    startLeaderTask(featureLevels);
     await pass(10_000);
     expect(proposed).toEqual([{ type: 'setFeatureLevel', level: 2 }]);
   });
@@ -55,7 +56,7 @@ describe('feature levels', () => {
   it('a member that is not heard holds it back, and so does the own limit', async () => {
     const { featureLevels, proposed, pass, heardAtMs } = setUp(2, { c2: 3, c3: 3 });
     heardAtMs.delete('c3');
-    featureLevels.lead();
+    startLeaderTask(featureLevels);
     await pass(10_000, ['c3']);
     expect(proposed).toEqual([]);
     await pass(2_000);
@@ -71,7 +72,7 @@ describe('feature levels', () => {
           refuse = reject;
         }),
     );
-    featureLevels.lead();
+    startLeaderTask(featureLevels);
     await pass(6_000);
     expect(proposed).toHaveLength(1);
     refuse(new Error('no longer leads'));
@@ -82,8 +83,8 @@ describe('feature levels', () => {
 
   it('a member that no longer leads proposes nothing', async () => {
     const { featureLevels, proposed, pass } = setUp(1, { c2: 2 });
-    featureLevels.lead();
-    featureLevels.yield();
+    startLeaderTask(featureLevels);
+    stopLeaderTask(featureLevels);
     await pass(10_000);
     expect(proposed).toEqual([]);
   });

@@ -3,6 +3,7 @@ import type { PeerStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import { isHeard } from '../replica/fitness.js';
 import { LeaderLoop } from './leader-loop.js';
+import type { LeaderTask } from './leader-tasks.js';
 
 export interface FeatureLevelsModules {
   readonly view: Pick<JobsView, 'featureLevel'>;
@@ -23,20 +24,12 @@ const LOOK_INTERVAL_MS = 200;
  * On the leader: begins the highest feature level that every member supports, through the log. A member that isn't heard counts as
  * one that supports nothing new, for it may come back with the program it had.
  */
-export class FeatureLevels {
-  private readonly loop: LeaderLoop;
+export class FeatureLevels implements LeaderTask {
+  readonly runsWhileHeld = true;
+  readonly loops: readonly LeaderLoop[];
 
   constructor(private readonly modules: FeatureLevelsModules) {
-    this.loop = new LeaderLoop(() => this.look(), modules);
-  }
-
-  /** Looks at once, and then from time to time: a new group needn't wait for what all of its members support. */
-  lead(): void {
-    this.loop.lead();
-  }
-
-  yield(): void {
-    this.loop.yield();
+    this.loops = [new LeaderLoop(() => this.look(), modules)];
   }
 
   private look(): number | Promise<number> {

@@ -80,7 +80,7 @@ describe('the clock of stamps', () => {
 
   it('begins with the wall clock when this node leads and has followed nobody', () => {
     const scene = new Scene();
-    scene.stamps.lead();
+    scene.stamps.setLeading(true);
     expect(scene.stamps.wallMs()).toBe(scene.wallMs);
   });
 
@@ -93,7 +93,7 @@ describe('the clock of stamps', () => {
       // An entry that moved no time, say of an idle cluster.
       scene.pass(30_000);
       scene.stamps.followed(before);
-      scene.stamps.lead();
+      scene.stamps.setLeading(true);
       expect(scene.stamps.wallMs()).toBe(before + 30_000);
       for (let second = 1; second <= 10; second += 1) {
         scene.pass(1_000);
@@ -106,7 +106,7 @@ describe('the clock of stamps', () => {
   it('warns of a clock that jumped, but not of entries that came late before this node led', () => {
     const scene = new Scene();
     scene.stamps.followed(scene.wallMs - 3_000);
-    scene.stamps.lead();
+    scene.stamps.setLeading(true);
     scene.stamps.wallMs();
     scene.pass(2_000);
     scene.hear(0, 0);
@@ -119,7 +119,7 @@ describe('the clock of stamps', () => {
   it('that is ahead of most members waits for them at half the speed, and never stands still', () => {
     const scene = new Scene();
     scene.stamps.followed(scene.wallMs + 60_000);
-    scene.stamps.lead();
+    scene.stamps.setLeading(true);
     let last = scene.stamps.wallMs();
     for (let second = 1; second <= 130; second += 1) {
       scene.pass(1_000);

@@ -51,17 +51,17 @@ export class StampClock implements Clock {
     this.heard = { wallMs: timeMs, monotonicMs: this.modules.clock.monotonicMs() };
   }
 
-  lead(): void {
-    if (this.leading) return;
-    this.leading = true;
+  /** Called before anything is stamped in a new leadership, so it can't wait for its turn among the leader tasks. */
+  setLeading(leading: boolean): void {
+    if (leading === this.leading) return;
+    this.leading = leading;
+    if (!leading) {
+      this.heard = this.last;
+      return;
+    }
     this.last = this.heard;
     this.isInherited = true;
     this.jumpedAtMs = undefined;
-  }
-
-  yield(): void {
-    if (this.leading) this.heard = this.last;
-    this.leading = false;
   }
 
   monotonicMs(): number {

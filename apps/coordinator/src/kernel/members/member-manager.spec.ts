@@ -2,6 +2,7 @@ import type { Member, MemberSet } from '@synod/consensus';
 import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { advance, codeOf, quiet } from '../../testing/basics.spec-support.js';
+import { startLeaderTask, stopLeaderTask } from '../leadership/leader-tasks.js';
 import { MemberManager } from './member-manager.js';
 import { Roster } from './roster.js';
 
@@ -68,12 +69,12 @@ describe('a member that is removed', () => {
 describe('a member that is replaced', () => {
   it('stays until another has all finished jobs, though the new one has caught up with the log', async () => {
     const { clock, keeper, has, ids } = group([...THREE, member('c4', { votes: false, replaces: 'c3' })], ['c3']);
-    keeper.lead();
+    startLeaderTask(keeper);
     await advance(clock, 1_000, 50);
     expect(ids()).toBe('c1 c2 c3 c4');
     has.add('c4');
     await advance(clock, 1_000, 50);
     expect(ids()).toBe('c1 c2 c4');
-    keeper.yield();
+    stopLeaderTask(keeper);
   });
 });

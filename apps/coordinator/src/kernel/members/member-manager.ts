@@ -5,6 +5,7 @@ import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
 import { MEMBERS_CHANGE_LEVEL } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
 import { failedPrecondition, rpcError, unavailable } from '@synod/rpc';
+import type { LeaderTask } from '../leadership/leader-tasks.js';
 import { UNHEARD_AFTER_MS } from '../replica/fitness.js';
 import type { ReplicaHost } from '../replica/replica-host.js';
 import { admit, invite, newInviteKey } from './invitations.js';
@@ -31,18 +32,19 @@ const CHANGE_PATIENCE_MS = 10_000;
 export const CAUGHT_UP_SLOTS = 200;
 
 /** The leader's part in who is a member: lets coordinators join and leave, and gives those their vote that have caught up. */
-export class MemberManager {
+export class MemberManager implements LeaderTask {
+  readonly runsWhileHeld = true;
   private cancel: CancelTimer = () => undefined;
   private looking = false;
 
   constructor(private readonly modules: MemberManagerModules) {}
 
-  lead(): void {
+  onLeadershipGained(): void {
     this.cancel();
     this.cancel = this.modules.timers.every(LOOK_INTERVAL_MS, () => void this.look());
   }
 
-  yield(): void {
+  onLeadershipLost(): void {
     this.cancel();
   }
 

@@ -40,6 +40,10 @@ export class Roster {
     return this.all.filter(({ id }) => id !== this.selfId);
   }
 
+  get otherIds(): readonly string[] {
+    return this.others.map(({ id }) => id);
+  }
+
   get voters(): readonly RosterMember[] {
     return this.all.filter(({ votes }) => votes);
   }

@@ -143,8 +143,6 @@ export function buildReplication(modules: ReplicationModules): Replication {
   followMembers(state, modules.roster);
   board.onChange((leadership) => {
     route(leadership, nodeId, { gateway, link, proposals });
-    if (leadership.serving) behind.featureLevels.lead();
-    else behind.featureLevels.yield();
   });
   const start = (recovered: RecoveredLog): void => {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
@@ -176,10 +174,7 @@ function buildProposals(
   state.onApplied(({ timeMs }) => {
     if (board.current?.role === 'follower') stampClock.followed(timeMs);
   });
-  board.onChange(({ serving }) => {
-    if (serving) stampClock.lead();
-    else stampClock.yield();
-  });
+  board.onChange(({ serving }) => stampClock.setLeading(serving));
   const propose = (batch: Parameters<ReplicaHost['propose']>[0]): void => {
     host.propose(batch);
   };

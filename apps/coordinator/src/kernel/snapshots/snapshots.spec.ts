@@ -326,7 +326,7 @@ describe('image and snapshots (N=3)', () => {
       worker: aWorker('w1'),
       end: (error: unknown) => ended.push(codeOf(error)),
     };
-    behind.agents.sessions.opened(session as never);
+    behind.workers.sessions.opened(session as never);
     await leaveBehind(behind, () => submitted(10));
     await group.until('a snapshot', () => ended.length > 0);
     expect(ended).toEqual(['STATE_REPLACED']);

@@ -1,5 +1,5 @@
-import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { AttemptRecord, JobId, JobRecord } from '@synod/jobs';
 
 export function isFinal(job: JobRecord): boolean {
   return FINAL_JOB_STATES.has(job.state);
@@ -8,3 +8,6 @@ export function isFinal(job: JobRecord): boolean {
 export function lastAttempt(job: JobRecord): AttemptRecord | undefined {
   return job.attempts.at(-1);
 }
+
+/** Finds a job in the active state or among the finished jobs. */
+export type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;

@@ -54,7 +54,8 @@ export async function loadState(
   }
 }
 
-export interface RecoverModules extends RestoreModules {
+export interface RecoverModules {
+  readonly restoring: RestoreModules;
   readonly log: Pick<LogStore, 'identity' | 'recover' | 'read'>;
   readonly image: Parameters<typeof loadState>[0];
   /** What the image holds, where that is in memory already. */
@@ -67,9 +68,12 @@ export interface RecoverModules extends RestoreModules {
 
 /** Brings the state to where the disk has it: the image, and what the log has chosen behind it. For `Replication.start`. */
 export async function recoverState(modules: RecoverModules): Promise<RecoveredLog> {
-  const { log, image, imaged, state, logger, clock, written } = modules;
+  const { log, image, imaged, state, logger, written } = modules;
+  const { clock, begin, decode } = modules.restoring;
   const { machine, imageSlot: loadedSlot } =
-    imaged === undefined ? await loadState(image, modules) : { machine: imaged, imageSlot: imaged.appliedSlot };
+    imaged === undefined
+      ? await loadState(image, { clock, begin, decode, logger })
+      : { machine: imaged, imageSlot: imaged.appliedSlot };
   if (machine !== undefined) state.replace(machine);
   // Without an image the state is as empty as that of a new group.
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;

@@ -6,22 +6,19 @@ import { UsageError } from '@synod/config';
 import type { JobsStateMachine } from '@synod/jobs';
 import {
   isFormatted,
-  openHistoryStore,
   openCheckpointStore,
+  openHistoryStore,
   openLogStore,
   releaseBallastIfFull,
   SnapshotDirectory,
 } from '@synod/storage';
 import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
-import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
-import { LogArchive } from '../../features/logs/log-archive.js';
-import type { LogArchiveLimits } from '../../features/logs/log-archive.js';
-import { membersOf, Roster } from '../members/roster.js';
-import type { Member } from '../../options.js';
-import { takeOverHistory } from './released/take-over-history.js';
-import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
 import { DEFAULT_HISTORY_LIMITS, History } from '../history/history.js';
 import type { HistoryLimits } from '../history/history.js';
+import type { Member } from '../members/member.js';
+import { membersOf, Roster } from '../members/roster.js';
+import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
+import { takeOverHistory } from './released/take-over-history.js';
 
 export interface DurableOptions {
   readonly directory: string;
@@ -34,10 +31,6 @@ export interface DurableOptions {
   readonly identityIfNew?: LogIdentity | undefined;
   /** What is kept of finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
   readonly history?: HistoryLimits | undefined;
-  /** What is kept of the logs of attempts; undefined: nothing. */
-  readonly keptLogs?: LogArchiveLimits | undefined;
-  /** The Redis that has them; undefined: the directory. */
-  readonly logStoreUrl?: string | undefined;
 }
 
 export interface Durable {
@@ -47,8 +40,6 @@ export interface Durable {
   /** Snapshots of the image for other members, and one of another member while it comes. */
   readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
   readonly history: History;
-  /** Logs that outlive their workers; undefined when none are kept. */
-  readonly logArchive?: LogArchive | undefined;
   readonly roster: Roster;
   /** The state that the image holds, where a restore or a recovery has just written it: it need not be read again. */
   readonly imaged?: JobsStateMachine;
@@ -81,7 +72,7 @@ export async function openDurable(
 ): Promise<Durable> {
   await mkdir(options.directory, { recursive: true });
   const alone = [{ id: options.id, address: options.address }];
-  const { logger } = modules;
+  const { clock, timers, logger } = modules;
   if ((await releaseBallastIfFull(options.directory)) === 'released') {
     logger.error(
       { directory: options.directory },
@@ -93,7 +84,7 @@ export async function openDurable(
     const log = await openLogStore({
       directory: logOf(options.directory),
       identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
-      leastIncarnation: modules.clock.wallMs(),
+      leastIncarnation: clock.wallMs(),
     });
     opened.push(log);
     checkIdentity(log.identity, options);
@@ -112,29 +103,16 @@ export async function openDurable(
     await takeOverHistory(finished, image.state?.slot ?? 0, logger);
     const blocks = openHistoryStore(join(finished, 'blocks'));
     const limits = options.history ?? DEFAULT_HISTORY_LIMITS;
-    const history = new History(blocks, { ...modules, groupId: GROUP_ID, limits });
+    const history = new History(blocks, { clock, timers, logger, groupId: GROUP_ID, limits });
     opened.push({ close: () => history.stop() });
-    const logArchive = await openLogArchive(options, clusterId, modules);
+
     const roster = new Roster(options.id, membersOf(log.identity));
     for (const { id, address } of movedTo(log.identity, options)) roster.maybeAt(id, address);
-    return { log, image, snapshots, history, logArchive, roster };
+    return { log, image, snapshots, history, roster };
   } catch (error) {
     for (const store of opened.reverse()) await store.close();
     throw error;
   }
-}
-
-async function openLogArchive(
-  { directory, keptLogs: limits, logStoreUrl: url }: DurableOptions,
-  clusterId: string,
-  time: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
-): Promise<LogArchive | undefined> {
-  if (limits === undefined) return undefined;
-  const store =
-    url === undefined
-      ? await openEmbeddedTaskStore({ directory: join(directory, 'logs') })
-      : openRedisTaskStore({ url, name: `${clusterId}:logs`, keptForMs: limits.keptForMs });
-  return new LogArchive(store, { ...time, limits });
 }
 
 /** The cluster id follows from what every member is told alike: members of another group, or another name, never mix. */
@@ -183,4 +161,9 @@ function idsOf(members: readonly Member[]): string {
 
 function textOf(members: readonly Member[]): string {
   return members.map(({ id, address }) => `${id}=${address}`).join(',');
+}
+
+export async function closeDurable({ log, image, snapshots, history }: Durable): Promise<void> {
+  await snapshots.close();
+  await Promise.all([image.close(), history.stop(), log.close()]);
 }

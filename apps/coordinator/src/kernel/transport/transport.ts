@@ -78,7 +78,15 @@ export function buildTransport(
     for (const peer of others) {
       if (senders.has(peer.id)) continue;
       const open = () => paxos.get(peer.address).exchange(whereabouts(address));
-      const sender = new PeerSender({ ...modules, ...listener, peer: peer.id, open });
+      const sender = new PeerSender({
+        peer: peer.id,
+        open,
+        timers: modules.timers,
+        logger: modules.logger,
+        disconnected: (id) => listener.disconnected(id),
+        superseded: (reason) => listener.superseded(reason),
+        received: (message) => listener.received(message),
+      });
       senders.set(peer.id, { address: peer.address, sender });
       sender.start();
     }
@@ -147,7 +155,8 @@ function whereabouts(address: string): Metadata {
   return metadata;
 }
 
-async function* untilAborted<Message>(
+/** The messages of a call, which is cancelled when `signal` aborts. */
+export async function* untilAborted<Message>(
   call: ClientReadableStream<Message>,
   signal: AbortSignal,
 ): AsyncGenerator<Message> {

@@ -21,7 +21,8 @@ export async function takeOverCheckpoint(
   modules: RestoreModules,
 ): Promise<JobsStateMachine> {
   const machine = await restoreState({ slot, stateHash: undefined }, converted(image.records()), {
-    ...modules,
+    clock: modules.clock,
+    begin: modules.begin,
     decode: (record) => record,
   });
   let records = 0;

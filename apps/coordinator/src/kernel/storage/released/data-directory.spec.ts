@@ -58,9 +58,11 @@ describe('a data directory of version 0.1', () => {
       image,
       state,
       logger: quiet,
-      clock: systemClock,
-      decode: decodeStateRecord,
-      begin: (slot) => beginJobsRestore({ groupId: 0, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot),
+      restoring: {
+        clock: systemClock,
+        decode: decodeStateRecord,
+        begin: (slot) => beginJobsRestore({ groupId: 0, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot),
+      },
       written: () => durable.history.written(),
     });
     return state.machine;

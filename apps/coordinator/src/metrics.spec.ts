@@ -1,9 +1,15 @@
 import { createMetrics } from '@synod/observability';
 import { VirtualClock } from '@synod/testkit';
-import type { BackupKnowledge } from '../features/backup/backup-manager.js';
-import type { OwnStatus } from './member-status.js';
-import { aWorker, TestState } from '../testing/basics.spec-support.js';
-import { addCoordinatorMetrics, plannerMetrics, timedProposals } from './kernel-metrics.js';
+import { timedProposals } from './api/command-metrics.js';
+import type { BackupKnowledge } from './features/backup/backup-manager.js';
+import { addBackupMetrics } from './features/backup/backup-metrics.js';
+import { addJobMetrics } from './features/jobs/job-metrics.js';
+import { plannerMetrics } from './features/placement/placement-metrics.js';
+import { addQueueMetrics } from './features/queues/queue-metrics.js';
+import { addWorkerMetrics } from './features/workers/worker-metrics.js';
+import { addKernelMetrics } from './kernel/kernel-metrics.js';
+import type { OwnStatus } from './kernel/member-status.js';
+import { aWorker, TestState } from './testing/basics.spec-support.js';
 
 /** What a scrape shows, a value by its series. */
 class Scraped {
@@ -14,18 +20,18 @@ class Scraped {
   own: Partial<OwnStatus> = { role: 'follower', leader: 'c2', disk: 'ok', appliedSlot: 3, stores: [], nowMs: 10_000 };
 
   constructor() {
-    addCoordinatorMetrics({
-      metrics: this.metrics,
-      view: this.state.machine,
-      clock: this.clock,
+    const { metrics, clock } = this;
+    const view = this.state.machine;
+    addKernelMetrics({
+      metrics,
       own: () => this.own as OwnStatus,
       log: { stats: () => ({ flushes: 4, lastFlushDurationMs: 2, oldestOutstandingFlushMs: 1_500 }) as never },
-      agentSessions: () => 2,
-      watches: () => 1,
       gateway: () => ({ pending: 5, unsent: 3, bytes: 700 }),
-      plannerPassesInFlight: () => 1,
-      backups: () => this.backups,
     });
+    addJobMetrics(metrics, view);
+    addQueueMetrics(metrics, view, clock);
+    addWorkerMetrics(metrics, view, () => 2);
+    addBackupMetrics(metrics, () => this.backups);
   }
 
   async scrape(): Promise<Record<string, number>> {

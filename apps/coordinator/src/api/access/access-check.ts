@@ -1,0 +1,38 @@
+import type { RpcSecurity } from '@synod/rpc';
+import type { Kernel } from '../../kernel/kernel.js';
+import { Gate } from './gate.js';
+import { Refusals } from './refusals.js';
+
+export interface AccessCheckOptions {
+  /** The data directory, where refusals are logged. */
+  readonly directory: string;
+  readonly security: RpcSecurity;
+}
+
+/** The check that every gRPC and HTTP call passes, and the record of the calls that it refused. */
+export interface AccessCheck {
+  readonly gate: Gate;
+  readonly refusals: Refusals;
+  readonly handshakeRefused: (address: string, reason: string) => void;
+  stop(): Promise<void>;
+}
+
+export function createAccessCheck(kernel: Kernel, { directory, security }: AccessCheckOptions): AccessCheck {
+  const { view, reads, identity, clock, timers, logger } = kernel;
+  const refusals = new Refusals(directory, { clock, logger });
+  const firstMode = identity.needsTokens === true ? 'tokens' : 'open';
+  const gate = new Gate({ access: view.access, firstMode, security, reads, refusals, clock, timers });
+  kernel.onApplied((_applied, envelopes) => {
+    if (envelopes.some(({ body }) => body.type === 'setAccess' || body.type === 'revokeToken')) gate.sweep();
+  });
+  kernel.onReplaced(() => gate.sweep());
+  return {
+    gate,
+    refusals,
+    handshakeRefused: (address, reason) => refusals.record({ address, principal: '', method: 'TLS' }, reason),
+    stop: () => {
+      gate.stop();
+      return refusals.written();
+    },
+  };
+}

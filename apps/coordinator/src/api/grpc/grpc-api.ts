@@ -1,0 +1,42 @@
+import { createRpcServer } from '@synod/rpc';
+import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
+import { services } from '@synod/wire';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { AccessCheck } from '../access/access-check.js';
+import { methodAt } from '../access/permissions.js';
+import { permissionsOf } from '../api-permissions.js';
+import type { DescribeError } from '../describe-refusal.js';
+import type { Rpcs } from '../rpc.js';
+
+export interface GrpcApiOptions {
+  readonly rpcs: Rpcs;
+  readonly accessCheck: AccessCheck;
+  readonly describe: DescribeError;
+  readonly security: RpcSecurity;
+}
+
+/** The names for which the gRPC health check answers. The empty name stands for the whole server. */
+const HEALTH_NAMES = ['', 'synod.v1.JobService', 'synod.v1.AgentService'];
+
+/** The gRPC server with all services. It doesn't listen yet. */
+export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, security }: GrpcApiOptions): RpcServer {
+  const { gate, handshakeRefused } = accessCheck;
+  const permissions = permissionsOf(rpcs);
+  const server = createRpcServer({
+    security,
+    logger: kernel.logger,
+    describe,
+    handshakeRefused,
+    guard: (path) => gate.guard(methodAt(path), permissions.get(methodAt(path))),
+    failed: (call, status) => gate.failed(call, status),
+  });
+  // Each service picks its own handlers by name.
+  const handlers = Object.fromEntries(Object.entries(rpcs).map(([name, { handler }]) => [name, handler]));
+  for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);
+
+  kernel.leadership.onChange(({ leader, serving }) => {
+    const usable = serving || (leader !== undefined && leader !== kernel.identity.nodeId);
+    for (const name of HEALTH_NAMES) server.setServing(name, usable);
+  });
+  return server;
+}

@@ -1,0 +1,110 @@
+import type { ExposedMetrics } from '@synod/observability';
+import { callUnary } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import type { Kernel } from '../../kernel/kernel.js';
+import { whyNoLeader } from '../../kernel/replica/fitness.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { AccessCheck } from '../access/access-check.js';
+import { permissionsOf } from '../api-permissions.js';
+import type { DescribeError } from '../describe-refusal.js';
+import type { RouteTools, RpcName, Rpcs } from '../rpc.js';
+import { buildDocument } from './document.js';
+import type { OpenApiDocument } from './document.js';
+import type { HealthModules } from './health.js';
+import { MemberOrigins } from './member-origins.js';
+import { MessageSchemas } from './message-schemas.js';
+import { operationsRoutes } from './operations-routes.js';
+import { toProblem } from './problems.js';
+import type { Route } from './route.js';
+import { createHttpServer } from './server.js';
+import type { HttpServer } from './server.js';
+import { sessionRoutes } from './session-routes.js';
+import { UnaryRoutes } from './unary-route.js';
+import type { UnaryRoute } from './unary-route.js';
+
+export interface HttpApiOptions {
+  readonly rpcs: Rpcs;
+  /** Names of RPCs, in the order of their routes in the OpenAPI document. Routes of other RPCs follow. */
+  readonly routeOrder: readonly string[];
+  readonly accessCheck: AccessCheck;
+  readonly describe: DescribeError;
+  readonly metrics: ExposedMetrics;
+  readonly transport: Pick<Transport, 'clusterClient'>;
+  readonly address: string;
+  readonly security: RpcSecurity;
+  readonly version: string;
+  /** The URL of this server, once it listens. */
+  readonly ownUrl: () => string | undefined;
+  /** The value of `--console-url`. */
+  readonly consoleUrl: string | undefined;
+  readonly starting: () => boolean;
+  readonly stopping: () => boolean;
+}
+
+/** The HTTP server, over the same handlers as gRPC. It doesn't listen yet. */
+export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServer {
+  const { rpcs, accessCheck, describe, metrics, address, security, starting, stopping } = options;
+  const { timers, logger } = kernel;
+  const { clusterId, nodeId: coordinatorId } = kernel.identity;
+  const health: HealthModules = {
+    coordinatorId,
+    stopping,
+    own: () => kernel.status(),
+    whyNoLeader: () => whyNoLeader(coordinatorId, kernel.replicaStatus(), kernel.clock.monotonicMs()),
+  };
+  const schemas = new MessageSchemas();
+  const routes: readonly Route[] = [
+    ...rpcRoutes(rpcs, options.routeOrder, schemas, (error) => toProblem(error, { describe, logger })),
+    ...sessionRoutes(clusterId),
+    ...operationsRoutes({ health, metrics, document: () => document }),
+  ];
+  const document: OpenApiDocument = buildDocument(routes, schemas.schemas, options.version);
+  return createHttpServer({
+    routes,
+    document,
+    permissions: permissionsOf(rpcs),
+    gate: accessCheck.gate,
+    handshakeRefused: accessCheck.handshakeRefused,
+    origins: memberOrigins(kernel, options),
+    clusterId,
+    describe,
+    metrics,
+    address,
+    security,
+    starting,
+    timers,
+    logger,
+  });
+}
+
+function rpcRoutes(
+  rpcs: Rpcs,
+  order: readonly string[],
+  schemas: MessageSchemas,
+  problem: RouteTools['problem'],
+): Route[] {
+  const unaryRoutes = new UnaryRoutes(schemas, rpcs);
+  const position = (name: string): number => (order.includes(name) ? order.indexOf(name) : order.length);
+  const names = (Object.keys(rpcs) as RpcName[]).sort((left, right) => position(left) - position(right));
+  return names.flatMap((name) => {
+    const { http } = rpcs[name];
+    if (http === undefined) return [];
+    const unaryRoute = (spec: UnaryRoute): Route => unaryRoutes.route(name, spec);
+    if (typeof http !== 'function') return unaryRoute(http);
+    return http({ schemas, unaryRoute, problem, call: (rpc, request, input) => unaryRoutes.call(rpc, request, input) });
+  });
+}
+
+function memberOrigins(kernel: Kernel, { transport, ownUrl, consoleUrl }: HttpApiOptions): MemberOrigins {
+  return new MemberOrigins({
+    timers: kernel.timers,
+    consoleUrl,
+    ownUrl,
+    others: () => kernel.members.otherIds,
+    ask: async (id, deadlineMs) => {
+      const client = transport.clusterClient(id);
+      const { clusterId, member } = await callUnary(client, 'getMemberStatus', { brief: true }, { deadlineMs });
+      return clusterId === kernel.identity.clusterId ? (member?.httpAddress ?? '') : '';
+    },
+  });
+}

@@ -1,0 +1,16 @@
+import { RequestRefusedError } from '@synod/contracts';
+import type { CommandReply } from '@synod/jobs';
+import { expectReply, patienceMs } from './rpc-context.js';
+
+describe('service context', () => {
+  it('a call waits a little less than its client, and not for ever', () => {
+    expect([patienceMs(5_000), patienceMs(Infinity), patienceMs(0)]).toEqual([4_900, 30_000, 1]);
+  });
+
+  it('a refusal of the state machine is thrown, a reply of another type is a bug', () => {
+    const refused: CommandReply = { type: 'refused', refusal: { code: 'tooManyJobs', limit: 1 } };
+    expect(() => expectReply(refused, 'jobsSubmitted')).toThrow('tooManyJobs');
+    expect(() => expectReply({ type: 'workerClosed' }, 'jobsSubmitted')).toThrow(TypeError);
+    expect(new RequestRefusedError({ code: 'shuttingDown' }).code).toBe('shuttingDown');
+  });
+});

@@ -1,0 +1,160 @@
+import type { RpcSecurity } from '@synod/rpc';
+import type { AccessCheck } from './api/access/access-check.js';
+import type { Permissions } from './api/access/permissions.js';
+import { permissionsOf } from './api/api-permissions.js';
+import type { ProposeFor } from './api/rpc-context.js';
+import { mergeRpcs } from './api/rpc.js';
+import type { Rpcs } from './api/rpc.js';
+import { accessFeature } from './features/access/index.js';
+import type { BackupPlan } from './features/backup/backup-options.js';
+import { backupFeature } from './features/backup/index.js';
+import { clusterFeature } from './features/cluster/index.js';
+import { discoveryFeature } from './features/discovery/index.js';
+import type { DiscoverySettings } from './features/discovery/node-stores.js';
+import { eventsFeature } from './features/events/index.js';
+import type { Feature } from './features/feature.js';
+import { jobsFeature } from './features/jobs/index.js';
+import { joinFeature } from './features/join/index.js';
+import type { SigningPlan } from './features/join/signing-options.js';
+import { logsFeature } from './features/logs/index.js';
+import type { LogArchive } from './features/logs/log-archive.js';
+import { notificationsFeature } from './features/notifications/index.js';
+import type { NotifySettings } from './features/notifications/notify-options.js';
+import { peersFeature } from './features/peers/index.js';
+import { placementFeature } from './features/placement/index.js';
+import { queuesFeature } from './features/queues/index.js';
+import { schedulesFeature } from './features/schedules/index.js';
+import { statsFeature } from './features/stats/index.js';
+import { taskStoreFeature } from './features/task-store/index.js';
+import type { TaskStoreOptions } from './features/task-store/index.js';
+import { telemetryFeature } from './features/telemetry/index.js';
+import { workersFeature } from './features/workers/index.js';
+import { workflowsFeature } from './features/workflows/index.js';
+import type { Kernel, KernelInternals } from './kernel/kernel.js';
+import type { Transport } from './kernel/transport/transport.js';
+
+/** The settings of the features. Each feature gets only its own. */
+export interface FeatureOptions {
+  /** The address at which others reach this coordinator. */
+  readonly address: string;
+  readonly directory: string;
+  readonly version: string;
+  readonly security: RpcSecurity;
+  readonly discovery: DiscoverySettings;
+  /** Undefined: finished jobs are kept in the history only. */
+  readonly taskStore?: TaskStoreOptions | undefined;
+  /** Undefined: logs don't outlive their workers. */
+  readonly logArchive?: LogArchive | undefined;
+  /** Undefined: no scheduled backups. */
+  readonly backupPlan?: BackupPlan | undefined;
+  /** Undefined: this coordinator signs no certificates. */
+  readonly signingPlan?: SigningPlan | undefined;
+  /** Undefined: no mail and no traces. */
+  readonly notify?: NotifySettings | undefined;
+}
+
+/** What the process offers to features besides the kernel. */
+export interface FeatureHost {
+  readonly propose: ProposeFor;
+  readonly accessCheck: AccessCheck;
+  readonly transport: Transport;
+  /** The URL of this coordinator's HTTP server, once it listens. */
+  readonly ownUrl: () => string | undefined;
+}
+
+/**
+ * Creates all features. A feature may use the exports of those before it. The kernel starts them in this order and stops them in reverse.
+ */
+export function createFeatures(
+  kernel: Kernel & KernelInternals,
+  { propose, accessCheck, transport, ownUrl }: FeatureHost,
+  options: FeatureOptions,
+): { readonly features: readonly Feature[]; readonly rpcs: Rpcs } {
+  const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
+  const { gate } = accessCheck;
+
+  const taskStore = taskStoreFeature(kernel, options.taskStore);
+  const workflows = workflowsFeature(kernel, { findJob: taskStore.exports.findJob });
+  const { findJob } = workflows.exports;
+  const events = eventsFeature(kernel, { findJob });
+  const workers = workersFeature(kernel, { propose });
+  const logs = logsFeature(kernel, { findJob, workers: workers.exports, transport, archive: options.logArchive });
+  const placement = placementFeature(kernel, { workers: workers.exports });
+  const jobs = jobsFeature(kernel, {
+    propose,
+    findJob,
+    finishedJobs: taskStore.exports.history,
+    workers: workers.exports,
+    transport,
+    failed: (call, status) => gate.failed(call, status),
+  });
+  const schedules = schedulesFeature(kernel, { propose, findJob });
+  const queues = queuesFeature(kernel, { propose });
+  const stats = statsFeature(kernel);
+  const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
+  const notifications = notificationsFeature(kernel, {
+    propose,
+    smtp: notify?.smtp,
+    consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
+    makesPlainBackups: backupPlan?.passphrase === '',
+  });
+  const access = accessFeature(kernel, {
+    propose,
+    findJob,
+    accessCheck,
+    permissions: () => permissions,
+    transport,
+    directory,
+    security,
+  });
+  const discovery = discoveryFeature(kernel, { settings: options.discovery, address, version });
+  const peers = peersFeature(kernel, {
+    workers: workers.exports,
+    nodesRenewed: discovery.exports.nodesRenewed,
+    transport,
+    needsTokens: () => gate.mode === 'tokens',
+  });
+  const backup = backupFeature(kernel, {
+    propose,
+    plan: backupPlan,
+    peers: peers.exports,
+    transport,
+    security,
+    version,
+  });
+  const cluster = clusterFeature(kernel, { propose, transport, address, version });
+  const join = joinFeature(kernel, {
+    propose,
+    signingPlan,
+    memberManager: cluster.exports.memberManager,
+    peers: peers.exports,
+    transport,
+    address,
+    directory,
+  });
+
+  const features = [
+    taskStore,
+    workflows,
+    events,
+    workers,
+    logs,
+    placement,
+    jobs,
+    schedules,
+    queues,
+    stats,
+    telemetry,
+    notifications,
+    access,
+    discovery,
+    peers,
+    backup,
+    cluster,
+    join,
+  ] as const;
+  // This doesn't compile while an RPC of the protos has no entry in any feature.
+  const rpcs: Rpcs = mergeRpcs(features);
+  const permissions: Permissions = permissionsOf(rpcs);
+  return { features, rpcs };
+}

@@ -1,0 +1,63 @@
+import { callUnary } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import type { AccessCheck } from '../../api/access/access-check.js';
+import { knowsProcesses } from '../../api/access/access-options.js';
+import type { Permissions } from '../../api/access/permissions.js';
+import { relayedMetadata } from '../../api/relayed.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { FindJob } from '../events/index.js';
+import type { Feature } from '../feature.js';
+import { accessRpcs } from './access-rpcs.js';
+
+export interface AccessOptions {
+  readonly propose: ProposeFor;
+  readonly findJob: FindJob;
+  readonly accessCheck: Pick<AccessCheck, 'gate' | 'refusals'>;
+  /** The permissions of all features. Not to be called before the start. */
+  readonly permissions: () => Permissions;
+  readonly transport: Pick<Transport, 'accessClient'>;
+  readonly directory: string;
+  readonly security: RpcSecurity;
+}
+
+/** How long another coordinator may take to report the callers that it refused. */
+const REPORT_DEADLINE_MS = 1_000;
+/** A new group refuses `setAccess` until its feature level has risen. */
+const RETRY_MS = 100;
+
+/** Tokens, the access mode and the audit log. The check of each call is in `api/access`. */
+export function accessFeature(kernel: Kernel, options: AccessOptions) {
+  const { propose, findJob, accessCheck, permissions, transport, directory, security } = options;
+  const { view, reads, members, clock } = kernel;
+  return {
+    rpcs: accessRpcs({
+      coordinatorId: kernel.identity.nodeId,
+      view,
+      reads,
+      propose,
+      findJob,
+      permissions,
+      directory,
+      gate: accessCheck.gate,
+      refusals: accessCheck.refusals,
+      wallMs: () => clock.wallMs(),
+      knowsProcesses: () => knowsProcesses(security),
+      peerIds: () => members.otherIds,
+      reportOf: (id) => {
+        const callOptions = { deadlineMs: REPORT_DEADLINE_MS, metadata: relayedMetadata() };
+        return callUnary(transport.accessClient(id), 'getAccessReport', {}, callOptions);
+      },
+    }),
+    leaderTasks: [{ runsWhileHeld: true, loops: [new LeaderLoop(() => recordFirstMode(kernel), kernel)] }],
+  } satisfies Feature;
+}
+
+/** Records in the state, and so in backups, that the group was founded with tokens. */
+function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
+  if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;
+  const later = (): number => RETRY_MS;
+  return propose({ type: 'setAccess', mode: 'tokens', unlessSet: true }).then(later, later);
+}

@@ -1,0 +1,136 @@
+import { callOnOwnConnection, callUnary, messagesOf } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
+import { services } from '@synod/wire';
+import { noteRequest } from '../../api/access/note-request.js';
+import { READ_PATIENCE_MS } from '../../api/rpc-context.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel, KernelInternals } from '../../kernel/kernel.js';
+import { GROUP_ID } from '../../kernel/storage/data-directory.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { Feature } from '../feature.js';
+import type { Peers } from '../peers/index.js';
+import { BackupCommand } from './backup-command.js';
+import { BackupDirectory } from './backup-directory.js';
+import { BackupManager } from './backup-manager.js';
+import type { PeerBackups } from './backup-manager.js';
+import { addBackupMetrics } from './backup-metrics.js';
+import type { BackupPlan } from './backup-options.js';
+import { backupRpcs } from './backup-rpcs.js';
+import { backupFromWire, backupToWire } from './backup-status.js';
+import type { BackupStore } from './backup-store.js';
+import { makeBackup } from './make-backup.js';
+
+export { joinedBackups } from './backup-status.js';
+export { wireHold } from './release-cluster.js';
+
+export interface BackupOptions {
+  readonly propose: ProposeFor;
+  /** Undefined: this coordinator makes backups only on request. */
+  readonly plan: BackupPlan | undefined;
+  readonly peers: Peers;
+  readonly transport: Pick<Transport, 'clusterClient'>;
+  readonly security: RpcSecurity;
+  readonly version: string;
+}
+
+/** How long another member may take to report on its backups. */
+const ASK_DEADLINE_MS = 1_000;
+
+/** Backups on request and on a schedule, and the release of a restored cluster. Restoring and recovering run before the kernel exists. */
+export function backupFeature(kernel: Kernel & KernelInternals, options: BackupOptions) {
+  const { propose, plan, peers } = options;
+  const { view, reads, clock } = kernel;
+  const backup = backupSource(kernel, options.version);
+  const { store, manager } = plan === undefined ? {} : scheduledBackups(kernel, options, plan, backup);
+  return {
+    rpcs: backupRpcs({
+      view,
+      reads,
+      propose,
+      clock,
+      backup,
+      store,
+      checkMember: peers.checkMember,
+      note: (call, request, target) => noteRequest({ view, propose }, call, request, target),
+    }),
+    leaderTasks: manager === undefined ? [] : [manager],
+    metrics: (registry) => addBackupMetrics(registry, () => manager?.knowledge),
+    status: () => ({ backup: manager === undefined ? null : backupToWire(manager.knowledge) }),
+    start: () => manager?.start(),
+    drain: () => manager?.stop(),
+  } satisfies Feature;
+}
+
+type BackupBytes = (passphrase: string) => AsyncIterable<Buffer>;
+
+function backupSource(kernel: Kernel & KernelInternals, version: string): BackupBytes {
+  const { clusterId, formerClusterIds, groupId } = kernel.identity;
+  const source = {
+    clusterId,
+    formerClusterIds,
+    groupId,
+    version,
+    clock: kernel.clock,
+    snapshots: kernel.snapshots,
+    readPoint: async () => {
+      await kernel.reads.pass(READ_PATIENCE_MS);
+      return kernel.view.appliedSlot;
+    },
+    checkpointReaches: () => kernel.replication.checkpointWriter.flush(),
+    history: kernel.catchUp.serveHistory,
+  };
+  return (passphrase) => makeBackup(source, passphrase);
+}
+
+function scheduledBackups(
+  kernel: Kernel,
+  { transport, security }: BackupOptions,
+  { place, times, timeoutMs, passphrase }: BackupPlan,
+  backup: BackupBytes,
+): { readonly store: BackupStore; readonly manager: BackupManager } {
+  const { view, members, clock, timers, logger } = kernel;
+  const { clusterId, nodeId, storageId } = kernel.identity;
+  const store =
+    place.kind === 'command'
+      ? new BackupCommand(place.command, timers)
+      : new BackupDirectory({ ...place, clusterId, coordinatorId: nodeId }, { clock, logger });
+  const ask = async (id: string): Promise<readonly PeerBackups[]> => {
+    try {
+      const status = await callUnary(
+        transport.clusterClient(id),
+        'getMemberStatus',
+        {},
+        { deadlineMs: ASK_DEADLINE_MS },
+      );
+      return status.backup === null ? [] : [{ id, ...backupFromWire(status.backup) }];
+    } catch {
+      return [];
+    }
+  };
+  const manager = new BackupManager({
+    clusterId,
+    store,
+    times,
+    timeoutMs,
+    clock,
+    timers,
+    logger,
+    make: () => backup(passphrase),
+    askOthers: async () => (await Promise.all(members.otherIds.map(ask))).flat(),
+    fetch: async function* (from, name, signal) {
+      const request = { clusterId, groupId: GROUP_ID, nodeId, storageId, name };
+      const address = members.get(from)?.address ?? '';
+      const call = callOnOwnConnection(services.PaxosService, address, security, (client) =>
+        client.fetchBackup(request),
+      );
+      signal.addEventListener('abort', () => call.cancel(), { once: true });
+      for await (const { data } of messagesOf(call)) yield data;
+    },
+    isHeld: () => view.hold !== undefined,
+  });
+  // A follower also gives up the copy that it is fetching when the leader changes.
+  kernel.leadership.onChange(({ serving }) => {
+    if (!serving) manager.onLeadershipLost();
+  });
+  return { store, manager };
+}

@@ -1,0 +1,57 @@
+import { noteRequest } from '../../api/access/note-request.js';
+import { leaderLookup } from '../../api/at-leader.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel, KernelInternals } from '../../kernel/kernel.js';
+import { MemberManager } from '../../kernel/members/member-manager.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { Feature } from '../feature.js';
+import { clusterRpcs } from './cluster-rpcs.js';
+
+export interface ClusterOptions {
+  readonly propose: ProposeFor;
+  readonly transport: Pick<Transport, 'clusterClient'>;
+  /** The address at which others reach this coordinator. */
+  readonly address: string;
+  readonly version: string;
+}
+
+/** Cluster status, leadership transfer, and promoting and removing members. */
+export function clusterFeature(
+  kernel: Kernel & KernelInternals,
+  { propose, transport, address, version }: ClusterOptions,
+) {
+  const { identity, incarnation, view, members, clock, timers, logger } = kernel;
+  const { host } = kernel.replication;
+  const { gap } = kernel.catchUp;
+  const memberManager = new MemberManager({
+    host,
+    view,
+    roster: members,
+    clock,
+    timers,
+    logger,
+    hasWholeHistory: async (id) => (id === members.selfId ? !gap.isOpen : gap.isWholeAt(id)),
+  });
+  return {
+    rpcs: clusterRpcs({
+      clusterId: identity.clusterId,
+      coordinatorId: identity.nodeId,
+      base: identity.base ?? 0,
+      address,
+      incarnation,
+      version,
+      view,
+      clock,
+      memberManager,
+      atLeader: leaderLookup(kernel),
+      own: () => kernel.status(),
+      peers: () => members.others,
+      learners: () => members.members.filter(({ votes }) => !votes).map(({ id }) => id),
+      client: (peer) => transport.clusterClient(peer),
+      transfer: (to) => host.transferLeadership(to),
+      note: (call, request, target) => noteRequest({ view, propose }, call, request, target),
+    }),
+    exports: { memberManager },
+    leaderTasks: [memberManager],
+  } satisfies Feature;
+}

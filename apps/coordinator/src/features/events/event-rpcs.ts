@@ -1,0 +1,29 @@
+import { watchEventsFromWire } from '@synod/contracts';
+import { serverStream, writeWithBackpressure } from '@synod/rpc';
+import { READ } from '../../api/access/permissions.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { eventsRoute } from './events-route.js';
+import type { EventsRouteModules } from './events-route.js';
+import { visibleEvents } from './visible-events.js';
+
+export function eventRpcs(modules: EventsRouteModules) {
+  return defineRpcs({
+    watchEvents: {
+      permission: READ,
+      http: (tools) => eventsRoute(modules, tools),
+      handler: serverStream(async (request, stream, call) => {
+        const query = watchEventsFromWire(request);
+        // A watch from now must stand behind everything that was acknowledged before it was asked for.
+        await modules.reads.pass(patienceMs(call.remainingMs));
+        for await (const response of visibleEvents(
+          modules.eventWatch.watch(query, call.signal),
+          call,
+          modules.findJob,
+        )) {
+          await writeWithBackpressure(stream, response);
+        }
+      }),
+    },
+  });
+}

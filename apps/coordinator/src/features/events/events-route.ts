@@ -1,0 +1,94 @@
+import type { Timers } from '@synod/base';
+import { EVENT_TYPES, watchEventsFromWire } from '@synod/contracts';
+import type { WireWatchEventsRequest, WireWatchEventsResponseInput } from '@synod/wire';
+import { jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
+import { duration, withTimes } from '../../api/http/query-time.js';
+import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
+import { LAST_EVENT_ID, SSE_SCHEMA, SSE_TYPE, sseText } from '../../api/http/sse.js';
+import type { SseEvent } from '../../api/http/sse.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import type { RouteTools } from '../../api/rpc.js';
+import type { EventWatch } from './event-watch.js';
+import { visibleEvents } from './visible-events.js';
+
+export interface EventsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
+  readonly eventWatch: EventWatch;
+  readonly timers: Timers;
+}
+
+/** WatchEvents as server-sent events. */
+export function eventsRoute(modules: EventsRouteModules, { schemas, problem }: RouteTools): Route {
+  const parameter = (name: string) => ({ schema: schemas.property('WatchEventsRequest', name) });
+  schemas.inResponse('Event');
+  const route: Route = {
+    method: 'GET',
+    path: '/v1/events',
+    operationId: 'watchEvents',
+    tag: 'events',
+    summary: 'Changes of jobs and workers as they happen',
+    description:
+      'Server-sent events: `event` is the type, `data` an Event as JSON, `id` a cursor that every coordinator understands. Without Last-Event-ID ' +
+      'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
+    query: {
+      cursor: parameter('cursor'),
+      jobIds: parameter('jobIds'),
+      queue: parameter('queue'),
+      schedule: parameter('schedule'),
+      parent: parameter('parent'),
+      types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
+    },
+    headers: { 'Last-Event-ID': LAST_EVENT_ID },
+    responses: {
+      200: { description: 'A stream that goes on until it is closed.', content: { [SSE_TYPE]: SSE_SCHEMA } },
+    },
+    problems: [410, 429],
+    handle: (input) => watchEvents(modules, input, problem),
+  };
+  const every = duration(
+    'Merges changes, such as 500ms: the last event of each job, worker, queue and schedule in that time, and `changesOmitted` beyond 50.',
+  );
+  return withTimes(route, { every });
+}
+
+async function watchEvents(
+  modules: EventsRouteModules,
+  input: RouteInput,
+  problem: RouteTools['problem'],
+): Promise<RouteAnswer> {
+  const { query, headers, call } = input;
+  const { signal } = call;
+  // What a browser remembers is newer than what its page was made with.
+  const cursor = headers['Last-Event-ID'] ?? query['cursor'] ?? '';
+  const request = wireFromJson('WatchEventsRequest', { ...query, cursor }) as unknown as WireWatchEventsRequest;
+  const watch = watchEventsFromWire(request);
+  // A watch from now must stand behind everything that was acknowledged before it was asked for.
+  await modules.reads.pass(patienceMs(call.remainingMs));
+  const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
+  // A cursor that is too old is told with a status.
+  const first = await responses.next();
+  // Its place among the watches is free again even if the answer is never sent.
+  call.onEnd(() => void responses.return(undefined));
+  const events = eventsOf(first.done === true ? [] : [first.value], responses);
+  return { status: 200, chunks: sseText(events, { timers: modules.timers, problem, signal }), contentType: SSE_TYPE };
+}
+
+async function* eventsOf(
+  first: readonly WireWatchEventsResponseInput[],
+  rest: AsyncGenerator<WireWatchEventsResponseInput>,
+): AsyncGenerator<SseEvent> {
+  try {
+    for (const response of first) yield* oneByOne(response);
+    for await (const response of rest) yield* oneByOne(response);
+  } finally {
+    await rest.return(undefined);
+  }
+}
+
+function* oneByOne({ events = [], cursor = '' }: WireWatchEventsResponseInput): Generator<SseEvent> {
+  for (const event of events) {
+    const json = jsonFromWire('Event', event);
+    yield { id: String(json['cursor']), event: String(json['type']), data: json };
+  }
+  if (events.length === 0) yield { id: cursor };
+}

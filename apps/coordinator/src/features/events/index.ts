@@ -1,0 +1,29 @@
+import { addGauge } from '../../kernel/kernel-metrics.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Feature } from '../feature.js';
+import { EventLog } from './event-log.js';
+import { eventRpcs } from './event-rpcs.js';
+import { EventWatch } from './event-watch.js';
+import type { FindJob } from './wanted-events.js';
+
+export type { FindJob } from './wanted-events.js';
+
+export interface EventsOptions {
+  readonly findJob: FindJob;
+  /** How many events are kept in memory. Tests lower it. */
+  readonly keptEvents?: number;
+}
+
+/** Keeps the latest events in memory and streams them to watchers. */
+export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOptions) {
+  const log = new EventLog(keptEvents);
+  const eventWatch = new EventWatch(log, findJob);
+  kernel.onApplied((applied) => log.append(applied));
+  kernel.onReplaced((slot) => log.skipTo(slot));
+  return {
+    rpcs: eventRpcs({ eventWatch, findJob, reads: kernel.reads, timers: kernel.timers }),
+    exports: { log },
+    metrics: (registry) =>
+      addGauge(registry, 'synod_event_watches', 'Watches of events that go on here', () => eventWatch.count),
+  } satisfies Feature;
+}

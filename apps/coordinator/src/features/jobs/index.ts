@@ -1,0 +1,67 @@
+import { errorDescriber } from '../../api/describe-refusal.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { History } from '../../kernel/history/history.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { FindJob } from '../events/index.js';
+import type { Feature } from '../feature.js';
+import type { Workers } from '../workers/index.js';
+import { addJobMetrics } from './job-metrics.js';
+import { jobRpcs } from './job-rpcs.js';
+import type { JobRpcModules } from './job-rpcs.js';
+import { Submissions } from './submissions.js';
+import { TimeAdvancer } from './time-advancer.js';
+
+export interface JobsOptions {
+  readonly propose: ProposeFor;
+  readonly findJob: FindJob;
+  /** Lists finished jobs, including those that only a task store has. */
+  readonly finishedJobs: Pick<History, 'list'>;
+  readonly workers: Pick<Workers, 'heardWorkers'>;
+  readonly transport: Pick<Transport, 'jobClient'>;
+  /** Records a submission that is refused while its stream stays open. */
+  readonly failed: JobRpcModules['failed'];
+}
+
+/** Submitting, reading, cancelling and retrying jobs. On the leader it also advances the time that delays and retries wait for. */
+export function jobsFeature(
+  kernel: Kernel,
+  { propose, findJob, finishedJobs, workers, transport, failed }: JobsOptions,
+) {
+  const { view, reads, jobChanges, pacing, clock, timers, logger } = kernel;
+  const timeAdvancer = new TimeAdvancer({
+    view,
+    clock: kernel.stampClock,
+    timers,
+    logger,
+    propose: kernel.proposeAsLeader,
+  });
+  kernel.onApplied(() => timeAdvancer.wake());
+  return {
+    rpcs: jobRpcs({
+      view,
+      reads,
+      propose,
+      findJob,
+      jobChanges,
+      pacing,
+      failed,
+      describe: errorDescriber(kernel),
+      history: finishedJobs,
+      ownHistory: kernel.history,
+      submissions: new Submissions({ view, propose, jobChanges, clock, timers, pacing }),
+      heardWorkers: workers.heardWorkers,
+      relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),
+    }),
+    leaderTasks: [timeAdvancer],
+    metrics: (registry) => addJobMetrics(registry, view),
+  } satisfies Feature;
+}
+
+/** Clients for the other members, the leader first. They answer while finished jobs are missing here. */
+function otherJobClients({ members, leadership }: Kernel, transport: JobsOptions['transport']) {
+  const { leader } = leadership;
+  const { otherIds } = members;
+  const inOrder = [...otherIds.filter((id) => id === leader), ...otherIds.filter((id) => id !== leader)];
+  return inOrder.map((id) => transport.jobClient(id)).filter((client) => client !== undefined);
+}

@@ -1,0 +1,110 @@
+import type { Clock } from '@synod/base';
+import type { MemberSet, NodeId } from '@synod/consensus';
+import { memberSetFromWire } from '@synod/contracts';
+import { callUnary, checkSpeaksAs, invalidArgument, unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireInviteMemberRequest, WireInviteMemberRequestInput, WireJoinGroupRequest } from '@synod/wire';
+import type { NoteRequest } from '../../api/access/note-request.js';
+import { ADMIN, MEMBERS } from '../../api/access/permissions.js';
+import { atLeader } from '../../api/at-leader.js';
+import type { AtLeaderModules } from '../../api/at-leader.js';
+import { isRelayed, relayedMetadata } from '../../api/relayed.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { MemberManager } from '../../kernel/members/member-manager.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { Peers } from '../peers/index.js';
+import { inviteWithCertificate, joinTokenExpiryMs, wantsCertificate } from './invite.js';
+import type { Signer } from './signer.js';
+
+export interface JoinRpcModules {
+  readonly clock: Clock;
+  readonly memberManager: Pick<MemberManager, 'invite' | 'join'>;
+  /** Undefined without `--tls-ca-key`. */
+  readonly signer: Signer | undefined;
+  readonly peerIds: () => readonly NodeId[];
+  readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
+  readonly atLeader: AtLeaderModules;
+  readonly note: NoteRequest;
+  readonly groupIdentity: Peers['groupIdentity'];
+}
+
+export function joinRpcs(modules: JoinRpcModules) {
+  return defineRpcs({
+    inviteMember: {
+      permission: ADMIN,
+      http: {
+        method: 'POST',
+        path: '/v1/cluster:invite',
+        tag: 'cluster',
+        summary: 'A word with which other coordinators may join',
+        problems: [409],
+        example: { ttlMs: 3_600_000 },
+      },
+      handler: unary(async (request, call) => {
+        await modules.note(call, 'invitation', `${request.role} ${request.name}`.trim());
+        return inviteMember(modules, request, call);
+      }),
+    },
+
+    joinGroup: {
+      permission: MEMBERS,
+      handler: unary(async (request, call) => ({
+        group: modules.groupIdentity(await joinAtLeader(modules, request, call)),
+      })),
+    },
+  });
+}
+
+function inviteMember(modules: JoinRpcModules, request: WireInviteMemberRequest, call: CallContext) {
+  const { clock, memberManager, signer, transport } = modules;
+  const inviteAtLeader = (forwarded: WireInviteMemberRequestInput, relayed: boolean) =>
+    atLeader(
+      modules.atLeader,
+      { relayed, remainingMs: call.remainingMs },
+      {
+        here: async () => {
+          const expiresAtMs = joinTokenExpiryMs(request, clock.wallMs());
+          return { token: await memberManager.invite(expiresAtMs), expiresAtMs: String(expiresAtMs) };
+        },
+        there: (leader, deadlineMs) =>
+          callUnary(transport.clusterClient(leader), 'inviteMember', forwarded, {
+            deadlineMs,
+            metadata: relayedMetadata(call),
+          }),
+      },
+    );
+  if (!wantsCertificate(request)) return inviteAtLeader(request, isRelayed(call));
+
+  const others = isRelayed(call) ? [] : modules.peerIds();
+  const remainingMs = patienceMs(call.remainingMs);
+  const ask = (other: NodeId) => {
+    const options = { deadlineMs: remainingMs / others.length, metadata: relayedMetadata(call) };
+    return callUnary(transport.clusterClient(other), 'inviteMember', request, options);
+  };
+  // The coordinator with the authority's key asks the leader, even if this call was relayed to it.
+  const intoGroup = () => inviteAtLeader({ ttlMs: request.ttlMs }, false);
+  return inviteWithCertificate({ clock, signer, others, ask, intoGroup }, request);
+}
+
+/** A joining coordinator may call any member, which passes the request on to the leader. */
+function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, call: CallContext): Promise<MemberSet> {
+  const { member, token } = request;
+  if (member === null) throw invalidArgument([{ field: 'member', description: 'say who joins' }]);
+  const { nodeId, address, storageId, replaces } = member;
+  const relayed = isRelayed(call);
+  if (!relayed) checkSpeaksAs(nodeId, call);
+  const joining = { nodeId, address, storageId, votes: false, ...(replaces === '' ? {} : { replaces }) };
+  return atLeader(
+    modules.atLeader,
+    { relayed, remainingMs: call.remainingMs },
+    {
+      here: () => modules.memberManager.join(joining, token),
+      there: async (leader, deadlineMs) => {
+        const options = { deadlineMs, metadata: relayedMetadata() };
+        const { group } = await callUnary(modules.transport.paxosClient(leader), 'joinGroup', request, options);
+        return memberSetFromWire(group?.members ?? null);
+      },
+    },
+  );
+}

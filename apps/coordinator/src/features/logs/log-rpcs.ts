@@ -1,0 +1,103 @@
+import { jobLinesFromWire, jobLogsFromWire } from '@synod/contracts';
+import {
+  clientStream,
+  invalidArgument,
+  messagesOf,
+  rpcError,
+  serverStream,
+  unary,
+  unavailable,
+  writeWithBackpressure,
+} from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireGetJobLogsResponse, WirePushLogsRequest } from '@synod/wire';
+import { findJobFor } from '../../api/access/caller.js';
+import { READ, RELAYED, WORK } from '../../api/access/permissions.js';
+import { isRelayed } from '../../api/relayed.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { RpcHandlers } from '../../api/rpc.js';
+import { checkAttempt } from './check-attempt.js';
+import { readJobLines } from './job-lines.js';
+import type { LogTails } from './log-tails.js';
+import { logsRoute } from './logs-route.js';
+import type { LogsRouteModules } from './logs-route.js';
+
+export interface LogRpcModules extends LogsRouteModules {
+  readonly tails: LogTails;
+}
+
+export function logRpcs(modules: LogRpcModules) {
+  return defineRpcs({
+    getJobLines: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/jobs/{jobId}/lines',
+        tag: 'jobs',
+        summary: 'Some lines of the output, from any place, and its size',
+        inPath: ['jobId'],
+        inQuery: ['attempt', 'stream', 'stdoutPosition', 'stderrPosition', 'limit', 'tail', 'search'],
+        problems: [404],
+      },
+      handler: unary(async (request, call) => {
+        const query = jobLinesFromWire(request);
+        await modules.reads.pass(patienceMs(call.remainingMs));
+        const job = await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, { ...query, follow: false });
+        return readJobLines(modules.jobLogs, job, query, call.signal);
+      }),
+    },
+
+    getJobLogs: {
+      permission: { ...READ, ...RELAYED },
+      http: (tools) => logsRoute(modules, tools),
+      handler: serverStream(async (request, stream, call) => {
+        const query = jobLogsFromWire(request);
+        const relayed = isRelayed(call);
+        if (!relayed) {
+          await modules.reads.pass(patienceMs(call.remainingMs));
+          await checkAttempt({ findJob: findJobFor(call, modules.findJob) }, query);
+        }
+        for await (const chunk of modules.jobLogs.read({ ...query, relayed }, call.signal))
+          await writeWithBackpressure(stream, chunk);
+      }),
+    },
+
+    pushLogs: {
+      permission: WORK,
+      handler: pushLogsHandler(modules.tails),
+    },
+  });
+}
+
+function pushLogsHandler(tails: LogTails): RpcHandlers['pushLogs'] {
+  return clientStream(async (stream, call) => {
+    const messages = messagesOf(stream);
+    const first = await messages.next();
+    if (first.done === true || first.value.tailId === '') {
+      throw invalidArgument([{ field: 'tail_id', description: 'the first message names the tail that was asked for' }]);
+    }
+    const { tailId, chunk } = first.value;
+    const complete = await new Promise<boolean>((release) => {
+      call.signal.addEventListener('abort', () => {
+        release(false);
+      });
+      if (!tails.attach(tailId, { chunks: chunksOf(chunk, messages, call), release })) release(false);
+    });
+    if (!complete) throw rpcError('CANCELLED', 'TAIL_UNKNOWN', 'nobody reads this log any more');
+    return {};
+  });
+}
+
+/** The chunks of a pushed log. A worker that is lost in the middle is no end of its log. */
+async function* chunksOf(
+  first: WirePushLogsRequest['chunk'],
+  rest: AsyncIterable<WirePushLogsRequest>,
+  call: CallContext,
+): AsyncGenerator<WireGetJobLogsResponse> {
+  if (first !== null) yield first;
+  for await (const { chunk } of rest) if (chunk !== null) yield chunk;
+  // grpc-js tells of a broken stream as of one that its client has finished, and says a moment later that it was cancelled.
+  await new Promise((resolve) => setImmediate(resolve));
+  if (call.cancelled) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
+}

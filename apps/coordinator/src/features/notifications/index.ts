@@ -1,0 +1,60 @@
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Feature } from '../feature.js';
+import { AlertMonitor } from './alert-monitor.js';
+import { NotificationDispatcher } from './notification-dispatcher.js';
+import { addNotificationMetrics } from './notification-metrics.js';
+import { notificationRpcs } from './notification-rpcs.js';
+import type { NotifySettings } from './notify-options.js';
+import { sender } from './send.js';
+
+export interface NotificationsOptions {
+  readonly propose: ProposeFor;
+  /** Undefined: no mail can be sent. */
+  readonly smtp: NotifySettings['smtp'];
+  /** The console that messages link to. Undefined: there is none. */
+  readonly consoleUrl: () => string | undefined;
+  /** True if scheduled backups have no passphrase, so that they can't hold secret URLs. */
+  readonly makesPlainBackups: boolean;
+}
+
+/** Raises alerts, and sends them by mail, webhook or Slack. */
+export function notificationsFeature(
+  kernel: Kernel,
+  { propose, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
+) {
+  const { view, reads, clock, stampClock, timers, logger } = kernel;
+  const { clusterId, nodeId: coordinatorId } = kernel.identity;
+  const wallMs = () => clock.wallMs();
+  const send = sender(smtp, wallMs);
+  const dispatcher = new NotificationDispatcher({
+    clusterId,
+    consoleUrl,
+    view,
+    send,
+    propose: kernel.propose,
+    clock: stampClock,
+    timers,
+    logger,
+  });
+  const monitor = new AlertMonitor({
+    coordinatorId,
+    view,
+    peers: () => kernel.replicaStatus()?.peers ?? [],
+    propose: kernel.proposeAsLeader,
+    clock: stampClock,
+    timers,
+    logger,
+  });
+  kernel.onApplied((applied) => {
+    if (!kernel.leadership.serving) return;
+    monitor.applied(applied);
+    dispatcher.wake();
+  });
+  const canMail = smtp !== undefined;
+  return {
+    rpcs: notificationRpcs({ clusterId, consoleUrl, view, reads, propose, send, canMail, makesPlainBackups, wallMs }),
+    leaderTasks: [dispatcher, monitor],
+    metrics: (registry) => addNotificationMetrics(registry, view),
+  } satisfies Feature;
+}

@@ -1,0 +1,118 @@
+import { VirtualClock } from '@synod/testkit';
+import { LeaderProposals } from '../../kernel/commands/leader-proposals.js';
+import { ballot } from '../../testing/basics.spec-support.js';
+import { answerForwarded } from './forwarding.js';
+import type { ForwardingModules } from './forwarding.js';
+
+describe('forwarded requests at the leader', () => {
+  function setUp(serving = true) {
+    const order: string[] = [];
+    const reads: { resolve: (slot: number) => void; reject: (error: Error) => void }[] = [];
+    let held = ballot(3);
+    const proposals = new LeaderProposals({
+      clock: new VirtualClock(),
+      propose: (batch) => {
+        order.push(`propose ${String(batch.length)}`);
+        proposed.push(...batch.map(({ proposalId }) => proposalId));
+      },
+      stamp: (command) => command,
+    });
+    const proposed: number[] = [];
+    const modules: ForwardingModules = {
+      serving: () => serving,
+      ballot: () => held,
+      leader: () => 'c2',
+      proposals,
+      read: (promise) => {
+        order.push(promise === undefined ? 'round' : `confirmed by ${promise.nodeId}`);
+        return new Promise((resolve, reject) => reads.push({ resolve, reject }));
+      },
+      heard: (workerId) => order.push(`heard ${workerId}`),
+      gone: (workerId) => order.push(`gone ${workerId}`),
+      compareStates: (nodeId, hashes) => {
+        order.push(`${nodeId} has ${hashes.map(({ slot, hash }) => `${hash} at ${String(slot)}`).join()}`);
+        return [{ slot: 1_000, hash: 'aa' }];
+      },
+      workersHeard: (workerId) => [{ workerId: workerId ?? 'w1', heardAgoMs: 120.4, eligible: true, load: undefined }],
+      nodesRenewed: (renewals) => order.push(`renewed ${renewals.map(({ nodeId }) => nodeId).join()}`),
+    };
+    const ask = (fields: object) =>
+      answerForwarded(modules, {
+        requestId: '1',
+        commands: null,
+        readIndex: null,
+        heartbeats: null,
+        stateHashes: null,
+        workersHeard: null,
+        promise: null,
+        ...fields,
+      });
+    const depose = (): void => {
+      held = ballot(4, 'c2');
+    };
+    return { ask, order, reads, proposals, proposed, depose };
+  }
+  const beat = (workerId: string) => ({ workerId, incarnation: '1', sequence: '1' });
+  const relayed = { heartbeats: { heartbeats: [beat('w1')], disconnected: [beat('w1')], nodes: [beat('n1')] } };
+
+  it('P8: heartbeats are heard when they arrive and confirmed by a round that begins after', async () => {
+    const { ask, order, reads } = setUp();
+    const answer = ask(relayed);
+    // Who was gone and is heard in one message is here.
+    expect(order).toEqual(['gone w1', 'heard w1', 'renewed n1', 'round']);
+    reads[0]?.resolve(1);
+    expect(await answer).toMatchObject({ heartbeatsConfirmed: { heartbeats: [beat('w1')], leader: { round: 3 } } });
+  });
+
+  it('P8: a leadership that ended meanwhile confirms nothing, and lends its successor no confirmation', async () => {
+    const { ask, reads, depose } = setUp();
+    const answers = [ask(relayed), ask(relayed)];
+    depose();
+    reads[0]?.resolve(1);
+    reads[1]?.reject(new Error('not leading'));
+    for (const { error } of await Promise.all(answers)) expect(error?.code).toBe(9);
+  });
+
+  it('what is known of workers is told at once, without a round', async () => {
+    const { ask, order } = setUp();
+    const one = await ask({ workersHeard: { workerId: 'w7' } });
+    expect(one.workersHeard?.workers).toEqual([{ workerId: 'w7', heardAgoMs: 120, eligible: true }]);
+    expect((await ask({ workersHeard: { workerId: '' } })).workersHeard?.workers).toHaveLength(1);
+    expect(order).toEqual([]);
+  });
+
+  it('one that does not serve says so, whatever it is asked', async () => {
+    const { ask, order } = setUp(false);
+    for (const fields of [
+      { commands: { commands: [] } },
+      { readIndex: {} },
+      relayed,
+      { workersHeard: { workerId: '' } },
+    ]) {
+      expect((await ask(fields)).error?.code).toBe(9);
+    }
+    expect(order).toEqual([]);
+  });
+
+  it('commands: applied, shed, or of unknown outcome', async () => {
+    const { ask, proposals, proposed } = setUp();
+    const commands = { commands: { commands: [Buffer.from('a')] } };
+    const answers = [ask(commands), ask(commands), ask(commands)];
+    const [first = 0, second = 0, third = 0] = proposed;
+    proposals.applied([first]);
+    proposals.refused([second], 'overloaded');
+    proposals.refused([third], 'leadershipLost');
+    const [applied, shed, unknown] = await Promise.all(answers);
+    expect(applied?.commandsProposed).toEqual({});
+    expect([shed?.error?.code, unknown?.error?.code]).toEqual([8, 14]);
+  });
+
+  it('a read is answered with the read point', async () => {
+    const { ask, order, reads } = setUp();
+    const answer = ask({ readIndex: {} });
+    reads[0]?.resolve(17);
+    expect(await answer).toMatchObject({ readIndexed: { appliedSlot: '17' } });
+    void ask({ readIndex: {}, promise: { nodeId: 'c1', storageId: 's', ballot: ballot(3) } });
+    expect(order).toEqual(['round', 'confirmed by c1']);
+  });
+});

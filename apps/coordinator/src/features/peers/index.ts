@@ -1,0 +1,84 @@
+import { ZERO_BALLOT } from '@synod/consensus';
+import type { MemberSet } from '@synod/consensus';
+import type { CallContext } from '@synod/rpc';
+import type { WireGroupIdentityInput } from '@synod/wire';
+import type { Kernel, KernelInternals } from '../../kernel/kernel.js';
+import type { Replication } from '../../kernel/replica/replication.js';
+import { GROUP_ID } from '../../kernel/storage/data-directory.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { Feature } from '../feature.js';
+import type { Workers } from '../workers/index.js';
+import type { ForwardingModules } from './forwarding.js';
+import { checkMember, groupIdentity, peerRpcs } from './peer-rpcs.js';
+import type { PeerRpcModules } from './peer-rpcs.js';
+
+export interface PeersOptions {
+  readonly workers: Workers;
+  readonly nodesRenewed: ForwardingModules['nodesRenewed'];
+  readonly transport: Pick<Transport, 'heard'>;
+  readonly needsTokens: () => boolean;
+}
+
+/** For features that serve other coordinators. */
+export interface Peers {
+  /** Throws unless the caller is a member of this group, with the data directory that it is known by. */
+  readonly checkMember: (asker: Parameters<typeof checkMember>[1], call: CallContext) => void;
+  /** Describes this group to a coordinator that isn't a member yet. */
+  readonly groupIdentity: (members: MemberSet) => WireGroupIdentityInput;
+}
+
+/** The RPCs that members call on each other: Paxos messages, requests forwarded to the leader, snapshots and history. */
+export function peersFeature(
+  kernel: Kernel & KernelInternals,
+  { workers, nodesRenewed, transport, needsTokens }: PeersOptions,
+) {
+  const { identity, members, replication, catchUp, logger } = kernel;
+  const { host } = replication;
+  const modules: PeerRpcModules = {
+    clusterId: identity.clusterId,
+    groupId: GROUP_ID,
+    base: identity.base ?? 0,
+    formerClusterIds: identity.formerClusterIds ?? [],
+    roster: members,
+    needsTokens,
+    logger,
+    forwarding: forwardingOf(replication, workers, nodesRenewed),
+    receive: (message) => host.receive(message),
+    peerDisconnected: (peer) => host.peerDisconnected(peer),
+    snapshots: catchUp.server,
+    history: catchUp.serveHistory,
+    isMember: (id) => id !== identity.nodeId && members.get(id) !== undefined,
+    exchangeOpened: (from, address, answer) => {
+      if (address !== '') members.foundAt(from, address);
+      return transport.heard(from, answer);
+    },
+    // The log has the storage id of a member that joined. For a founder, the first message from it counts.
+    storageIdOf: (peer) =>
+      members.set.members.find(({ nodeId }) => nodeId === peer)?.storageId || host.storageIdOf(peer),
+  };
+  const exports: Peers = {
+    checkMember: (asker, call) => checkMember(modules, asker, call),
+    groupIdentity: (set) => groupIdentity(modules, set),
+  };
+  return { rpcs: peerRpcs(modules), exports } satisfies Feature;
+}
+
+/** What the leader needs to answer the requests that followers forward. */
+export function forwardingOf(
+  { host, board, proposals, comparison }: Replication,
+  workers: Workers,
+  nodesRenewed: ForwardingModules['nodesRenewed'],
+): ForwardingModules {
+  return {
+    serving: () => host.serving,
+    ballot: () => board.current?.ballot ?? ZERO_BALLOT,
+    leader: () => board.current?.leader,
+    proposals,
+    read: (promise) => host.read(promise),
+    compareStates: (member, hashes) => comparison.report(member, hashes),
+    heard: workers.heard,
+    gone: (workerId, incarnation) => workers.liveness.disconnected(workerId, incarnation),
+    workersHeard: (workerId) => workers.heardWorkers.known(workerId),
+    nodesRenewed,
+  };
+}

@@ -1,0 +1,28 @@
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../events/index.js';
+import type { Feature } from '../feature.js';
+import { ScheduleLoop } from './schedule-loop.js';
+import { addScheduleMetrics } from './schedule-metrics.js';
+import { scheduleRpcs } from './schedule-rpcs.js';
+
+export { ScheduleTimes } from './schedule-times.js';
+export type { OwedSuccess } from './schedule-times.js';
+export { timingOfRecord } from './schedule-timing.js';
+
+export interface SchedulesOptions {
+  readonly propose: ProposeFor;
+  readonly findJob: FindJob;
+}
+
+/** Cron and interval schedules. The leader fires them when they are due. */
+export function schedulesFeature(kernel: Kernel, { propose, findJob }: SchedulesOptions) {
+  const { view, reads, clock, timers, logger } = kernel;
+  const loop = new ScheduleLoop({ view, clock: kernel.stampClock, timers, logger, propose: kernel.proposeAsLeader });
+  kernel.onApplied((applied) => loop.applied(applied));
+  return {
+    rpcs: scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),
+    leaderTasks: [loop],
+    metrics: (registry) => addScheduleMetrics(registry, view, clock),
+  } satisfies Feature;
+}

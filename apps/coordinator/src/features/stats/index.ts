@@ -1,0 +1,34 @@
+import type { JobRecord } from '@synod/jobs';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Feature } from '../feature.js';
+import { JobStats } from './job-stats.js';
+import { endedJobs } from './job-times.js';
+import { statsRpcs } from './stats-rpcs.js';
+
+export { durationMs, headWaitsMs, readyForMs, waitMs } from './job-times.js';
+export { OUTCOMES } from './tally.js';
+
+type JobsEndedListener = (jobs: readonly JobRecord[]) => void;
+
+export interface Stats {
+  /** Adds a listener for the jobs that end with each applied entry. */
+  readonly onJobsEnded: (listener: JobsEndedListener) => void;
+}
+
+/** Outcomes, waits and durations of jobs over the last 24 hours. */
+export function statsFeature(kernel: Kernel) {
+  const { view, reads, history, clock, logger } = kernel;
+  const stats = new JobStats({ view, history, clock, logger });
+  const listeners: JobsEndedListener[] = [];
+  kernel.onReplaced(() => stats.replaced());
+  kernel.onApplied((applied) => {
+    const ended = endedJobs(applied, view);
+    stats.ended(ended);
+    for (const listener of listeners) listener(ended);
+  });
+  const exports: Stats = { onJobsEnded: (listener) => listeners.push(listener) };
+  return {
+    rpcs: statsRpcs({ stats, reads, wallMs: () => clock.wallMs() }),
+    exports,
+  } satisfies Feature;
+}

@@ -1,0 +1,45 @@
+import { setTimeout } from 'node:timers/promises';
+import { statsFromWire } from '@synod/contracts';
+import { unary } from '@synod/rpc';
+import { checkQueue, queuesOf } from '../../api/access/caller.js';
+import { READ } from '../../api/access/permissions.js';
+import { duration, time } from '../../api/http/query-time.js';
+import { patienceMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { JobStats } from './job-stats.js';
+
+export interface StatsRpcModules extends Pick<RpcContext, 'reads'> {
+  readonly stats: Pick<JobStats, 'read' | 'readEarlier'>;
+  readonly wallMs: () => number;
+}
+
+/** A short history is waited for; a long one is read behind the answer. */
+const HISTORY_PATIENCE_MS = 200;
+
+export function statsRpcs(modules: StatsRpcModules) {
+  const { reads, stats } = modules;
+  return defineRpcs({
+    getStats: {
+      permission: READ,
+      http: {
+        method: 'GET',
+        path: '/v1/stats',
+        tag: 'jobs',
+        summary: 'Outcomes, waits and durations over time',
+        inQuery: ['queue'],
+        times: {
+          since: time('From this time on, within the last 24 hours'),
+          step: duration('Of each point: whole minutes, such as 5m.'),
+        },
+      },
+      handler: unary(async (request, call) => {
+        const query = statsFromWire(request, modules.wallMs());
+        if (query.queue !== '') checkQueue(call, query.queue);
+        await reads.pass(patienceMs(call.remainingMs));
+        await Promise.race([stats.readEarlier(), setTimeout(HISTORY_PATIENCE_MS, undefined, { ref: false })]);
+        return stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
+      }),
+    },
+  });
+}

@@ -1,0 +1,33 @@
+import type { Kernel } from '../../kernel/kernel.js';
+import type { Feature } from '../feature.js';
+import type { Stats } from '../stats/index.js';
+import { endedJobMetrics } from './job-metrics.js';
+import { TraceExport } from './trace-export.js';
+
+export interface TelemetryOptions {
+  readonly stats: Stats;
+  /** The OpenTelemetry collector. Undefined: no traces are sent. */
+  readonly otlpEndpoint: string | undefined;
+}
+
+/** Metrics and traces of finished jobs. Only the leader reports them, so each job counts once. */
+export function telemetryFeature(kernel: Kernel, { stats, otlpEndpoint }: TelemetryOptions) {
+  const { identity, stampClock, timers, logger } = kernel;
+  const traces =
+    otlpEndpoint === undefined
+      ? undefined
+      : new TraceExport(otlpEndpoint, { clusterId: identity.clusterId, clock: stampClock, timers, logger });
+  let measure: ReturnType<typeof endedJobMetrics> | undefined;
+  stats.onJobsEnded((jobs) => {
+    if (!kernel.leadership.serving) return;
+    measure?.(jobs);
+    traces?.ended(jobs);
+  });
+  return {
+    rpcs: {},
+    leaderTasks: traces === undefined ? [] : [traces],
+    metrics: (registry) => {
+      measure = endedJobMetrics(registry);
+    },
+  } satisfies Feature;
+}

@@ -1,0 +1,156 @@
+import { ballotFromWire, heartbeatFromWire, RequestRefusedError } from '@synod/contracts';
+import type { WorkerLoad } from '@synod/contracts';
+import { READ_PATIENCE_MS } from '../../api/rpc-context.js';
+import type { ProposeFor } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import { LinkBroken } from '../../kernel/leadership/leader-link.js';
+import type { Feature } from '../feature.js';
+import { agentRpcs } from './agent-rpcs.js';
+import type { AgentSessionModules } from './agent-session.js';
+import { AgentSessions } from './agent-sessions.js';
+import { HeardWorkers } from './heard-workers.js';
+import { HeartbeatHub } from './heartbeat-hub.js';
+import { HeartbeatPace } from './heartbeat-pace.js';
+import { LostDeclarer } from './lost-declarer.js';
+import { WorkerEvictor } from './worker-evictor.js';
+import { WorkerLiveness } from './worker-liveness.js';
+import { addWorkerMetrics } from './worker-metrics.js';
+import { workerRpcs } from './worker-rpcs.js';
+
+export { AgentSession } from './agent-session.js';
+export { HeardWorkers } from './heard-workers.js';
+export { LostDeclarer } from './lost-declarer.js';
+export { WorkerEvictor } from './worker-evictor.js';
+export { WorkerLiveness } from './worker-liveness.js';
+
+export interface WorkersOptions {
+  readonly propose: ProposeFor;
+  /** Above this number of workers, each is asked to send fewer heartbeats. Tests lower it. */
+  readonly manyWorkers?: number;
+}
+
+/** What other features may use of the workers. */
+export interface Workers {
+  readonly sessions: AgentSessions;
+  readonly heartbeats: HeartbeatHub;
+  readonly pace: HeartbeatPace;
+  /** The leader's record of when each worker last sent a heartbeat. */
+  readonly liveness: WorkerLiveness;
+  /** The same record, from any member. */
+  readonly heardWorkers: HeardWorkers;
+  readonly declarer: LostDeclarer;
+  readonly evictor: WorkerEvictor;
+  /** On the leader: records a heartbeat, whether it arrived here or was relayed by a follower. */
+  readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
+  /** Adds a listener for heartbeats after which a worker can take work again. */
+  readonly onAvailable: (listener: () => void) => void;
+}
+
+/** Sessions and heartbeats of workers, finding lost workers, and cordoning and draining. */
+export function workersFeature(kernel: Kernel, options: WorkersOptions) {
+  const { view, reads, leadership, proposeAsLeader, clock, timers, logger } = kernel;
+  const liveness = new WorkerLiveness(clock);
+  const availableListeners: (() => void)[] = [];
+  const heard: Workers['heard'] = (workerId, incarnation, load) => {
+    if (!liveness.heardFrom(workerId, incarnation, load)) return;
+    for (const listener of availableListeners) listener();
+  };
+  const heartbeats = createHeartbeatHub(kernel, liveness, heard);
+  const pace = new HeartbeatPace(view, options.manyWorkers);
+  const heardWorkers = new HeardWorkers({
+    view,
+    liveness,
+    timers,
+    serving: () => leadership.serving,
+    askLeader: (workerId) => leadership.link.workersHeard(workerId),
+  });
+  const sessions = new AgentSessions({
+    coordinatorId: kernel.identity.nodeId,
+    view,
+    disconnected: (workerId, incarnation) => heartbeats.disconnected(workerId, incarnation),
+  });
+
+  kernel.onApplied((applied) => {
+    // Opening a session is a sign of life, too.
+    for (const event of applied.events) {
+      if (event.type === 'workerChanged' && event.state === 'online')
+        liveness.heardFrom(event.workerId, event.incarnation);
+    }
+    sessions.applied(applied);
+  });
+  kernel.onReplaced(() => sessions.replaced());
+
+  const exports: Workers = {
+    sessions,
+    heartbeats,
+    pace,
+    liveness,
+    heardWorkers,
+    heard,
+    declarer: new LostDeclarer({
+      liveness,
+      view,
+      logger,
+      propose: proposeAsLeader,
+      confirm: () => leadership.confirm(),
+    }),
+    evictor: new WorkerEvictor({ view, clock, logger, propose: proposeAsLeader }),
+    onAvailable: (listener) => availableListeners.push(listener),
+  };
+  const session = sessionModules(kernel, sessions);
+  const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
+  return {
+    rpcs: defineRpcs({
+      ...workerRpcs({ view, reads, propose: options.propose, heardWorkers, wallMs: () => clock.wallMs() }),
+      ...agentRpcs({ session, sessions, heartbeats, pace, propose: session.propose, proposeFor: options.propose }),
+    }),
+    exports,
+    metrics: (registry) => addWorkerMetrics(registry, view, () => sessions.count),
+    status: () => ({ outdated: sessions.outdated }),
+    start: () => heartbeats.start(),
+    removed: endSessions,
+    drain: endSessions,
+    stop: () => heartbeats.stop(),
+  } satisfies Feature;
+}
+
+function createHeartbeatHub(
+  { leadership, timers }: Kernel,
+  liveness: WorkerLiveness,
+  heard: Workers['heard'],
+): HeartbeatHub {
+  return new HeartbeatHub({
+    timers,
+    serving: () => leadership.serving,
+    heard,
+    gone: (workerId, incarnation) => liveness.disconnected(workerId, incarnation),
+    confirmHere: () => leadership.confirmBallot(),
+    confirmAtLeader: async (marks, gone) => {
+      const response = await leadership.link.relayHeartbeats([...marks], [...gone]);
+      const confirmed = response.heartbeatsConfirmed;
+      if (!confirmed?.leader) throw new LinkBroken('the leader did not confirm');
+      return { covered: confirmed.heartbeats.map(heartbeatFromWire), ballot: ballotFromWire(confirmed.leader) };
+    },
+  });
+}
+
+function sessionModules(
+  { identity, view, reads, propose, logger }: Kernel,
+  sessions: AgentSessions,
+): AgentSessionModules {
+  return {
+    coordinatorId: identity.nodeId,
+    clusterId: identity.clusterId,
+    base: identity.base ?? 0,
+    view,
+    logger,
+    propose: (command, timeoutMs) => propose(command, { sheddable: false, timeoutMs }),
+    readPoint: () => reads.pass(READ_PATIENCE_MS),
+    foundOutdated: (workerId, found) => {
+      if (!sessions.noteOutdated(found)) return;
+      logger.error({ worker: workerId, found }, 'a worker has served a later cluster than this: see its status');
+    },
+    opened: (session) => sessions.opened(session),
+  };
+}

@@ -1,0 +1,15 @@
+import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../events/index.js';
+import type { Feature } from '../feature.js';
+import { findingChildren } from './child-reader.js';
+
+export { cancelOfChild, changeOfChild, isChildName, retryOfChild } from './change-children.js';
+export { listChildren } from './list-children.js';
+
+/** Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`. */
+export function workflowsFeature({ view, history }: Kernel, options: { readonly findJob: FindJob }) {
+  return {
+    rpcs: {},
+    exports: { findJob: findingChildren({ view, history, findJob: options.findJob }) },
+  } satisfies Feature;
+}

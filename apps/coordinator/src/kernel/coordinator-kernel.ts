@@ -1,0 +1,303 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import type { ReplicaStatus } from '@synod/consensus';
+import type { JobsView } from '@synod/jobs';
+import type { ExposedMetrics } from '@synod/observability';
+import type { DiskLevel, LogIdentity, RecoveredLog } from '@synod/storage';
+import type { FindJob } from '../features/events/wanted-events.js';
+import type { FeatureHooks } from './feature-hooks.js';
+import type { History } from './history/history.js';
+import { addKernelMetrics } from './kernel-metrics.js';
+import type { Kernel, KernelInternals, KernelLeadership } from './kernel.js';
+import { kernelLeadership } from './leadership/kernel-leadership.js';
+import { LeaderTasks } from './leadership/leader-tasks.js';
+import type { ReadGate } from './leadership/read-gate.js';
+import { NO_LEADERSHIP } from './member-status.js';
+import type { OwnStatus } from './member-status.js';
+import type { Roster } from './members/roster.js';
+import type { Pacing } from './pacing.js';
+import type { DeathCause } from './replica/replica-host.js';
+import { buildReplication } from './replica/replication.js';
+import type { Replication } from './replica/replication.js';
+import type { TrimOptions } from './replica/trim-policy.js';
+import { buildCatchUp, restoreModules } from './snapshots/catch-up.js';
+import type { CatchUp } from './snapshots/catch-up.js';
+import type { SnapshotInbox, SnapshotSource } from './snapshots/snapshot-source.js';
+import { JobChanges } from './state/job-changes.js';
+import { recoverState } from './state/load-state.js';
+import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
+import type { Durable } from './storage/data-directory.js';
+import type { Transport } from './transport/transport.js';
+
+export interface KernelOptions {
+  /** Whoever opened these also closes them, after the kernel has stopped. */
+  readonly storage: Pick<Durable, 'log' | 'image' | 'history' | 'roster' | 'imaged'> & {
+    readonly snapshots: SnapshotSource & SnapshotInbox;
+  };
+  readonly transport: Pick<Transport, 'send' | 'openForward' | 'fetchSnapshot' | 'fetchHistory'>;
+  /** The highest feature level that this member supports. */
+  readonly featureLevel: number;
+  /** How much of the log is kept for members that lag. */
+  readonly trim?: TrimOptions | undefined;
+  readonly diskLevel: () => DiskLevel;
+  /** What only a real process knows about itself. */
+  readonly processStatus?: () => ProcessStatus;
+  /** Ends the process at once. */
+  readonly die: (reason: string, cause: DeathCause) => void;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+}
+
+export type ProcessStatus = Pick<OwnStatus, 'httpAddress' | 'certificate' | 'diskFreeBytes'>;
+
+/** How long a stopping leader waits for another member to take over. */
+const HAND_OVER_MS = 2_000;
+
+/**
+ * One replica of the state, and the life cycle of the features around it. It opens no file and no socket, so the simulator runs it unchanged.
+ *
+ * To start: `install`, `load`, `prepareFeatures`, `start`. To stop: `handOver`, `drain`, `stopReplica`, `stop`.
+ */
+export class CoordinatorKernel implements Kernel, KernelInternals {
+  readonly identity: LogIdentity;
+  readonly incarnation: number;
+  readonly view: JobsView;
+  readonly reads: ReadGate;
+  readonly history: History;
+  readonly findJob: FindJob;
+  readonly propose: Kernel['propose'];
+  readonly proposeAsLeader: Kernel['proposeAsLeader'];
+  readonly jobChanges: JobChanges;
+  readonly members: Roster;
+  readonly leadership: KernelLeadership;
+  readonly clock: Clock;
+  readonly stampClock: Clock;
+  readonly timers: Timers;
+  readonly pacing: Pacing;
+  readonly logger: Logger;
+  readonly replication: Replication;
+  readonly catchUp: CatchUp;
+  readonly snapshots: SnapshotSource;
+  private readonly leaderTasks: LeaderTasks;
+  private features: readonly FeatureHooks[] = [];
+
+  constructor(private readonly options: KernelOptions) {
+    const { storage, transport, featureLevel, diskLevel, die, clock, timers, logger } = options;
+    const { log, image, history, roster } = storage;
+    const replication = buildReplication({
+      log,
+      image,
+      roster,
+      featureLevel,
+      trim: options.trim,
+      diskLevel,
+      die,
+      clock,
+      timers,
+      logger,
+      historyWritten: () => history.written(),
+      send: (message) => transport.send(message),
+      openForward: (leader) => transport.openForward(leader),
+      snapshots: {
+        fetch: (peer, aboveSlot) => this.catchUp.fetcher.fetch(peer, aboveSlot),
+        install: (slot) => this.catchUp.fetcher.install(slot),
+        discard: (slot) => this.catchUp.fetcher.discard(slot),
+      },
+      servedSlots: () => this.catchUp.server.servedSlots(),
+    });
+    const diskHasRoom = () => diskLevel() === 'ok';
+    this.catchUp = buildCatchUp({
+      durable: storage,
+      replication,
+      transport,
+      featureLevel,
+      diskHasRoom,
+      die,
+      clock,
+      timers,
+      logger,
+    });
+    this.replication = replication;
+    this.snapshots = storage.snapshots;
+
+    this.identity = log.identity;
+    this.incarnation = log.incarnation;
+    this.view = replication.state.view;
+    this.reads = replication.reads;
+    this.history = history;
+    this.findJob = this.catchUp.findJob;
+    this.propose = replication.propose;
+    this.proposeAsLeader = (command) => replication.propose(command, { sheddable: false, once: true });
+    this.jobChanges = new JobChanges(timers);
+    this.members = roster;
+    this.leadership = kernelLeadership(replication, timers);
+    this.clock = clock;
+    this.stampClock = replication.stampClock;
+    this.timers = timers;
+    this.pacing = replication.pacing;
+    this.logger = logger;
+    this.leaderTasks = new LeaderTasks({
+      isServing: () => replication.host.serving,
+      isHeld: () => this.view.hold !== undefined,
+    });
+
+    this.onApplied((applied) => {
+      history.retired(applied.slot, applied.retired);
+      this.jobChanges.applied(applied);
+    });
+    this.onReplaced(() => this.jobChanges.replaced());
+  }
+
+  onApplied(listener: AppliedListener): void {
+    this.replication.state.onApplied(listener);
+  }
+
+  onReplaced(listener: ReplacedListener): void {
+    this.replication.state.onReplaced(listener);
+  }
+
+  hasHistoryGap(): boolean {
+    return this.catchUp.gap.isOpen;
+  }
+
+  replicaStatus(): ReplicaStatus | undefined {
+    return this.replication.host.status();
+  }
+
+  status(): OwnStatus {
+    const { state, host, board, health } = this.replication;
+    const { role, leader, ballot } = board.current ?? NO_LEADERSHIP;
+    const diskLevel = this.options.diskLevel();
+    const { httpAddress, certificate, diskFreeBytes = 0 } = this.options.processStatus?.() ?? {};
+    const reports = this.features.map((feature) => feature.status?.() ?? {});
+    return {
+      role,
+      leader,
+      ballot,
+      httpAddress,
+      certificate,
+      appliedSlot: state.appliedSlot,
+      // Computed on demand: hashing takes time, and most callers don't need it.
+      get stateHash() {
+        return state.stateHash();
+      },
+      logBytes: this.options.storage.log.stats().bytesOnDisk,
+      featureLevel: state.view.featureLevel,
+      maxFeatureLevel: this.options.featureLevel,
+      disk: diskLevel === 'ok' && health.diskIsSlow ? 'slow' : diskLevel,
+      diskFreeBytes,
+      snapshot: this.catchUp.fetcher.progress,
+      historyGap: this.catchUp.gap.isOpen,
+      replica: host.status(),
+      outdated: reports.find(({ outdated }) => outdated)?.outdated,
+      stores: reports.flatMap(({ stores = [] }) => stores),
+      backup: reports.find(({ backup }) => backup)?.backup ?? null,
+      nowMs: this.clock.monotonicMs(),
+    };
+  }
+
+  /** Takes over the life cycle of these features. Call it once, before `load`. */
+  install(features: readonly FeatureHooks[]): void {
+    this.features = features;
+    this.leaderTasks.add([this.replication.featureLevels]);
+    for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
+    this.leadership.onChange(() => this.leaderTasks.update());
+    // An entry may release a held cluster.
+    this.onApplied(() => this.leaderTasks.update());
+  }
+
+  /** Registers the metrics of the kernel and of the installed features. */
+  registerMetrics(metrics: ExposedMetrics): void {
+    const { log } = this.options.storage;
+    addKernelMetrics({ metrics, log, own: () => this.status(), gateway: () => this.replication.gateway.depth });
+    for (const feature of this.features) feature.metrics?.(metrics);
+  }
+
+  /** Loads the checkpoint and replays the chosen entries after it. */
+  load(): Promise<RecoveredLog> {
+    const { log, image, imaged, history } = this.options.storage;
+    const { state, checkpointWriter } = this.replication;
+    this.catchUp.gap.begin();
+    return recoverState({
+      log,
+      image,
+      imaged,
+      state,
+      logger: this.logger,
+      restoring: restoreModules(this.clock, this.options.featureLevel),
+      written: async () => {
+        await Promise.all([history.written(), checkpointWriter.written()]);
+      },
+    });
+  }
+
+  async prepareFeatures(): Promise<void> {
+    for (const feature of this.features) await feature.prepare?.();
+  }
+
+  /** Starts the replica from what `load` found, and then the features. */
+  start(recovered: RecoveredLog): void {
+    this.replication.start(recovered);
+    for (const feature of this.features) feature.start?.();
+    this.members.onChange(() => {
+      if (this.members.get(this.members.selfId) === undefined) this.turnCallersAway();
+    });
+  }
+
+  /** Asks another member to lead while this one still answers, which spares the group an election timeout. */
+  async handOver(): Promise<void> {
+    const { host } = this.replication;
+    if (!host.serving || this.members.voters.length === 1) return;
+    const timeout = new Promise<'timedOut'>((resolve) => {
+      this.timers.after(HAND_OVER_MS, () => resolve('timedOut'));
+    });
+    const outcome = await Promise.race([host.transferLeadership(undefined), timeout]);
+    this.logger.info({ outcome }, 'this leader stops and asked another member to take over');
+  }
+
+  /** Stops the leader tasks and tells the features to take no new work. Resolves when their work in progress has ended. */
+  async drain(): Promise<void> {
+    this.stopLeaderTasks();
+    await Promise.all(this.features.toReversed().map(async (feature) => feature.drain?.()));
+  }
+
+  stopLeaderTasks(): void {
+    this.leaderTasks.stop();
+  }
+
+  /** Fails the waiting reads and commands, and then stops the replica. */
+  stopReplica(): void {
+    const { reads, gateway, comparison, link, host } = this.replication;
+    reads.stop();
+    gateway.stop();
+    comparison.stop();
+    link.stop();
+    this.catchUp.fetcher.stop();
+    this.catchUp.gap.stop();
+    host.stop();
+  }
+
+  /** Stops the features, and then the checkpoint writer. Never rejects. Nothing writes to the storage afterwards. */
+  async stop(): Promise<void> {
+    await logFailures(
+      this.features.toReversed().map(async (feature) => feature.stop?.()),
+      this.logger,
+    );
+    await logFailures([this.replication.checkpointWriter.stop()], this.logger);
+  }
+
+  /** A removed member runs on until the others need nothing from it. It learns of no more outcomes, so callers must ask another member. */
+  private turnCallersAway(): void {
+    for (const feature of this.features) feature.removed?.();
+    this.replication.reads.stop();
+    this.replication.gateway.stop();
+  }
+}
+
+/** Waits for all steps of a shutdown. A step that fails is logged, and doesn't hold up the others. */
+export async function logFailures(steps: readonly Promise<unknown>[], logger: Logger): Promise<void> {
+  for (const result of await Promise.allSettled(steps)) {
+    if (result.status === 'rejected')
+      logger.error({ error: result.reason as unknown }, 'a component did not stop cleanly');
+  }
+}

@@ -1,0 +1,85 @@
+import type { Clock, Logger, Timers } from '@synod/base';
+import type { Ballot, NodeId, ReplicaStatus } from '@synod/consensus';
+import type { Command, CommandReply, JobsView } from '@synod/jobs';
+import type { LogIdentity } from '@synod/storage';
+import type { FindJob } from '../features/events/wanted-events.js';
+import type { ProposeOptions } from './commands/gateway-options.js';
+import type { History } from './history/history.js';
+import type { LeaderLink } from './leadership/leader-link.js';
+import type { ReadGate } from './leadership/read-gate.js';
+import type { OwnStatus } from './member-status.js';
+import type { Roster } from './members/roster.js';
+import type { Pacing } from './pacing.js';
+import type { Leadership } from './replica/replica-host.js';
+import type { Replication } from './replica/replication.js';
+import type { CatchUp } from './snapshots/catch-up.js';
+import type { SnapshotSource } from './snapshots/snapshot-source.js';
+import type { JobChanges } from './state/job-changes.js';
+import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
+
+/** Who leads the group, as this coordinator knows it. */
+export interface KernelLeadership {
+  /** True while this coordinator leads and has applied everything that earlier leaders left. */
+  readonly serving: boolean;
+  /** Undefined while no leader is known. */
+  readonly leader: NodeId | undefined;
+  /** A follower's stream to the leader. */
+  readonly link: Pick<LeaderLink, 'isUp' | 'relayHeartbeats' | 'workersHeard'>;
+  onChange(listener: (leadership: Leadership) => void): void;
+  /** Resolves at the next change of leadership, or after a short time without one. */
+  nextChange(): Promise<void>;
+  /** Resolves when a quorum has confirmed this leader in a round that began after the call. Rejects on a follower. */
+  confirm(): Promise<unknown>;
+  /** Like `confirm`, and gives the confirmed ballot. Rejects if the ballot changed during the round. */
+  confirmBallot(): Promise<Ballot>;
+}
+
+/** What the kernel offers to features: the replicated state, the ways to change and read it, and the group around it. */
+export interface Kernel {
+  readonly identity: LogIdentity;
+  /** Grows with each start of this coordinator. */
+  readonly incarnation: number;
+
+  /** The applied state. It may lag behind the leader: pass `reads` first for a linearizable read. */
+  readonly view: JobsView;
+  readonly reads: Pick<ReadGate, 'pass'>;
+  /** The finished jobs that have left the state. */
+  readonly history: History;
+  /** Looks in the state, then in the history, and asks other members while the history here has a gap. */
+  readonly findJob: FindJob;
+  /** True while finished jobs that this member missed are still being fetched. */
+  hasHistoryGap(): boolean;
+
+  /** Proposes a command to whichever member leads, and resolves when this replica has applied it. */
+  readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
+  /** For leader tasks: proposes in the current leadership only, and never sends the command again. */
+  readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;
+
+  /** Listeners run synchronously, in the order in which they were added. */
+  onApplied(listener: AppliedListener): void;
+  onReplaced(listener: ReplacedListener): void;
+  /** Lets a caller wait for the next change of one job. */
+  readonly jobChanges: JobChanges;
+
+  readonly members: Roster;
+  readonly leadership: KernelLeadership;
+  /** The status of this coordinator, including what the features report. */
+  status(): OwnStatus;
+  /** What the replica knows of the log and its peers. Undefined before the start. */
+  replicaStatus(): ReplicaStatus | undefined;
+
+  readonly clock: Clock;
+  /** The clock that stamps log entries. Leader tasks use it to decide what is due. */
+  readonly stampClock: Clock;
+  readonly timers: Timers;
+  /** Makes long computations pause for more urgent work. */
+  readonly pacing: Pacing;
+  readonly logger: Logger;
+}
+
+/** For the few features that operate on the replica itself, such as `peers`, `cluster` and `backup`. */
+export interface KernelInternals {
+  readonly replication: Replication;
+  readonly catchUp: CatchUp;
+  readonly snapshots: SnapshotSource;
+}

@@ -1,0 +1,33 @@
+import type { Timers } from '@synod/base';
+import { equalBallots } from '@synod/consensus';
+import type { KernelLeadership } from '../kernel.js';
+import type { Replication } from '../replica/replication.js';
+import { LinkBroken } from './leader-link.js';
+
+/** The view of the leadership that features get. */
+export function kernelLeadership(
+  { host, board, link }: Pick<Replication, 'host' | 'board' | 'link'>,
+  timers: Timers,
+): KernelLeadership {
+  return {
+    get serving() {
+      return host.serving;
+    },
+    get leader() {
+      return board.current?.leader;
+    },
+    link,
+    onChange: (listener) => board.onChange(listener),
+    nextChange: () => board.nextChange(timers),
+    confirm: () => host.read(),
+    confirmBallot: async () => {
+      const before = host.leadership;
+      await host.read();
+      const after = host.leadership;
+      if (before === undefined || after === undefined || !equalBallots(after.ballot, before.ballot)) {
+        throw new LinkBroken('leadership changed');
+      }
+      return before.ballot;
+    },
+  };
+}

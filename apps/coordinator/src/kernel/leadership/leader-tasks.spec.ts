@@ -1,0 +1,44 @@
+import { LeaderTasks } from './leader-tasks.js';
+import type { LeaderTask } from './leader-tasks.js';
+
+describe('leader tasks', () => {
+  function twoTasks() {
+    const replica = { serving: false, held: false };
+    const calls: string[] = [];
+    const task = (name: string, runsWhileHeld: boolean): LeaderTask => ({
+      runsWhileHeld,
+      onLeadershipGained: () => void calls.push(`start ${name}`),
+      onLeadershipLost: () => void calls.push(`stop ${name}`),
+    });
+    const tasks = new LeaderTasks({ isServing: () => replica.serving, isHeld: () => replica.held });
+    tasks.add([task('planner', false), task('backup', true)]);
+    const after = (change: Partial<typeof replica>): string[] => {
+      Object.assign(replica, change);
+      tasks.update();
+      return calls.splice(0);
+    };
+    return { tasks, after };
+  }
+
+  it('start once when the coordinator leads, and stop once when it no longer does', () => {
+    const { after } = twoTasks();
+    expect(after({})).toEqual([]);
+    expect(after({ serving: true })).toEqual(['start planner', 'start backup']);
+    expect(after({})).toEqual([]);
+    expect(after({ serving: false })).toEqual(['stop planner', 'stop backup']);
+  });
+
+  it('wait for the release of a held cluster, unless they run while it is held', () => {
+    const { after } = twoTasks();
+    expect(after({ serving: true, held: true })).toEqual(['start backup']);
+    expect(after({ held: false })).toEqual(['start planner']);
+  });
+
+  it('never start again after a shutdown', () => {
+    const { tasks, after } = twoTasks();
+    after({ serving: true });
+    tasks.stop();
+    expect(after({})).toEqual(['stop planner', 'stop backup']);
+    expect(after({ serving: true })).toEqual([]);
+  });
+});
