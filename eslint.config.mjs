@@ -1,6 +1,7 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
+import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
 import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
 import {
   CORE_GLOBALS,
@@ -80,6 +81,13 @@ export default tseslint.config(
       'no-restricted-globals': ['error', 'process', 'Buffer', 'require'],
       'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, NO_MARKUP_FROM_TEXT],
     },
+  },
+  {
+    // Tests may reach across the layers, to put a coordinator together from real components.
+    files: ['apps/coordinator/src/**/*.ts'],
+    ignores: TESTS,
+    plugins: { synod: { rules: { 'coordinator-layers': coordinatorLayers } } },
+    rules: { 'synod/coordinator-layers': 'error' },
   },
   {
     files: TESTS,

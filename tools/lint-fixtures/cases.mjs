@@ -11,6 +11,7 @@ function specOf(root) {
 }
 
 const NX = '@nx/enforce-module-boundaries';
+const LAYERS = 'synod/coordinator-layers';
 const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
 
@@ -302,6 +303,48 @@ name: 'the console makes markup of a text', as: 'apps/console/src/main.tsx', rul
     message: /one assignment/,
     code: `export let a, b;\n[a, b] = [1, 2];\n`,
   },
+  {
+    name: 'the kernel imports a feature',
+    as: 'apps/coordinator/src/kernel/kernel.ts',
+    rule: LAYERS,
+    message: /kernel imports nothing/,
+    code: `import * as it from '../features/jobs/index.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'the kernel imports the API',
+    as: 'apps/coordinator/src/kernel/kernel.ts',
+    rule: LAYERS,
+    message: /kernel imports nothing/,
+    code: `import * as it from '../api/rpc.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'the API imports a feature',
+    as: 'apps/coordinator/src/api/rpc.ts',
+    rule: LAYERS,
+    message: /API knows no feature/,
+    code: `import * as it from '../features/jobs/index.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'a feature reaches into another',
+    as: 'apps/coordinator/src/features/jobs/index.ts',
+    rule: LAYERS,
+    message: /index/,
+    code: `import * as it from '../workers/heartbeat-hub.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'a feature imports the list of features',
+    as: 'apps/coordinator/src/features/jobs/index.ts',
+    rule: LAYERS,
+    message: /put the coordinator together/,
+    code: `import * as it from '../../features.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'two features import each other',
+    as: 'apps/coordinator/src/features/workers/index.ts',
+    rule: LAYERS,
+    message: /cycle/,
+    code: `import * as it from '../jobs/index.js';\nexport const x = it;\n`,
+  },
 ];
 
 /** Files that must pass, so that a rule that reports everything is noticed too. */
@@ -336,5 +379,10 @@ export const PASSING = [
     name: 'the simulator imports an app and the testkit',
     as: 'apps/simulator/src/index.ts',
     code: `import * as coordinator from '@synod/coordinator';\nimport * as testkit from '@synod/testkit';\nexport const x = [coordinator, testkit];\n`,
+  },
+  {
+    name: 'a feature imports the index of another',
+    as: 'apps/coordinator/src/features/jobs/index.ts',
+    code: `import * as it from '../workers/index.js';\nexport const x = it;\n`,
   },
 ];
