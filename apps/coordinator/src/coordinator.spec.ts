@@ -86,7 +86,7 @@ describe('a coordinator with a real data directory', () => {
     expect(job).toMatchObject({ jobId, state: 'JOB_STATE_READY' });
   });
 
-  it('a restart begins at the image that the stop wrote, and keeps the log behind it for others', async () => {
+  it('a restart begins at the checkpoint that the stop wrote, and keeps the log behind it for others', async () => {
     const first = await coordinatorAt();
     const jobs = jobsAt(await first.start('127.0.0.1:0'));
     const ids = await Promise.all([1, 2, 3].map(async () => (await callPatiently(jobs, 'submitJob', { spec })).jobId));
@@ -95,7 +95,7 @@ describe('a coordinator with a real data directory', () => {
     const info = (fields: Readonly<Record<string, unknown>>, message: string) => lines.push({ message, fields });
     const second = await coordinatorAt({ ...quiet, info });
     const address = await second.start('127.0.0.1:0');
-    const loaded = lines.find(({ message }) => message === 'image of the state loaded');
+    const loaded = lines.find(({ message }) => message === 'checkpoint of the state loaded');
     const replayed = lines.find(({ message }) => message === 'log replayed');
     expect(loaded?.fields.slot).toBeGreaterThan(0);
     expect(replayed?.fields).toMatchObject({ imageSlot: loaded?.fields.slot, chosenThroughSlot: loaded?.fields.slot });

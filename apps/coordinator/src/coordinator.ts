@@ -167,7 +167,7 @@ export class Coordinator {
       this.disk.stop();
       await logFailures([kernel.stop(), this.accessCheck.stop()], logger);
       await logFailures([durable.snapshots.close()], logger);
-      await logFailures([durable.image.close(), durable.history.stop(), durable.log.close()], logger);
+      await logFailures([durable.checkpoint.close(), durable.history.stop(), durable.log.close()], logger);
     }
   }
 

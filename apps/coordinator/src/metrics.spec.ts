@@ -92,7 +92,7 @@ describe('metrics of a coordinator', () => {
     });
   });
 
-  it('lags are what is chosen and not applied, and applied and not in the image; peers as they look from here', async () => {
+  it('lags are what is chosen and not applied, and applied and not in the checkpoint; peers as they look from here', async () => {
     const peers = [
       { nodeId: 'c2', heardAtMs: 9_500, wallOffsetMs: -20, chosenThroughSlot: 90 },
       { nodeId: 'c3', heardAtMs: undefined, wallOffsetMs: undefined, chosenThroughSlot: 0 },

@@ -76,7 +76,7 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
   const backup = await BackupReader.open(file, options.backupKey ?? '');
   const { clusterId, formerClusterIds = [], slot, madeAtMs: atMs } = backup.header;
   const storage = storageOf(options);
-  const imaged = await restoreWhole(directory, async () => {
+  const checkpointed = await restoreWhole(directory, async () => {
     const wallMs = clock.wallMs();
     const { storageId } = await firstStart(directory, wallMs);
     const identityIfNew = loneIdentity(options, storageId, { clusterId, formerClusterIds, slot, atMs }, wallMs);
@@ -85,5 +85,5 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
     const modules = { clock, begin, decode, logger: options.logger };
     return backup.restoreInto(durable, modules).finally(() => closeDurable(durable));
   });
-  return { ...(await openDurable(storage, options)), imaged };
+  return { ...(await openDurable(storage, options)), checkpointed };
 }

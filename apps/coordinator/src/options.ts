@@ -57,8 +57,8 @@ export const COORDINATOR_OPTIONS = defineOptions({
       default: [],
     }),
     joinToken: option.string({
-      summary: 'The word of `synod cluster invite`, with which it may join',
-      valueName: 'word',
+      summary: 'The join token of `synod cluster invite`, with which it may join',
+      valueName: 'token',
       secret: true,
     }),
     replaces: option.string({
@@ -92,7 +92,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     }),
     logKeptSlots: option.integer({
       summary:
-        'Entries of the log kept behind the image of the state, for members that lag: more lets one that was away for ' +
+        'Entries of the log kept behind the checkpoint of the state, for members that lag: more lets one that was away for ' +
         'longer catch up without a snapshot',
       unit: 'entries',
       min: 100,
@@ -196,7 +196,7 @@ export function joining(options: {
   if (named.length > 0)
     throw refuse('join', '--join is for a group that is there, --initial-members for a new one: give one of them');
   if (token === undefined) {
-    throw refuse('join-token', '--join needs --join-token: `synod cluster invite` prints the word');
+    throw refuse('join-token', '--join needs --join-token: `synod cluster invite` prints one');
   }
   const addresses = join.map((address) => formatAddress(parseAddress(address.trim())));
   return { join: addresses, token: parseJoinToken(token)?.invitation ?? token, replaces };

@@ -30,7 +30,7 @@ import type { Transport } from './transport/transport.js';
 
 export interface KernelOptions {
   /** Whoever opened these also closes them, after the kernel has stopped. */
-  readonly storage: Pick<Durable, 'log' | 'image' | 'history' | 'roster' | 'imaged'> & {
+  readonly storage: Pick<Durable, 'log' | 'checkpoint' | 'history' | 'roster' | 'checkpointed'> & {
     readonly snapshots: SnapshotSource & SnapshotInbox;
   };
   readonly transport: Pick<Transport, 'send' | 'openForward' | 'fetchSnapshot' | 'fetchHistory'>;
@@ -83,10 +83,10 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
 
   constructor(private readonly options: KernelOptions) {
     const { storage, transport, featureLevel, diskLevel, die, clock, timers, logger } = options;
-    const { log, image, history, roster } = storage;
+    const { log, checkpoint, history, roster } = storage;
     const replication = buildReplication({
       log,
-      image,
+      checkpoint,
       roster,
       featureLevel,
       trim: options.trim,
@@ -215,13 +215,13 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
 
   /** Loads the checkpoint and replays the chosen entries after it. */
   load(): Promise<RecoveredLog> {
-    const { log, image, imaged, history } = this.options.storage;
+    const { log, checkpoint, checkpointed, history } = this.options.storage;
     const { state, checkpointWriter } = this.replication;
     this.catchUp.gap.begin();
     return recoverState({
       log,
-      image,
-      imaged,
+      checkpoint,
+      checkpointed,
       state,
       logger: this.logger,
       restoring: restoreModules(this.clock, this.options.featureLevel),

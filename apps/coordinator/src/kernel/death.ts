@@ -51,7 +51,7 @@ export function advice(nodeId: string, reason: string, cause: DeathCause): strin
 /** What to type, once for all who say that a disk is lost. */
 export function howToReplace(nodeId: string, addresses: readonly string[] = ['HOST:PORT']): string {
   return (
-    `let this host join under a new id: \`synod cluster invite\` prints a word, and the coordinator starts with an empty --data directory and ` +
+    `let this host join under a new id: \`synod cluster invite\` prints a join token, and the coordinator starts with an empty --data directory and ` +
     `--id NEW --join ${addresses.join(',')} --join-token WORD --replaces ${nodeId}, without --initial-members`
   );
 }

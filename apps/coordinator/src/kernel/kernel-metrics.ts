@@ -115,8 +115,8 @@ function addLogMetrics({ metrics, own, log }: KernelMetricsModules): void {
     'Slots that are proposed and not chosen; on the leader',
     ({ replica }) => replica?.openSlots,
   );
-  single('synod_image_slot', 'Slot of the durable image of the state', ({ replica }) => replica?.imageSlot);
-  single('synod_image_lag_slots', 'Applied, and not in the image', ({ replica, appliedSlot }) =>
+  single('synod_image_slot', 'Slot of the durable checkpoint of the state', ({ replica }) => replica?.imageSlot);
+  single('synod_image_lag_slots', 'Applied, and not in the checkpoint', ({ replica, appliedSlot }) =>
     replica === undefined ? undefined : Math.max(0, appliedSlot - replica.imageSlot),
   );
   single('synod_leader', '1 where this coordinator leads', ({ role }) => (role === 'leader' ? 1 : 0));

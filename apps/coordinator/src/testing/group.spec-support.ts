@@ -51,7 +51,7 @@ const LATENCY_MS = 1;
 /** What of a node survives a crash. */
 interface NodeDisk {
   readonly log: MemoryDisk;
-  readonly image: MemoryCheckpointDisk;
+  readonly checkpoint: MemoryCheckpointDisk;
   readonly snapshots: MemorySnapshotDisk;
   readonly history: MemoryHistoryStore;
 }
@@ -63,7 +63,7 @@ export class TestNode {
   readonly replication: Replication;
   readonly workers: Workers;
   readonly catchUp: CatchUp;
-  readonly image: MemoryCheckpointStore;
+  readonly checkpoint: MemoryCheckpointStore;
   readonly snapshots: MemorySnapshots;
   readonly history: History;
   readonly events: EventLog;
@@ -79,11 +79,11 @@ export class TestNode {
     const { clock } = group;
 
     const roster = new Roster(id, membersOf(log.identity));
-    this.image = openMemoryCheckpointStore({ disk: disk.image, flush: () => group.imageFlush() });
-    this.snapshots = new MemorySnapshots(disk.snapshots, this.image, log.identity.clusterId);
+    this.checkpoint = openMemoryCheckpointStore({ disk: disk.checkpoint, flush: () => group.checkpointFlush() });
+    this.snapshots = new MemorySnapshots(disk.snapshots, this.checkpoint, log.identity.clusterId);
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
     this.history = new History(disk.history, { clock, timers: clock, logger: quiet, groupId: 0, limits });
-    const { image, history, snapshots } = this;
+    const { checkpoint, history, snapshots } = this;
     const die = (reason: string): void => {
       // A process that crashed does nothing more.
       if (group.running(id) !== this) return;
@@ -95,7 +95,7 @@ export class TestNode {
       clock,
       timers: clock,
       logger: quiet,
-      storage: { log, image, history, snapshots, roster },
+      storage: { log, checkpoint, history, snapshots, roster },
       featureLevel: group.featureLevel,
       die,
       diskLevel: () => this.diskLevel,
@@ -153,7 +153,7 @@ export class TestNode {
 function newDisk(): NodeDisk {
   return {
     log: newMemoryDisk(),
-    image: newMemoryCheckpointDisk(),
+    checkpoint: newMemoryCheckpointDisk(),
     snapshots: { outgoing: undefined, incoming: undefined },
     history: new MemoryHistoryStore(),
   };
@@ -218,7 +218,7 @@ export class TestGroup {
   breakSnapshotAfter: number | undefined;
   snapshotChunks = 0;
   /** How long a flush of an image takes; 0: it is done at once. */
-  imageFlushMs = 0;
+  checkpointFlushMs = 0;
   /** Nodes that ended themselves, and why. */
   readonly deaths: string[] = [];
   private readonly nodes = new Map<NodeId, TestNode>();
@@ -290,7 +290,7 @@ export class TestGroup {
     const node = this.nodes.get(id);
     this.nodes.delete(id);
     node?.log.crash();
-    node?.image.crash();
+    node?.checkpoint.crash();
     node?.stop();
     for (const { from, to, link } of this.links) if (from === id || to === id) link.break();
     for (const other of this.all) other.replication.host.peerDisconnected(id);
@@ -326,10 +326,10 @@ export class TestGroup {
     });
   }
 
-  imageFlush(): Promise<void> {
-    const { imageFlushMs } = this;
-    if (imageFlushMs === 0) return Promise.resolve();
-    return new Promise((resolve) => this.clock.after(imageFlushMs, resolve));
+  checkpointFlush(): Promise<void> {
+    const { checkpointFlushMs } = this;
+    if (checkpointFlushMs === 0) return Promise.resolve();
+    return new Promise((resolve) => this.clock.after(checkpointFlushMs, resolve));
   }
 
   /** The disk of a node, also while it doesn't run. */

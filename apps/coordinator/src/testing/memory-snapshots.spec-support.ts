@@ -39,14 +39,14 @@ export class MemorySnapshots implements SnapshotSource, SnapshotInbox {
 
   constructor(
     private readonly disk: MemorySnapshotDisk,
-    private readonly image: CheckpointStore,
+    private readonly checkpoint: CheckpointStore,
     private readonly clusterId: string,
   ) {}
 
   async latest(wanted: { aboveSlot: number; resumeId?: string | undefined }): Promise<OutgoingSnapshot | undefined> {
     const kept = this.disk.outgoing;
     if (kept === undefined || kept.offer.slot <= wanted.aboveSlot || kept.offer.snapshotId !== wanted.resumeId) {
-      const reading = this.image.openReading();
+      const reading = this.checkpoint.openReading();
       if (reading === undefined || reading.state.slot <= wanted.aboveSlot) return undefined;
       const records: CheckpointRecord[] = [];
       for await (const chunk of reading.records()) records.push(...chunk);

@@ -186,10 +186,10 @@ export class SimulatedCoordinator {
     const log = await disk.openLog(process, () => ({ ...identity, initialMembers: members }), onFatal);
     if (!process.alive) return;
     this.incarnation = log.incarnation;
-    const image = disk.openCheckpoint(process, onFatal);
+    const checkpoint = disk.openCheckpoint(process, onFatal);
     const die = (reason: string): void => this.die(process, reason, failing.flush);
     const roster = new Roster(nodeId, membersOf(log.identity));
-    const parts = this.build(process, { log, image, roster, die });
+    const parts = this.build(process, { log, checkpoint, roster, die });
     const { kernel } = parts;
     modules.alter(parts);
     this.parts = parts;
@@ -206,18 +206,18 @@ export class SimulatedCoordinator {
 
   private build(
     process: SimulatedProcess,
-    given: Pick<KernelOptions['storage'], 'log' | 'image' | 'roster'> & Pick<KernelOptions, 'die'>,
+    given: Pick<KernelOptions['storage'], 'log' | 'checkpoint' | 'roster'> & Pick<KernelOptions, 'die'>,
   ): CoordinatorParts {
     const { disk, modules, nodeId } = this;
-    const { log, image, roster, die } = given;
+    const { log, checkpoint, roster, die } = given;
     const { logger, streams } = modules;
     const { clock } = process;
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
     const history = new History(disk.history, { clock, timers: process, logger, groupId: 0, limits });
-    const snapshots = new SimulatedSnapshots(disk.snapshots, image, CLUSTER_ID);
+    const snapshots = new SimulatedSnapshots(disk.snapshots, checkpoint, CLUSTER_ID);
     const caller = { machine: nodeId, process, streams };
     const kernel = new CoordinatorKernel({
-      storage: { log, image, history, snapshots, roster },
+      storage: { log, checkpoint, history, snapshots, roster },
       featureLevel: FEATURE_LEVEL,
       diskLevel: () => disk.level,
       die,

@@ -28,7 +28,7 @@ const SHORT_NAMES = new Map(
 );
 
 /** What the schema says of itself in its own spelling, in the spelling of JSON and HTTP. */
-export function inJsonWords(text: string): string {
+export function withJsonNames(text: string): string {
   return text
     .replace(/\b[a-z]+(?:_[a-z0-9]+)+\b/g, (name) => camelCase(name))
     .replace(

@@ -1,6 +1,6 @@
 import { commentOf, messageShape, TOKEN_FIELDS } from '@synod/wire';
 import type { FieldShape, ScalarType } from '@synod/wire';
-import { inJsonWords, wordsOf } from './enum-names.js';
+import { withJsonNames, wordsOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
 
 /** A JSON schema of draft 2020-12, which is what OpenAPI 3.1 has. */
@@ -123,14 +123,14 @@ function reference(message: string): JsonSchema {
 
 function described(path: string): { readonly description?: string } {
   const comment = commentOf(path);
-  return comment === '' ? {} : { description: inJsonWords(comment) };
+  return comment === '' ? {} : { description: withJsonNames(comment) };
 }
 
 function enumSchema(name: string): JsonSchema {
   const words = wordsOf(name);
   const meanings = Object.entries(words).map(([word, value]) => [word, commentOf(`${name}.${value}`)]);
   const told = [...meanings, ['Absent', commentOf(`${name}.UNSPECIFIED`)]].filter(([, comment]) => comment !== '');
-  const description = told.map(([word, comment = '']) => `${word}: ${inJsonWords(comment)}`).join(' ');
+  const description = told.map(([word, comment = '']) => `${word}: ${withJsonNames(comment)}`).join(' ');
   return { type: 'string', enum: Object.keys(words), ...(description === '' ? {} : { description }) };
 }
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Logger } from '@synod/base';
 import { RpcError } from '@synod/rpc';
 import type { FieldViolation, StatusDescription, StatusName } from '@synod/wire';
-import { camelCase, inJsonWords } from './enum-names.js';
+import { camelCase, withJsonNames } from './enum-names.js';
 
 /** An error as RFC 9457 has it. `type` and `code` are stable: programs match on them. */
 export interface Problem {
@@ -109,7 +109,7 @@ function fromStatus(described: StatusDescription, fieldNames: FieldNames): Probl
       : STATUSES[described.status as keyof typeof STATUSES];
   const violations = described.violations.map(({ field, description }) => ({
     field: camelCase(fieldNames(field)),
-    description: inJsonWords(description),
+    description: withJsonNames(description),
   }));
   const retryAfterMs = described.retryAfterMs ?? (status === 503 ? RETRY_AFTER_DEFAULT_MS : undefined);
   return problemOf(

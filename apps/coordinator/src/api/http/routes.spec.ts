@@ -417,7 +417,7 @@ describe('the server', () => {
     expect(names.length).toBeGreaterThan(30);
     expect(names.filter((name) => !page.includes(`\`${name}`))).toEqual([]);
     for (const file of ['alerts.yaml', 'grafana.json']) {
-      const used = readFileSync(join(__dirname, '../../../../deploy/monitoring', file), 'utf8').match(/synod_\w+/g);
+      const used = readFileSync(join(__dirname, '../../../../../deploy/monitoring', file), 'utf8').match(/synod_\w+/g);
       expect(used?.filter((name) => !names.includes(name.replace(/_bucket$/, '')))).toEqual([]);
     }
   });

@@ -1,7 +1,7 @@
 import type { UnaryHandler } from '@synod/rpc';
 import { commentOf, messageShape, methodShape, services } from '@synod/wire';
 import type { RpcName, Rpcs } from '../rpc.js';
-import { inJsonWords } from './enum-names.js';
+import { withJsonNames } from './enum-names.js';
 import { jsonFromWire, wireFromJson } from './message-json.js';
 import { NAME_VALUE } from './message-schemas.js';
 import type { JsonSchema, MessageSchemas } from './message-schemas.js';
@@ -60,7 +60,7 @@ export class UnaryRoutes {
       operationId: rpc,
       tag: spec.tag,
       summary: spec.summary,
-      description: spec.description ?? inJsonWords(commentOf(`${service}.${method}`)),
+      description: spec.description ?? withJsonNames(commentOf(`${service}.${method}`)),
       pathParameters: this.parameters(shape.request, spec.inPath),
       query: {
         ...this.parameters(shape.request, spec.inQuery, spec.required),
@@ -115,7 +115,7 @@ export class UnaryRoutes {
         if (fields.some((field) => field.name === name && field.isMap)) return [name, MAP_PARAMETER];
         const { description, ...schema } = this.schemas.property(request, name);
         const comment = commentOf(`${request}.${name}`);
-        const text = comment === '' ? description : inJsonWords(comment);
+        const text = comment === '' ? description : withJsonNames(comment);
         const about = typeof text === 'string' ? { description: text } : {};
         return [name, { schema, ...about, ...(required.includes(name) ? { required: true } : {}) }];
       }),

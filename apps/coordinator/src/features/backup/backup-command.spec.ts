@@ -15,8 +15,8 @@ describe('a command that takes backups', () => {
   afterEach(() => rmSync(directory, { recursive: true }));
 
   const file = (name: string): string => join(directory, name);
-  const run = (command: string, parts = parted(PART, PART), signal = breakOff().signal) =>
-    new BackupCommand(`cd ${directory}; ${command}`, time).store('NAME', parts, signal);
+  const run = (command: string, chunks = parted(PART, PART), signal = breakOff().signal) =>
+    new BackupCommand(`cd ${directory}; ${command}`, time).store('NAME', chunks, signal);
 
   /** Resolves when the command has written its process id into the file. */
   const pidIn = (name: string): Promise<number> =>
@@ -87,8 +87,8 @@ describe('a command that takes backups', () => {
   });
 });
 
-async function* parted(...parts: readonly Buffer[]): AsyncGenerator<Buffer> {
-  yield* parts;
+async function* parted(...chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
+  yield* chunks;
 }
 
 function abortable(): { readonly signal: AbortSignal; readonly abort: (reason: Error) => void } {

@@ -57,7 +57,7 @@ export class BackupCommand implements BackupStore {
     return Promise.resolve(undefined);
   }
 
-  async store(name: string, parts: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+  async store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     signal.throwIfAborted();
     // Who stores a backup needn't be able to read it.
     const { SYNOD_BACKUP_KEY: _key, SYNOD_BACKUP_KEY_FILE: _file, ...env } = process.env;
@@ -73,7 +73,7 @@ export class BackupCommand implements BackupStore {
     };
     signal.addEventListener('abort', end);
     try {
-      const [size] = await Promise.all([feed(child, parts), this.ended(child)]);
+      const [size] = await Promise.all([feed(child, chunks), this.ended(child)]);
       return size;
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
@@ -101,17 +101,17 @@ export class BackupCommand implements BackupStore {
 }
 
 /** Gives the size of all parts. What the command makes of them its end says. */
-async function feed(child: ChildProcess, parts: AsyncIterable<Uint8Array>): Promise<number> {
+async function feed(child: ChildProcess, chunks: AsyncIterable<Uint8Array>): Promise<number> {
   const { stdin } = child;
   if (stdin === null) return 0;
   const closed = new Promise<void>((resolve) => stdin.once('close', resolve));
   stdin.on('error', () => undefined);
   let size = 0;
   try {
-    for await (const part of parts) {
-      if (!stdin.write(part)) await Promise.race([new Promise((resolve) => stdin.once('drain', resolve)), closed]);
+    for await (const chunk of chunks) {
+      if (!stdin.write(chunk)) await Promise.race([new Promise((resolve) => stdin.once('drain', resolve)), closed]);
       if (stdin.destroyed) return size;
-      size += part.length;
+      size += chunk.length;
     }
   } catch (error) {
     // An end of its input would tell the command that the backup is whole.

@@ -110,9 +110,9 @@ describe('a directory of backups', () => {
   it('gives what it has, and nothing beside it', async () => {
     const directory = directoryOf(3);
     await put(directory);
-    const parts: Uint8Array[] = [];
-    for await (const part of (await directory.read(backupName(CLUSTER, START_MS))) ?? []) parts.push(part);
-    expect(Buffer.concat(parts)).toEqual(readFileSync(join(path, backupName(CLUSTER, START_MS))));
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of (await directory.read(backupName(CLUSTER, START_MS))) ?? []) chunks.push(chunk);
+    expect(Buffer.concat(chunks)).toEqual(readFileSync(join(path, backupName(CLUSTER, START_MS))));
     writeFileSync(join(path, 'secret'), 'x');
     for (const name of ['secret', '../passwd', backupName(CLUSTER, 0)]) {
       await expect(directory.read(name)).resolves.toBeUndefined();
@@ -120,11 +120,11 @@ describe('a directory of backups', () => {
   });
 });
 
-async function* of(...parts: readonly Buffer[]): AsyncGenerator<Buffer> {
-  yield* parts;
+async function* of(...chunks: readonly Buffer[]): AsyncGenerator<Buffer> {
+  yield* chunks;
 }
 
-async function* failing(part: Buffer): AsyncGenerator<Buffer> {
-  yield part;
+async function* failing(chunk: Buffer): AsyncGenerator<Buffer> {
+  yield chunk;
   throw new Error('the source is gone');
 }

@@ -39,7 +39,7 @@ export class BackupDirectory implements BackupStore {
     return (await this.backups())[0];
   }
 
-  async store(name: string, parts: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+  async store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     const unfinished = join(this.options.path, `${name}${this.unfinishedSuffix}`);
     let size = 0;
     try {
@@ -47,10 +47,10 @@ export class BackupDirectory implements BackupStore {
       await this.closeToOthers();
       const file = await open(unfinished, 'w', 0o600);
       try {
-        for await (const part of parts) {
+        for await (const chunk of chunks) {
           signal.throwIfAborted();
-          await file.appendFile(part);
-          size += part.length;
+          await file.appendFile(chunk);
+          size += chunk.length;
         }
         signal.throwIfAborted();
         await file.sync();

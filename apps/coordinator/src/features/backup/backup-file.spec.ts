@@ -1,5 +1,5 @@
 import { BackupEncoder, decodeBackup } from './backup-file.js';
-import type { BackupHeader, BackupPart } from './backup-file.js';
+import type { BackupHeader, BackupChunk } from './backup-file.js';
 
 const header: BackupHeader = {
   formatVersion: 1,
@@ -11,7 +11,7 @@ const header: BackupHeader = {
   madeAtMs: 5,
   version: '1',
 };
-const PARTS: readonly BackupPart[] = [
+const PARTS: readonly BackupChunk[] = [
   { kind: 'header', header },
   { kind: 'state', data: Buffer.from('state '.repeat(1_000)) },
   { kind: 'history', slot: 2 ** 40, part: 3, data: Buffer.from('finished') },
@@ -25,11 +25,11 @@ async function written(passphrase: string, parts = PARTS): Promise<Buffer> {
 }
 
 /** From pieces of a few bytes, as a slow pipe gives them. */
-async function read(bytes: Buffer, passphrase = ''): Promise<BackupPart[]> {
+async function read(bytes: Buffer, passphrase = ''): Promise<BackupChunk[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (let at = 0; at < bytes.length; at += 13) yield await Promise.resolve(bytes.subarray(at, at + 13));
   }
-  const parts: BackupPart[] = [];
+  const parts: BackupChunk[] = [];
   for await (const part of decodeBackup(pieces(), passphrase)) parts.push(part);
   return parts;
 }

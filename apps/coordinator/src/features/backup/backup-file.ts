@@ -23,7 +23,7 @@ export interface BackupHeader {
 }
 
 /** `state`: records of the state, as snapshots have them; `history`: one block of finished jobs. */
-export type BackupPart =
+export type BackupChunk =
   | { readonly kind: 'header'; readonly header: BackupHeader }
   | { readonly kind: 'state'; readonly data: Uint8Array }
   | { readonly kind: 'history'; readonly slot: number; readonly part: number; readonly data: Uint8Array };
@@ -80,7 +80,7 @@ export class BackupEncoder {
     return new BackupEncoder(Buffer.concat([ENCRYPTED, salt]), await deriveKey(passphrase, salt, KEY_BYTES));
   }
 
-  part(part: BackupPart): Promise<Buffer> {
+  part(part: BackupChunk): Promise<Buffer> {
     if (part.kind === 'header') return this.frame('header', Buffer.from(JSON.stringify(part.header)));
     if (part.kind === 'state') return this.frame('state', part.data);
     const place = Buffer.alloc(12);
@@ -109,7 +109,10 @@ export class BackupEncoder {
 }
 
 /** The parts of a backup, from its bytes in pieces of any size. Throws {@link BackupError}; what came before that is as it was written. */
-export async function* decodeBackup(source: AsyncIterable<Uint8Array>, passphrase: string): AsyncGenerator<BackupPart> {
+export async function* decodeBackup(
+  source: AsyncIterable<Uint8Array>,
+  passphrase: string,
+): AsyncGenerator<BackupChunk> {
   const bytes = new ByteReader(source);
   const magic = await bytes.take(PLAIN.length);
   const salt = await bytes.take(SALT_BYTES);
@@ -141,7 +144,7 @@ async function open(sealed: Buffer, key: Buffer | undefined, index: number): Pro
   }
 }
 
-function partOf(kind: 'header' | 'state' | 'history', data: Buffer): BackupPart {
+function partOf(kind: 'header' | 'state' | 'history', data: Buffer): BackupChunk {
   if (kind === 'state') return { kind, data };
   if (kind === 'history') {
     return { kind, slot: Number(data.readBigUInt64BE()), part: data.readUInt32BE(8), data: data.subarray(12) };

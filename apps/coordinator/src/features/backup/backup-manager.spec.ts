@@ -23,12 +23,12 @@ class Files implements BackupStore {
     return Promise.resolve(undefined);
   }
 
-  async store(name: string, parts: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+  async store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     this.writing += 1;
     this.mostAtOnce = Math.max(this.mostAtOnce, this.writing);
     try {
       let size = 0;
-      for await (const part of parts) size += part.length;
+      for await (const chunk of chunks) size += chunk.length;
       await Promise.race([this.gate, new Promise((resolve) => signal.addEventListener('abort', resolve))]);
       signal.throwIfAborted();
       if (this.fault !== undefined) throw this.fault;
@@ -52,7 +52,7 @@ class Files implements BackupStore {
 class Group {
   readonly clock = new VirtualClock(START_MS);
   readonly files: readonly Files[];
-  readonly keepers: readonly BackupManager[];
+  readonly managers: readonly BackupManager[];
   readonly errors: string[] = [];
   readonly away = new Set<number>();
   held = false;
@@ -60,14 +60,14 @@ class Group {
   constructor(size: number, shared = false) {
     const one = new Files();
     this.files = Array.from({ length: size }, () => (shared ? one : new Files()));
-    this.keepers = this.files.map((files, index) => this.keeperOf(files, index));
-    for (const keeper of this.keepers) keeper.start();
+    this.managers = this.files.map((files, index) => this.managerOf(files, index));
+    for (const manager of this.managers) manager.start();
   }
 
-  private keeperOf(store: Files, index: number): BackupManager {
+  private managerOf(store: Files, index: number): BackupManager {
     const error: Logger['error'] = (fields) => this.errors.push(`c${index}: ${(fields['error'] as Error).message}`);
     const others = () =>
-      this.keepers.flatMap((keeper, at) => (at === index || this.away.has(at) ? [] : [{ at, keeper }]));
+      this.managers.flatMap((manager, at) => (at === index || this.away.has(at) ? [] : [{ at, manager }]));
     return new BackupManager({
       clusterId: 'k',
       store,
@@ -76,9 +76,9 @@ class Group {
       timers: this.clock,
       logger: { ...quiet, error },
       times: nominalTimes({ kind: 'every', everyMs: HOUR_MS, offsetMs: 0 }),
-      make: () => parts(7),
-      askOthers: () => Promise.resolve(others().map(({ at, keeper }) => ({ id: String(at), ...keeper.knowledge }))),
-      fetch: (from, name) => parts(this.files[Number(from)]?.sizes.get(name) ?? 0),
+      make: () => chunks(7),
+      askOthers: () => Promise.resolve(others().map(({ at, manager }) => ({ id: String(at), ...manager.knowledge }))),
+      fetch: (from, name) => chunks(this.files[Number(from)]?.sizes.get(name) ?? 0),
       isHeld: () => this.held,
     });
   }
@@ -88,8 +88,8 @@ class Group {
   }
 
   lead(index: number): void {
-    for (const [at, keeper] of this.keepers.entries()) if (at !== index) keeper.onLeadershipLost();
-    this.keepers[index]?.onLeadershipGained();
+    for (const [at, manager] of this.managers.entries()) if (at !== index) manager.onLeadershipLost();
+    this.managers[index]?.onLeadershipGained();
   }
 
   /** The times of the backups that each coordinator has. */
@@ -98,7 +98,7 @@ class Group {
   }
 }
 
-async function* parts(size: number): AsyncGenerator<Uint8Array> {
+async function* chunks(size: number): AsyncGenerator<Uint8Array> {
   yield Buffer.alloc(size);
 }
 
@@ -113,7 +113,7 @@ describe('backups by schedule', () => {
     await group.pass(HOUR_MS);
     expect(group.times()).toEqual(['023105,030000', '023105,030000', '023105,030000']);
     const last = { madeAtMs: Date.UTC(2026, 11, 22, 3), sizeBytes: 7 };
-    for (const { knowledge } of group.keepers) {
+    for (const { knowledge } of group.managers) {
       expect(knowledge).toMatchObject({ last, nextAtMs: Date.UTC(2026, 11, 22, 4), problem: '' });
     }
     expect(group.errors).toEqual([]);
@@ -125,7 +125,7 @@ describe('backups by schedule', () => {
     group.lead(1);
     await group.pass(MINUTE_MS);
     expect(store).toHaveBeenCalledTimes(1);
-    expect(group.keepers.map(({ knowledge }) => knowledge.last?.name)).toEqual(
+    expect(group.managers.map(({ knowledge }) => knowledge.last?.name)).toEqual(
       Array(3).fill('20261222T023005Z-k.backup'),
     );
   });
@@ -151,7 +151,7 @@ describe('backups by schedule', () => {
     group.lead(0);
     await group.pass(MINUTE_MS);
     group.away.add(0);
-    await group.keepers[0]?.stop();
+    await group.managers[0]?.stop();
     group.lead(2);
     await group.pass(20 * MINUTE_MS);
     expect(group.times()).toEqual(['023005', '023005', '023005']);
@@ -166,10 +166,10 @@ describe('backups by schedule', () => {
     group.lead(0);
     await group.pass(RETRY_MS - MINUTE_MS);
     expect(group.errors).toEqual(['c0: the disk is full']);
-    expect(group.keepers[0]?.knowledge).toMatchObject({ last: undefined, problem: 'the disk is full' });
+    expect(group.managers[0]?.knowledge).toMatchObject({ last: undefined, problem: 'the disk is full' });
     files.fault = undefined;
     await group.pass(2 * MINUTE_MS);
-    expect(group.keepers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+    expect(group.managers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
   });
 
   it('one that hangs has failed when its time is over, and there are never two at once', async () => {
@@ -191,11 +191,11 @@ describe('backups by schedule', () => {
     group.lead(0);
     await group.pass(MINUTE_MS);
     expect(group.times()).toEqual(['023005', '023005', '']);
-    expect(group.keepers.map(({ knowledge }) => knowledge.problem)).toEqual(['', '', 'no such directory']);
+    expect(group.managers.map(({ knowledge }) => knowledge.problem)).toEqual(['', '', 'no such directory']);
     third.fault = undefined;
     await group.pass(RETRY_MS);
     expect(group.times()).toEqual(['023005', '023005', '023005']);
-    expect(group.keepers[2]?.knowledge.problem).toBe('');
+    expect(group.managers[2]?.knowledge.problem).toBe('');
   });
 
   it('a backup that nobody makes, as the leader has no options for it, is overdue', async () => {
@@ -206,7 +206,7 @@ describe('backups by schedule', () => {
     expect(group.errors).toEqual([expect.stringContaining('no coordinator has made the backup of 2026-12-22T02:30')]);
     group.lead(0);
     await group.pass(RETRY_MS);
-    expect(group.keepers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
+    expect(group.managers[0]?.knowledge).toMatchObject({ last: { sizeBytes: 7 }, problem: '' });
   });
 
   it('a cluster that was restored makes none before it is released', async () => {
@@ -228,7 +228,7 @@ describe('backups by schedule', () => {
     group.lead(0);
     await group.pass(MINUTE_MS);
     let stopped = false;
-    void group.keepers[0]?.stop().then(() => (stopped = true));
+    void group.managers[0]?.stop().then(() => (stopped = true));
     await group.pass(0);
     expect(stopped).toBe(false);
     await group.pass(MINUTE_MS);

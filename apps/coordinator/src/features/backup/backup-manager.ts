@@ -217,11 +217,11 @@ function abortOf(signal: AbortSignal): Promise<never> {
 }
 
 /** Throws at the end when these aren't all bytes. */
-async function* whole(parts: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
+async function* whole(chunks: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array> {
   let size = 0;
-  for await (const part of parts) {
-    size += part.length;
-    yield part;
+  for await (const chunk of chunks) {
+    size += chunk.length;
+    yield chunk;
   }
   if (size === sizeBytes) return;
   const message = `the copy has ${size} bytes, and the backup ${sizeBytes}: another try gets it whole`;

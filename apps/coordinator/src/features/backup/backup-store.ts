@@ -17,7 +17,7 @@ export interface BackupStore {
    * Takes the parts of a backup, and gives its size. All of it is there afterwards under its name, or, when this rejects, nothing. An abort ends it
    * soon, with the signal's reason.
    */
-  store(name: string, parts: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
+  store(name: string, chunks: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
   /** Another member has this one: whether a copy of it belongs here, and isn't here yet. */
   lacks(made: MadeBackup): Promise<boolean>;
   /** The bytes of one that is here; undefined: it isn't. */

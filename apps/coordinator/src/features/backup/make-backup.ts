@@ -5,8 +5,8 @@ import type { WireFetchHistoryResponseInput } from '@synod/wire';
 import type { SnapshotSource } from '../../kernel/snapshots/snapshot-source.js';
 import type { HistoryQuery } from '../../kernel/history/history-server.js';
 import { BACKUP_FORMAT_VERSION, BackupEncoder } from './backup-file.js';
-import type { BackupPart } from './backup-file.js';
-import { plainPart } from './plain-chunks.js';
+import type { BackupChunk } from './backup-file.js';
+import { plainChunk } from './plain-chunks.js';
 
 export interface BackupModules {
   readonly clusterId: string;
@@ -35,10 +35,10 @@ export async function* makeBackup(modules: BackupModules, passphrase: string): A
   await modules.checkpointReaches(slot);
   const snapshot = await modules.snapshots.latest({ aboveSlot: slot - 1 });
   if (snapshot === undefined)
-    throw unavailable('NO_CHECKPOINT', 'This coordinator has no image of its state yet: try again in a moment.');
+    throw unavailable('NO_CHECKPOINT', 'This coordinator has no checkpoint of its state yet: try again in a moment.');
   try {
     const encoder = await BackupEncoder.create(passphrase);
-    const encode = (part: BackupPart) => encoder.part(passphrase === '' ? plainPart(part) : part);
+    const encode = (part: BackupChunk) => encoder.part(passphrase === '' ? plainChunk(part) : part);
     yield encoder.start;
     const { info } = snapshot;
     const { stateHash, records, chunks } = info;

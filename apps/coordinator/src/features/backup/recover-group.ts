@@ -70,7 +70,7 @@ export async function recoverGroup(options: RecoverOptions, modules: RecoverModu
     { former: clusterId, clusterId: newId },
     'the group was made anew of this member alone: let others join, and never start its former members again',
   );
-  return { ...(await openDurable(durableOptions, modules)), imaged: state.machine };
+  return { ...(await openDurable(durableOptions, modules)), checkpointed: state.machine };
 }
 
 /** A group of one that goes on with the state of another group, under a name that no other has. */
@@ -105,14 +105,14 @@ async function readFormer(
   modules: RecoverModules,
 ): Promise<{ readonly state: ReplicatedState; readonly identity: LogIdentity }> {
   const durable = await openDurable({ ...options, initialMembers: undefined }, modules);
-  const { log, image, history } = durable;
+  const { log, checkpoint, history } = durable;
   const { identity } = log;
   try {
     const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommand);
     state.onApplied((applied) => history.retired(applied.slot, applied.retired));
     const restoring = restoreModules(modules.clock, modules.featureLevel);
     const written = (): Promise<void> => history.written();
-    const found = await recoverState({ restoring, log, image, state, written, logger: modules.logger });
+    const found = await recoverState({ restoring, log, checkpoint, state, written, logger: modules.logger });
     if (found.chosenThroughSlot < found.trimmedThroughSlot) {
       const message = `--data ${options.directory} has lost its state: name another survivor, or restore a backup`;
       throw new UsageError({ code: 'invalidValue', option: 'data' }, message);

@@ -9,7 +9,7 @@ import type { Durable } from '../../kernel/storage/data-directory.js';
 import { restoreState } from '../../kernel/state/restore-state.js';
 import type { RestoreModules } from '../../kernel/state/restore-state.js';
 import { BackupError, decodeBackup } from './backup-file.js';
-import type { BackupHeader, BackupPart } from './backup-file.js';
+import type { BackupHeader, BackupChunk } from './backup-file.js';
 
 /** Finished jobs that are written at once, in bytes. */
 const WRITTEN_BYTES = 4 * 2 ** 20;
@@ -21,7 +21,7 @@ class FinishedJobs {
 
   constructor(private readonly history: Durable['history']) {}
 
-  async add({ slot, part, data }: Extract<BackupPart, { kind: 'history' }>): Promise<void> {
+  async add({ slot, part, data }: Extract<BackupChunk, { kind: 'history' }>): Promise<void> {
     this.blocks.push({ slot, part, records: data });
     this.bytes += data.length;
     if (this.bytes >= WRITTEN_BYTES) await this.write();
@@ -43,7 +43,7 @@ export class BackupReader {
   private constructor(
     private readonly path: string,
     readonly header: BackupHeader,
-    private readonly parts: AsyncGenerator<BackupPart>,
+    private readonly parts: AsyncGenerator<BackupChunk>,
   ) {}
 
   /** `path` `-`: standard input. Throws UsageError for what is no backup, or needs another key. */
@@ -64,7 +64,7 @@ export class BackupReader {
    * The state has the hash that it had when the backup was made, or nothing is written. Gives the state as the image has it.
    */
   async restoreInto(
-    { image, history, log }: Pick<Durable, 'image' | 'history' | 'log'>,
+    { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
     modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
   ): Promise<JobsStateMachine> {
     const { header, parts } = this;
@@ -79,7 +79,7 @@ export class BackupReader {
     const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
       throw ofFile(this.path, error);
     });
-    await beginWith({ image, log }, machine, modules.clock.wallMs());
+    await beginWith({ checkpoint, log }, machine, modules.clock.wallMs());
     modules.logger.info(
       { clusterId: header.clusterId, madeAtMs: header.madeAtMs, slot: header.slot },
       'the backup is restored: the cluster is held, and starts nothing before `synod cluster release`',
@@ -99,19 +99,19 @@ function ofFile(path: string, error: unknown): unknown {
  * begins behind it: who joins, or loses its image, gets a snapshot. The directory has to be opened again then.
  */
 export async function beginWith(
-  { log, image }: Pick<Durable, 'log' | 'image'>,
+  { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
   machine: JobsStateMachine,
   restoredAtMs?: number,
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
   machine.beginNewGroup(slot, restoredAtMs);
-  await writeCheckpoint(image, machine);
+  await writeCheckpoint(checkpoint, machine);
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }
 
 /** The whole state. Its changes so far are in it, and are taken: the image writer goes on from here. */
-async function writeCheckpoint(image: Durable['image'], machine: JobsStateMachine): Promise<void> {
+async function writeCheckpoint(checkpoint: Durable['checkpoint'], machine: JobsStateMachine): Promise<void> {
   machine.takeChanges();
   const records: CheckpointRecord[] = [];
   for (const record of machine.records()) records.push(encodeStateRecord(record));
@@ -120,5 +120,5 @@ async function writeCheckpoint(image: Durable['image'], machine: JobsStateMachin
       yield records.slice(from, from + RECORDS_PER_WRITE);
   }
   const state = { slot: machine.appliedSlot, stateHash: machine.stateHash(), records: records.length };
-  await image.replace(state, inBatches());
+  await checkpoint.replace(state, inBatches());
 }

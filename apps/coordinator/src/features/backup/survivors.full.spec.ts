@@ -79,8 +79,8 @@ describe('recovery of a group of five with several survivors', () => {
     await recoverState({
       restoring,
       log: durable.log,
-      image: durable.image,
-      imaged: durable.imaged,
+      checkpoint: durable.checkpoint,
+      checkpointed: durable.checkpointed,
       state,
       written,
       logger: quiet,

@@ -64,9 +64,9 @@ async function openCopy(
       throw new Error('it has no identity');
     };
     const log = await openLogStore({ directory: logOf(copy), identityIfNew });
-    const image = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
-    const imageSlot = image.state?.slot ?? 0;
-    await image.close();
+    const checkpoint = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
+    const imageSlot = checkpoint.state?.slot ?? 0;
+    await checkpoint.close();
     return { log, imageSlot };
   } catch (error) {
     throw refuse(directory, reasonOf(error), error);

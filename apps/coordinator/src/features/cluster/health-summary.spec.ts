@@ -27,7 +27,7 @@ const lost = (workerId: string, agoMs: number, movedJobs = 0): Workers[number] =
   return { ...ONLINE, workerId, state: 'lost', lostAtMs: NOW_MS - agoMs, movedJobs };
 };
 
-function verdictOn(changes: Partial<Standing>): string {
+function summaryOf(changes: Partial<Standing>): string {
   return healthSummary({
     members: members('vvv'),
     leaderId: 'c1',
@@ -49,7 +49,7 @@ describe('the verdict', () => {
     ['vxv', "c2 can't be reached; no other coordinator may fail"],
     ['vvvvx', "c5 can't be reached; 1 more may fail"],
   ])('on the members %s', (letters, text) => {
-    expect(verdictOn({ members: members(letters) })).toBe(text);
+    expect(summaryOf({ members: members(letters) })).toBe(text);
   });
 
   it.each([
@@ -57,12 +57,12 @@ describe('the verdict', () => {
     [['', 'diskFull', 'clock'], 'no leader: disk of c2 is full; clock of c3 is off'],
     [[], 'no leader: an election takes a second or two, look again'],
   ])('without a leader says why: members with the problems %j', (problems, text) => {
-    expect(verdictOn({ leaderId: '', members: members('vvv', ...problems) })).toBe(text);
+    expect(summaryOf({ leaderId: '', members: members('vvv', ...problems) })).toBe(text);
   });
 
   it('without a leader says how many are needed', () => {
     const text = "no leader: c2, c3 can't be reached, and 2 of 3 coordinators are needed";
-    expect(verdictOn({ leaderId: '', members: members('vxx') })).toBe(text);
+    expect(summaryOf({ leaderId: '', members: members('vxx') })).toBe(text);
   });
 
   it.each([
@@ -102,13 +102,13 @@ describe('the verdict', () => {
       'restored from a backup, and starts nothing: synod cluster release lets it go on',
     ],
   ])('names %s', (_what, standing, text) => {
-    expect(verdictOn(standing)).toBe(text);
+    expect(summaryOf(standing)).toBe(text);
   });
 
   it('is all well when a worker was lost long ago, left, or is drained by an operator', () => {
     const drained = { ...ONLINE, workerId: 'w4', schedulingReason: 'new kernel' };
     const left = { ...ONLINE, workerId: 'w3', state: 'left' as const };
-    expect(verdictOn({ workers: [ONLINE, drained, left, lost('w2', 25 * 3_600_000, 4)] })).toMatch(
+    expect(summaryOf({ workers: [ONLINE, drained, left, lost('w2', 25 * 3_600_000, 4)] })).toMatch(
       /^all well: .* 2 workers$/,
     );
   });
@@ -117,6 +117,6 @@ describe('the verdict', () => {
     ['oldCopies', 'start them with the newest disks'],
     ['leftBehind', 'stop these coordinators'],
   ])('never says that a cluster works which workers know to be outdated: %s', (problem, advice) => {
-    expect(verdictOn({ members: members('vvx', problem) })).toContain(advice);
+    expect(summaryOf({ members: members('vvx', problem) })).toContain(advice);
   });
 });

@@ -41,11 +41,11 @@ export async function readEncodedSubmission(
     read += 1;
     if (read % SLICE_JOBS === 0) await pauseAfter(read, pacer);
     const large = bytes.length > LARGE_JOB_BYTES ? messageIn(bytes, SPECS_FIELD) : undefined;
-    const part =
+    const chunk =
       large === undefined ? deserialize(bytes) : { specs: [await decodeInSlices(large)], idempotencyKey: '' };
-    if (part.specs[0]?.workflow) await checkStepsInSlices(part.specs[0], defaults);
-    last = part.specs.length === 1 ? bytes : undefined;
-    reader.add(part);
+    if (chunk.specs[0]?.workflow) await checkStepsInSlices(chunk.specs[0], defaults);
+    last = chunk.specs.length === 1 ? bytes : undefined;
+    reader.add(chunk);
   }
   return reader.finish();
 }

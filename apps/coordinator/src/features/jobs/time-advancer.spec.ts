@@ -10,7 +10,7 @@ function setUp() {
   state.apply({ type: 'setFeatureLevel', level: 3 });
   const proposed: number[] = [];
   const log = { refuses: false, stampOffsetMs: 0 };
-  const keeper = new TimeAdvancer({
+  const advancer = new TimeAdvancer({
     view: state.machine,
     clock,
     timers: clock,
@@ -20,7 +20,7 @@ function setUp() {
       if (log.refuses) return Promise.reject(new Error('no longer leading'));
       state.nowMs = clock.wallMs() + log.stampOffsetMs;
       const [reply] = state.apply(command).replies;
-      keeper.wake();
+      advancer.wake();
       return Promise.resolve(reply as NonNullable<typeof reply>);
     },
   });
@@ -28,17 +28,17 @@ function setUp() {
   const submit = (...delaysMs: readonly number[]) => {
     state.nowMs = clock.wallMs();
     const jobIds = delaysMs.flatMap((delayMs) => state.submit(1, { delayMs }));
-    keeper.wake();
+    advancer.wake();
     return jobIds;
   };
   const stateOf = (jobId: string | undefined) => state.machine.job(jobId ?? '')?.state;
-  return { clock, state, keeper, proposed, log, submit, stateOf };
+  return { clock, state, advancer, proposed, log, submit, stateOf };
 }
 
-describe('the time keeper of a leader', () => {
+describe('the time advancer of a leader', () => {
   it('tells the log that a time has come, within a millisecond of it, and nothing before', async () => {
-    const { clock, keeper, proposed, submit, stateOf } = setUp();
-    startLeaderTask(keeper);
+    const { clock, advancer, proposed, submit, stateOf } = setUp();
+    startLeaderTask(advancer);
     const startMs = clock.wallMs();
     const [early, late] = submit(1_500, 4_000);
     await advance(clock, 1_499, 1);
@@ -52,8 +52,8 @@ describe('the time keeper of a leader', () => {
   });
 
   it('is told by a new entry that something is due sooner', async () => {
-    const { clock, keeper, proposed, submit } = setUp();
-    startLeaderTask(keeper);
+    const { clock, advancer, proposed, submit } = setUp();
+    startLeaderTask(advancer);
     submit(900);
     await advance(clock, 100, 10);
     submit(50);
@@ -62,32 +62,32 @@ describe('the time keeper of a leader', () => {
   });
 
   it('proposes at once what was due when it began to lead, and nothing while it does not lead', async () => {
-    const { clock, keeper, proposed, submit, stateOf } = setUp();
+    const { clock, advancer, proposed, submit, stateOf } = setUp();
     const [jobId] = submit(100);
     await advance(clock, 1_000, 100);
     expect(proposed).toEqual([]);
-    startLeaderTask(keeper);
+    startLeaderTask(advancer);
     await settled();
     expect(stateOf(jobId)).toBe('ready');
     submit(100);
-    stopLeaderTask(keeper);
+    stopLeaderTask(advancer);
     await advance(clock, 1_000, 100);
     expect(proposed).toHaveLength(1);
     expect(clock.pendingEvents).toBe(0);
   });
 
   it('goes on at once while more is due than one command takes, and otherwise leaves 10 ms between two', async () => {
-    const { clock, state, keeper, proposed } = setUp();
+    const { clock, state, advancer, proposed } = setUp();
     state.nowMs = clock.wallMs();
     state.submit(2_500, { delayMs: 10 });
     await advance(clock, 10, 10);
-    startLeaderTask(keeper);
+    startLeaderTask(advancer);
     await settled();
     await settled();
     expect(proposed).toHaveLength(3);
     state.nowMs = clock.wallMs();
     state.submit(1, { delayMs: 1 });
-    keeper.wake();
+    advancer.wake();
     await advance(clock, 9, 1);
     expect(proposed).toHaveLength(3);
     await advance(clock, 1, 1);
@@ -95,10 +95,10 @@ describe('the time keeper of a leader', () => {
   });
 
   it('tries again a little later when the log refused it', async () => {
-    const { clock, keeper, proposed, log, submit, stateOf } = setUp();
+    const { clock, advancer, proposed, log, submit, stateOf } = setUp();
     log.refuses = true;
     const [jobId] = submit(10);
-    startLeaderTask(keeper);
+    startLeaderTask(advancer);
     await advance(clock, 50, 10);
     expect(proposed).toHaveLength(1);
     log.refuses = false;
@@ -108,13 +108,13 @@ describe('the time keeper of a leader', () => {
   });
 
   it('whose clock is behind applied time finds due what applied time has reached', async () => {
-    const { clock, state, keeper, proposed, stateOf } = setUp();
+    const { clock, state, advancer, proposed, stateOf } = setUp();
     // The leader before had a clock that was ahead.
     state.nowMs = clock.wallMs() + 5_000;
     const [jobId] = state.submit(1, { delayMs: 0, runAtMs: state.nowMs + 100 });
     state.nowMs += 100;
     state.submit(1);
-    startLeaderTask(keeper);
+    startLeaderTask(advancer);
     await settled();
     expect(proposed).toHaveLength(1);
     expect(stateOf(jobId)).toBe('ready');

@@ -8,7 +8,7 @@ interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
   readonly jobChanges: Pick<JobChanges, 'ended'>;
 }
 
-const PART_LOOK_MS = 250;
+const CHILD_POLL_MS = 250;
 
 /** Waits for a job's end. A part that is no job yet, or quiet, has no events: it is looked for again from time to time, and when its parent ends. */
 export async function untilEnded(
@@ -18,10 +18,10 @@ export async function untilEnded(
   waitMs: number,
 ): Promise<void> {
   if (!isChildName(jobId)) return jobChanges.ended(jobId, view, signal, waitMs);
-  for (let leftMs = waitMs; leftMs > 0 && !signal.aborted; leftMs -= PART_LOOK_MS) {
+  for (let leftMs = waitMs; leftMs > 0 && !signal.aborted; leftMs -= CHILD_POLL_MS) {
     const job = await findJob(jobId);
     if (job?.part === undefined || isFinal(job)) return;
     if (!isChildName(job.jobId) && !job.part.quiet) return jobChanges.ended(job.jobId, view, signal, leftMs);
-    await jobChanges.ended(job.part.parent, view, signal, Math.min(leftMs, PART_LOOK_MS));
+    await jobChanges.ended(job.part.parent, view, signal, Math.min(leftMs, CHILD_POLL_MS));
   }
 }

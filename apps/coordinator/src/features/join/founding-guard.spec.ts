@@ -5,8 +5,10 @@ import type { Client, ServiceDefinition } from '@grpc/grpc-js';
 import { connect, createRpcServer, toRpcError } from '@synod/rpc';
 import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
 import { services } from '@synod/wire';
-import { refuseAll } from './not-yet.js';
+import { methodAt } from '../../api/access/permissions.js';
+import { HttpBench } from '../../testing/http.spec-support.js';
 import { foundingGuard } from './founding-guard.js';
+import { refuseAll } from './not-yet.js';
 
 /** What only processes of the cluster may call. */
 const INNER = [
@@ -55,6 +57,13 @@ describe('every method of a coordinator', () => {
 
   it('is for everybody, but for what processes of the cluster say to each other', async () => {
     expect(await saying('UNIDENTIFIED', security, plain)).toEqual(INNER);
+  });
+
+  it('is inner during the founding exactly if its entry says so', async () => {
+    const bench = await HttpBench.start();
+    const inner = Object.entries(bench.coordinator.rpcs).filter(([, { permission }]) => permission.inner);
+    await bench.stop();
+    expect(inner.map(([name]) => name).sort()).toEqual(INNER.map(methodAt).sort());
   });
 
   it('is open to who has the key, and to all where there is none', async () => {

@@ -12,7 +12,7 @@ const WORD = formatJoinToken({
   secret: 's'.repeat(43),
 });
 
-describe('a coordinator without the key of the authority, asked for a word that brings a certificate', () => {
+describe('a coordinator without the key of the authority, asked for a join token that brings a certificate', () => {
   async function ask(other: string) {
     if (other === 'down') throw unavailable('UNREACHABLE', '');
     if (other === 'keyless') throw failedPrecondition('NO_AUTHORITY_KEY', '');
@@ -40,7 +40,7 @@ describe('a coordinator without the key of the authority, asked for a word that 
   );
 });
 
-it('the word that brought a coordinator its certificate is its --join-token too', () => {
+it('the join token that brought a coordinator its certificate is its --join-token too', () => {
   const options = { join: ['a:7401'], joinToken: WORD, replaces: undefined, initialMembers: [] };
   expect(joining(options)).toMatchObject({ token: 'until.signed' });
 });

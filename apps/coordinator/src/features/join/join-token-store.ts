@@ -22,7 +22,7 @@ interface Entry extends Grant {
 }
 
 const FORMAT_VERSION = 1;
-const MAX_OPEN_WORDS = 10_000;
+const MAX_OPEN_JOIN_TOKENS = 10_000;
 
 /** The join words that this coordinator has given, as hashes in a file of its own: no backup has them, so no restore brings a used one back. */
 export class JoinTokenStore {
@@ -45,14 +45,17 @@ export class JoinTokenStore {
       this.entries = this.open(words);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-      this.modules.logger.warn({ file: this.file, error }, 'join words that were given before are good no more');
+      this.modules.logger.warn({ file: this.file, error }, 'join tokens that were issued earlier are no longer valid');
     }
   }
 
   /** Gives the secret of a new word, once that is on the disk. */
   async add(grant: Grant, fingerprint: string): Promise<string> {
-    if (this.open(this.entries).length >= MAX_OPEN_WORDS)
-      throw failedPrecondition('TOO_MANY_WORDS', `${MAX_OPEN_WORDS} join words are open: use some, or let them end.`);
+    if (this.open(this.entries).length >= MAX_OPEN_JOIN_TOKENS)
+      throw failedPrecondition(
+        'TOO_MANY_WORDS',
+        `${MAX_OPEN_JOIN_TOKENS} join tokens are open: use some, or let them end.`,
+      );
     const secret = randomBytes(32).toString('base64url');
     await this.keep([...this.entries, { ...grant, fingerprint, secretHash: hashOf(secret) }]);
     return secret;
@@ -64,7 +67,7 @@ export class JoinTokenStore {
     const found = this.open(this.entries).find((it) => it.secretHash === hash && it.fingerprint === fingerprint);
     if (found !== undefined) return found;
     const message =
-      'The word is used up, has expired, or was not given here: `synod cluster invite --role` prints a new one.';
+      'The join token is used up, has expired, or was not given here: `synod cluster invite --role` prints a new one.';
     throw rpcError('PERMISSION_DENIED', 'NOT_INVITED', message);
   }
 

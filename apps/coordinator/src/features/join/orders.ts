@@ -24,10 +24,12 @@ export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: 
   // A name with a star stands for many workers: whoever gave the word has to have meant that.
   if (grant.name === '' ? name.endsWith('*') : !mayBe(grant, name)) {
     const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
-    throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The word is for ${whom}, not for ${name}.`);
+    throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The join token is for ${whom}, not for ${name}.`);
   }
   if (isServerRole(role) !== hosts.length > 0)
-    throw badOrder(`The word is for the role ${role}: coordinators and registries name their hosts, and no others do.`);
+    throw badOrder(
+      `The join token is for the role ${role}: coordinators and registries name their hosts, and no others do.`,
+    );
   if (curveOf(publicKey) !== 'prime256v1') throw badOrder('The public key has to be one of P-256, as PEM.');
 }
 

@@ -72,27 +72,27 @@ describe('a coordinator with the key of the authority', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('signs the caller’s key for the role of the word, and keeps no secret of it', async () => {
-    const word = await invite({ uses: 2 });
-    const cert = new X509Certificate((await order(word, { role: 'coordinator' })).cert);
+  it('signs the caller’s key for the role of the join token, and keeps no secret of it', async () => {
+    const token = await invite({ uses: 2 });
+    const cert = new X509Certificate((await order(token, { role: 'coordinator' })).cert);
     expect(cert.subjectAltName).toBe('URI:synod://agent/w1');
     expect(cert.checkPrivateKey(keys.privateKey)).toBe(true);
-    expect(readFileSync(file('join-words.json'), 'utf8')).not.toContain(word.secret);
+    expect(readFileSync(file('join-words.json'), 'utf8')).not.toContain(token.secret);
   });
 
-  it('signs as often as the word says, over a restart and for callers at the same time', async () => {
-    const word = await invite({ uses: 3 });
-    await order(word);
+  it('signs as often as the join token says, over a restart and for callers at the same time', async () => {
+    const token = await invite({ uses: 3 });
+    await order(token);
     await signer.stop();
     await start();
-    const answers = await Promise.all([1, 2, 3, 4].map(() => order(word)));
+    const answers = await Promise.all([1, 2, 3, 4].map(() => order(token)));
     expect(answers.map(({ status }) => String(status)).toSorted()).toEqual(['200', '200', '403', '403']);
   });
 
-  it('refuses a word after its end', async () => {
-    const word = await invite();
+  it('refuses a join token after its end', async () => {
+    const token = await invite();
     nowMs = 1_001;
-    expect(await order(word)).toMatchObject({ status: 403, reason: 'NOT_INVITED' });
+    expect(await order(token)).toMatchObject({ status: 403, reason: 'NOT_INVITED' });
   });
 
   it.each([
@@ -105,9 +105,9 @@ describe('a coordinator with the key of the authority', () => {
     ['what is no key', '', { publicKey: 'x' }, 'BAD_ORDER'],
     ['another kind of key', '', { publicKey: generateKeyPairSync('ed25519').publicKey.export(PEM) }, 'BAD_ORDER'],
   ])('refuses %s, which costs no use', async (_what, name, fields, reason) => {
-    const word = await invite({ name });
-    expect(await order(word, fields)).toMatchObject({ reason });
-    expect(await order(word)).toMatchObject({ status: 200 });
+    const token = await invite({ name });
+    expect(await order(token, fields)).toMatchObject({ reason });
+    expect(await order(token)).toMatchObject({ status: 200 });
   });
 
   it('serves nothing else on that port', async () => {
@@ -116,7 +116,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(await post('', JOIN_PATHS.certificate, { 'content-length': 1e9 })).toMatchObject({ status: 413 });
   });
 
-  it('signs with a new authority without a restart; words of the old one end', async () => {
+  it('signs with a new authority without a restart; join tokens of the old one end', async () => {
     const old = await invite();
     const { publicKey } = new X509Certificate(await addAuthority());
     expect(await order(old)).toMatchObject({ reason: 'NOT_INVITED' });
@@ -125,7 +125,7 @@ describe('a coordinator with the key of the authority', () => {
     expect(answer).toMatchObject({ ca: readFileSync(file('ca.pem'), 'utf8') });
   });
 
-  it('gives no word with a key that others may read, or that is of no authority', async () => {
+  it('gives no join token with a key that others may read, or that is of no authority', async () => {
     chmodSync(file('ca.key'), 0o640);
     await expect(invite()).rejects.toMatchObject({ reason: 'AUTHORITY_UNUSABLE' });
     chmodSync(file('ca.key'), 0o600);
@@ -133,16 +133,16 @@ describe('a coordinator with the key of the authority', () => {
     await expect(invite()).rejects.toMatchObject({ reason: 'AUTHORITY_UNUSABLE' });
   });
 
-  it('starts without its words when their file is damaged', async () => {
-    const word = await invite();
+  it('starts without its join tokens when their file is damaged', async () => {
+    const token = await invite();
     await signer.stop();
     writeFileSync(file('join-words.json'), '{"version":1,"words":[null]}');
     await start();
-    expect(await order(word)).toMatchObject({ reason: 'NOT_INVITED' });
+    expect(await order(token)).toMatchObject({ reason: 'NOT_INVITED' });
   });
 });
 
-it('only a coordinator with the key opens the port for join words', () => {
+it('only a coordinator with the key opens the port for join tokens', () => {
   const options = { listen: '0.0.0.0:7401', joinListen: undefined, tlsCa: 'ca.pem', tlsCaKey: undefined };
   expect(signingPlan(options)).toBeUndefined();
   expect(signingPlan({ ...options, tlsCaKey: 'ca.key' })).toMatchObject({ listen: '0.0.0.0:7601' });

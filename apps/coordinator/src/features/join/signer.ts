@@ -54,7 +54,7 @@ export class Signer {
       throw failedPrecondition('AUTHORITY_UNUSABLE', `${id}: ${(error as Error).message}`);
     });
     const secret = await this.book.add(grant, fingerprint);
-    logger.info({ grant }, 'a join word was given');
+    logger.info({ grant }, 'a join token was issued');
     const address = formatAddress({ host: parseAddress(this.modules.address).host, port: this.port });
     return formatJoinToken({ ...grant, address, fingerprint, secret, invitation });
   }
@@ -80,7 +80,7 @@ export class Signer {
     const subject = { role: grant.role, name, hosts };
     const signed = await signCertificate(authority, { ...subject, validForMs: CERTIFICATE_LIFETIME_MS }, publicKey);
     await this.book.use(secret, authority.fingerprint);
-    this.modules.logger.info({ subject, from }, 'a certificate was signed for a join word');
+    this.modules.logger.info({ subject, from }, 'a certificate was signed for a join token');
     return { ...signed, ca: authority.trusted, coordinators: this.modules.memberAddresses() };
   }
 }

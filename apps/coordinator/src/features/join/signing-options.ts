@@ -8,7 +8,7 @@ const JOIN_PORT_OFFSET = 200;
 export const SIGNING_OPTIONS = {
   tlsCaKey: option.string({
     summary:
-      'PEM key of an authority in --tls-ca: this coordinator signs certificates for those who have a word of `synod cluster invite --role`. ' +
+      'PEM key of an authority in --tls-ca: this coordinator signs certificates for those who have a join token of `synod cluster invite --role`. ' +
       'Only its owner may read it',
     valueName: 'file',
     group: 'Security',

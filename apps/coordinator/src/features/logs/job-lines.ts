@@ -36,7 +36,7 @@ export async function readJobLines(
 
   const spanOf = async (stream: StreamName): Promise<WireLogSpanInput> => {
     const { start, reached, truncated } = readers[stream];
-    const { size, isLastPart } = sources[stream];
+    const { size, isTailOnly } = sources[stream];
     const from = Math.min(start, reached);
     const to = Math.max(start, reached);
     const last = ended || to < size ? undefined : await new StreamLines(sources[stream], size, LAST_LINE).peek();
@@ -44,7 +44,7 @@ export async function readJobLines(
       from,
       to: last?.partial ? last.position : to,
       sizeBytes: size,
-      truncated: truncated || (isLastPart && from === 0),
+      truncated: truncated || (isTailOnly && from === 0),
     };
   };
   return {

@@ -116,7 +116,7 @@ export class LogWriter {
   private readonly ends: LogPositions[] = [];
   private readonly reached = { stdout: 0, stderr: 0 };
   private readonly lastBytes = { stdout: 0, stderr: 0 };
-  private parts: Buffer[] = [];
+  private chunks: Buffer[] = [];
   private bytes = 0;
   private written = 0;
   private dirty = false;
@@ -137,7 +137,7 @@ export class LogWriter {
     const body = services.JobService.service.GetJobLogs.responseSerialize(chunk);
     const length = Buffer.allocUnsafe(4);
     length.writeUInt32LE(body.length);
-    this.parts.push(length, body);
+    this.chunks.push(length, body);
     this.bytes += body.length;
     const stream = streamOf(chunk);
     this.reached[stream] = Number(chunk.position) + chunk.data.length;
@@ -147,7 +147,7 @@ export class LogWriter {
       await this.flush();
       this.written += this.bytes;
       this.ends.push({ ...this.reached });
-      this.parts = [];
+      this.chunks = [];
       this.bytes = 0;
     }
     return true;
@@ -166,7 +166,7 @@ export class LogWriter {
     const lastBytes = { ...this.lastBytes };
     // First what makes it go some day, last what makes it count.
     await this.store.putRecords([{ jobId, finishedAtMs: this.wallMs(), bytes: new Uint8Array(0) }]);
-    if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.parts));
+    if (open.length > 0) await this.store.putBlob(pieceName(jobId, attempt, ends.length), Buffer.concat(this.chunks));
     const manifest: Manifest = { complete, ends: [...ends, ...open], lastBytes };
     await this.store.putBlob(manifestName(jobId, attempt), Buffer.from(JSON.stringify(manifest)));
   }

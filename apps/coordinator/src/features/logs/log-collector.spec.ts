@@ -23,7 +23,7 @@ class Bench {
   readonly tails: (TailRequest & { send(text: string): void; end(): void; fail(): void; left: boolean })[] = [];
   connected = true;
   takes = true;
-  readonly keeper = new LogCollector({
+  readonly collector = new LogCollector({
     archive: { writer: (jobId) => this.writer(jobId) as never },
     tails: { read: (_session, tail, signal) => this.read(tail, signal) },
     session: () => (this.connected ? { tail: () => undefined } : undefined),
@@ -44,11 +44,11 @@ class Bench {
   start(jobId: string): void {
     const report = { ...this.state.refOf(jobId), startedAtMs: 1, finishedAtMs: undefined, end: undefined };
     const entry = this.state.apply({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports: [report] });
-    this.keeper.applied(entry);
+    this.collector.applied(entry);
   }
 
   finish(jobId: string): void {
-    this.keeper.applied(this.state.finish(jobId, 'w1'));
+    this.collector.applied(this.state.finish(jobId, 'w1'));
   }
 
   tail(jobId: string) {
@@ -104,7 +104,7 @@ class Bench {
   }
 }
 
-describe('log keeper', () => {
+describe('log collector', () => {
   it('follows the log of an attempt from its start to its end, and has it once', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
@@ -116,7 +116,7 @@ describe('log keeper', () => {
     bench.tail(jobId).end();
     await settled();
     expect(bench.copies).toEqual([{ jobId, chunks: ['out'], flushes: 1, complete: true }]);
-    expect(bench.keeper.count).toBe(0);
+    expect(bench.collector.count).toBe(0);
   });
 
   it('what came is durable after ten seconds, so that it outlives the worker’s host', async () => {
@@ -131,7 +131,7 @@ describe('log keeper', () => {
     bench.tail(jobId).fail();
     await settled();
     expect(bench.copies).toMatchObject([{ flushes: 2, complete: false }]);
-    expect(bench.keeper.count).toBe(0);
+    expect(bench.collector.count).toBe(0);
   });
 
   it('beyond 96 that are followed a log is copied when its attempt has ended, 8 at a time', async () => {
@@ -143,13 +143,13 @@ describe('log keeper', () => {
     for (const jobId of jobs.slice(96)) bench.finish(jobId);
     await settled();
     expect(bench.tails.slice(96).map((it) => it.follow)).toEqual(Array.from({ length: 8 }, () => false));
-    expect(bench.keeper.count).toBe(106);
+    expect(bench.collector.count).toBe(106);
     bench.tails[96]?.end();
     await settled();
     expect(bench.tails).toHaveLength(105);
   });
 
-  it('a log that broke off is copied anew when the attempt ends', async () => {
+  it('a log that broke off is copied again when the attempt ends', async () => {
     const bench = new Bench();
     const jobId = bench.assign();
     bench.start(jobId);
@@ -182,10 +182,10 @@ describe('log keeper', () => {
     bench.start(elsewhere);
     await settled();
     expect(bench.tails.map((it) => it.jobId)).toEqual([here]);
-    bench.keeper.stop();
+    bench.collector.stop();
     await settled();
     expect(bench.tail(here).left).toBe(true);
     expect(bench.copies).toMatchObject([{ jobId: here, complete: false }]);
-    expect(bench.keeper.count).toBe(0);
+    expect(bench.collector.count).toBe(0);
   });
 });

@@ -7,13 +7,13 @@ import type { Piece, StreamSource } from './stream-lines.js';
 
 export interface AttemptStream extends StreamSource {
   /** It is only the last part of the output, as the record of the job has it. */
-  readonly isLastPart: boolean;
+  readonly isTailOnly: boolean;
 }
 
 /** Chunks of one stream, joined; what lies before a gap is dropped. */
 class Gathered {
   end = 0;
-  isLastPart = false;
+  isTailOnly = false;
   private pieces: Piece[] = [];
 
   constructor(private readonly keptBytes = Infinity) {}
@@ -24,7 +24,7 @@ class Gathered {
     // It tells of a gap at the end: the bytes before that are still shown.
     if (data.length === 0) return;
     if (position !== this.end) this.pieces = [];
-    this.isLastPart ||= position === 0 && truncated === true;
+    this.isTailOnly ||= position === 0 && truncated === true;
     this.pieces.push({
       position,
       data,
@@ -57,7 +57,7 @@ export async function openStreams(
     ends[streamOf(chunk)].add(chunk);
 
   const open = (stream: StreamName): AttemptStream => {
-    const { end: size, isLastPart } = ends[stream];
+    const { end: size, isTailOnly } = ends[stream];
     const last = ends[stream].piece();
     const read = async (from: number, to: number): Promise<Piece> => {
       if (from >= last.position) return last;
@@ -69,7 +69,7 @@ export async function openStreams(
       }
       throw logIncomplete(jobId);
     };
-    return { size, isLastPart, read };
+    return { size, isTailOnly, read };
   };
   return { stdout: open('stdout'), stderr: open('stderr') };
 }

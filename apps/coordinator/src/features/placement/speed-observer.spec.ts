@@ -125,7 +125,7 @@ describe('the leader that measures speed', () => {
     expect(workers.told).toEqual([]);
   });
 
-  it('keeps a slow worker slow over a new session, and measures one anew that left', () => {
+  it('keeps a slow worker slow over a new session, and measures one again that left', () => {
     const workers = new TwoWorkers();
     workers.takesMs['w2'] = 400;
     workers.run(10);

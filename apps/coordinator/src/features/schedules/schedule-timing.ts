@@ -10,7 +10,7 @@ export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
     return nominalTimes(timing);
   } catch (error) {
     if (!(error instanceof CronError)) throw error;
-    const violations = [{ field: names[partOf(error.facts)], description: error.message }];
+    const violations = [{ field: names[fieldOf(error.facts)], description: error.message }];
     throw new ContractError({ code: 'invalidRequest', violations }, error.message, { cause: error });
   }
 }
@@ -25,7 +25,7 @@ export function timingOfRecord(text: string): TimingFields | undefined {
   }
 }
 
-function partOf(facts: CronErrorFacts): keyof TimingNames {
+function fieldOf(facts: CronErrorFacts): keyof TimingNames {
   switch (facts.code) {
     case 'timeZoneUnknown':
       return 'timeZone';

@@ -18,20 +18,20 @@ export function isChildName(jobId: string): boolean {
 }
 
 export async function cancelOfChild(modules: ChildChangeModules, command: CancelJob): Promise<CancelJob> {
-  const job = isChildName(command.jobId) ? await findPart(modules, command) : undefined;
+  const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   if (job?.part === undefined) return command;
   if (!isChildName(job.jobId)) return { ...command, jobId: job.jobId };
   return { type: 'cancelJob', jobId: job.part.parent, part: job.part.index, reason: command.reason };
 }
 
 export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {
-  const job = isChildName(command.jobId) ? await findPart(modules, command) : undefined;
+  const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   return job === undefined ? command : { ...command, jobId: ownId(job) };
 }
 
 /** A part that has ended runs again through its parent. A step runs again as a whole, so one of its items can't. */
 export async function retryOfChild(modules: ChildChangeModules, command: RetryJob): Promise<RetryJob> {
-  const job = await findPart(modules, command);
+  const job = await findChild(modules, command);
   if (job?.part === undefined) return command;
   if (!isFinal(job)) return { ...command, jobId: ownId(job) };
   const { parent, index } = job.part;
@@ -46,7 +46,7 @@ export async function retryOfChild(modules: ChildChangeModules, command: RetryJo
   return { type: 'retryJob', jobId: parent, part: index, ifRevision: undefined };
 }
 
-async function findPart(
+async function findChild(
   { findJob, readPoint }: ChildChangeModules,
   { jobId, ifRevision }: CancelJob | ChangeJob | RetryJob,
 ): Promise<JobRecord | undefined> {

@@ -59,7 +59,7 @@ describe('leader link', () => {
     expect(link.requestCount).toBe(0);
   });
 
-  it('a link that breaks rejects what it carried, is made anew, and says so', async () => {
+  it('a link that breaks rejects what it carried, is made again, and says so', async () => {
     const { clock, link, call, calls, readyCount } = setUp();
     link.setLeader('c2');
     const lost = watched(link.sendCommands([Buffer.from('a')]));

@@ -85,7 +85,7 @@ describe('read gate', () => {
     expect(test.atLeader).toHaveLength(2);
   });
 
-  it('a question that failed is asked anew at the next change of leadership, where the leader is then', async () => {
+  it('a question that failed is asked again at the next change of leadership, where the leader is then', async () => {
     const test = new TestGate();
     const read = test.read();
     await settled();

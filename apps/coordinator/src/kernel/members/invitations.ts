@@ -13,8 +13,8 @@ export function invite(key: string, untilMs: number): string {
 
 export type Admission = 'invited' | 'expired' | 'unknown';
 
-export function admit(key: string | undefined, word: string, nowMs: number): Admission {
-  const [until = '', signed = ''] = word.trim().split('.');
+export function admit(key: string | undefined, token: string, nowMs: number): Admission {
+  const [until = '', signed = ''] = token.trim().split('.');
   if (key === undefined || !isSame(signed, signature(key, until))) return 'unknown';
   return Number.parseInt(until, 36) * 1_000 >= nowMs ? 'invited' : 'expired';
 }

@@ -27,7 +27,7 @@ function group(members: readonly Member[], whole: readonly string[]) {
     trimmedThroughSlot: 0,
     peers: set.members.map(({ nodeId }) => ({ nodeId, heardAtMs: clock.monotonicMs() + 1, chosenThroughSlot: 9 })),
   });
-  const keeper = new MemberManager({
+  const manager = new MemberManager({
     host: {
       serving: true,
       status: status as never,
@@ -44,37 +44,37 @@ function group(members: readonly Member[], whole: readonly string[]) {
     logger: quiet,
     hasWholeHistory: (id) => Promise.resolve(has.has(id)),
   });
-  return { clock, keeper, has, ids: () => set.members.map(({ nodeId }) => nodeId).join(' ') };
+  return { clock, manager, has, ids: () => set.members.map(({ nodeId }) => nodeId).join(' ') };
 }
 
 const THREE = ['c1', 'c2', 'c3'].map((id) => member(id));
 
 describe('a member that is removed', () => {
   it('stays while it alone has all finished jobs, and leaves once another has them', async () => {
-    const { keeper, has, ids } = group(THREE, ['c2']);
-    expect(await keeper.remove('c2').catch(codeOf)).toBe('HISTORY_INCOMPLETE');
+    const { manager, has, ids } = group(THREE, ['c2']);
+    expect(await manager.remove('c2').catch(codeOf)).toBe('HISTORY_INCOMPLETE');
     expect(ids()).toBe('c1 c2 c3');
     has.add('c3');
-    expect(await keeper.remove('c2')).toBe(true);
+    expect(await manager.remove('c2')).toBe(true);
     expect(ids()).toBe('c1 c3');
   });
 
   it('leaves when it has no more than the others', async () => {
-    const { keeper, ids } = group(THREE, []);
-    expect(await keeper.remove('c3')).toBe(true);
+    const { manager, ids } = group(THREE, []);
+    expect(await manager.remove('c3')).toBe(true);
     expect(ids()).toBe('c1 c2');
   });
 });
 
 describe('a member that is replaced', () => {
   it('stays until another has all finished jobs, though the new one has caught up with the log', async () => {
-    const { clock, keeper, has, ids } = group([...THREE, member('c4', { votes: false, replaces: 'c3' })], ['c3']);
-    startLeaderTask(keeper);
+    const { clock, manager, has, ids } = group([...THREE, member('c4', { votes: false, replaces: 'c3' })], ['c3']);
+    startLeaderTask(manager);
     await advance(clock, 1_000, 50);
     expect(ids()).toBe('c1 c2 c3 c4');
     has.add('c4');
     await advance(clock, 1_000, 50);
     expect(ids()).toBe('c1 c2 c4');
-    stopLeaderTask(keeper);
+    stopLeaderTask(manager);
   });
 });

@@ -57,9 +57,9 @@ export class MemberManager implements LeaderTask {
   }
 
   /** Takes a coordinator in, as one without a vote at first. The same one may ask again. Gives the set that it is in. */
-  async join(joining: Member, word: string): Promise<MemberSet> {
+  async join(joining: Member, token: string): Promise<MemberSet> {
     const set = this.present();
-    const admission = admit(set.inviteKey, word, this.modules.clock.wallMs());
+    const admission = admit(set.inviteKey, token, this.modules.clock.wallMs());
     if (admission !== 'invited') throw notInvited(admission);
     const known = set.members.find(({ nodeId }) => nodeId === joining.nodeId);
     if (known?.storageId === joining.storageId) return set;

@@ -99,7 +99,7 @@ describe('replay', () => {
   const entryAt = (slot: number) => ({ slot, ballot: { round: 1, priority: 0, nodeId: 'c1' }, entry: noop });
   const noop = { kind: 'noop' } as const;
 
-  it('every chosen slot behind the image is applied once, in order, chunk by chunk, with a pause after each', async () => {
+  it('every chosen slot behind the checkpoint is applied once, in order, chunk by chunk, with a pause after each', async () => {
     const applied: number[] = [];
     const chunks: number[] = [];
     const read = (from: number, through: number) =>

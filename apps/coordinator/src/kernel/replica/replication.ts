@@ -35,7 +35,7 @@ import { GROUP_ID } from '../storage/data-directory.js';
 
 export interface ReplicationModules {
   readonly log: LogStore;
-  readonly image: CheckpointStore;
+  readonly checkpoint: CheckpointStore;
   readonly roster: Roster;
   /** The highest feature level that this member supports. */
   readonly featureLevel: number;
@@ -146,7 +146,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   });
   const start = (recovered: RecoveredLog): void => {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
-    const flushed = modules.image.state?.slot ?? 0;
+    const flushed = modules.checkpoint.state?.slot ?? 0;
     // Batches that were written while the log was replayed.
     if (flushed > recovered.imageSlot) host.imageFlushed(flushed);
     behind.comparison.start();
@@ -231,12 +231,12 @@ function buildHost(
 /** What follows what is applied: the image, the trim of the log, the comparison with others, feature levels. */
 function buildBehind(
   modules: ReplicationModules,
-  parts: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
+  components: Pick<Replication, 'state' | 'host' | 'link' | 'propose'>,
 ): Pick<Replication, 'pacing' | 'checkpointWriter' | 'comparison' | 'featureLevels'> & {
   readonly trimmer: LogTrimmer;
 } {
-  const { clock, timers, logger, image, roster } = modules;
-  const { state, host, link } = parts;
+  const { clock, timers, logger, checkpoint, roster } = modules;
+  const { state, host, link } = components;
   const { nodeId } = modules.log.identity;
   const trimmer = new LogTrimmer({
     status: () => host.status(),
@@ -253,7 +253,7 @@ function buildBehind(
     clock,
     timers,
     logger,
-    store: image,
+    store: checkpoint,
     encode: encodeStateChange,
     prepared: async (slot) => {
       await Promise.all([modules.historyWritten(), noteChosen(modules.log, host, slot)]);
@@ -266,8 +266,8 @@ function buildBehind(
       trimmer.look(slot);
     },
     failed: (error) => {
-      logger.error({ error }, 'the image of the state could not be written: this coordinator stops');
-      modules.die('a write of the image failed', 'persistFailed');
+      logger.error({ error }, 'the checkpoint of the state could not be written: this coordinator stops');
+      modules.die('a write of the checkpoint failed', 'persistFailed');
     },
   });
   const comparison = new StateComparison({
@@ -290,7 +290,7 @@ function buildBehind(
     view: state.view,
     ownLevel: modules.featureLevel,
     peers: () => host.status()?.peers ?? [],
-    propose: (command) => parts.propose(command, { sheddable: false, once: true }),
+    propose: (command) => components.propose(command, { sheddable: false, once: true }),
   });
   return { pacing, checkpointWriter, comparison, featureLevels, trimmer };
 }
@@ -314,7 +314,7 @@ async function noteChosen(log: LogStore, host: ReplicaHost, slot: Slot): Promise
 
 /** A majority has another state: this one is wrong, and its image with it (I11). Started again it makes a new one. */
 async function stopDiffering(
-  { image, logger, die }: ReplicationModules,
+  { checkpoint, logger, die }: ReplicationModules,
   { host, checkpointWriter }: Pick<Replication, 'host' | 'checkpointWriter'>,
   own: StateAt,
   agreed: StateAt,
@@ -323,7 +323,7 @@ async function stopDiffering(
   logger.error({ own, agreed }, 'this member has another state than the majority at the same slot: it stops');
   try {
     await checkpointWriter.pause();
-    await image.discard();
+    await checkpoint.discard();
   } finally {
     die(`state ${own.hash} instead of ${agreed.hash} at slot ${String(own.slot)}`, 'stateDiffers');
   }

@@ -16,7 +16,7 @@ const facts = (changes: Partial<TrimFacts> = {}): TrimFacts => ({
 const target = (changes: Partial<TrimFacts> = {}) => trimTarget(facts(changes), options);
 
 describe('trim policy', () => {
-  it('keeps the last slots behind the image', () => {
+  it('keeps the last slots behind the checkpoint', () => {
     expect(target()).toBe(900);
   });
 
@@ -47,7 +47,7 @@ describe('trim policy', () => {
     expect(target({ connected: [700], served: [400], diskIsLow: true })).toBe(900);
   });
 
-  it('never goes above the image (I7), whatever members know', () => {
+  it('never goes above the checkpoint (I7), whatever members know', () => {
     expect(target({ connected: [5_000], served: [5_000], bytesPerSlot: 1e9 })).toBe(1_000);
   });
 });

@@ -20,7 +20,7 @@ import type { Replication } from '../replica/replication.js';
 import type { Transport } from '../transport/transport.js';
 
 export interface CatchUpModules {
-  readonly durable: Pick<Durable, 'log' | 'image' | 'history' | 'roster'> & {
+  readonly durable: Pick<Durable, 'log' | 'checkpoint' | 'history' | 'roster'> & {
     readonly snapshots: SnapshotSource & SnapshotInbox;
   };
   readonly replication: Pick<Replication, 'host' | 'state' | 'checkpointWriter'>;
@@ -86,7 +86,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
       return modules.transport.fetchSnapshot(peer, request, signal);
     },
     restore: (of, records) => restoreState(of, records, restoring),
-    install: (machine, image, records, from) => install(modules, gap, { machine, image, records, from }),
+    install: (machine, checkpoint, records, from) => install(modules, gap, { machine, checkpoint, records, from }),
     received: (slot) => {
       host.snapshotReceived(slot);
     },
@@ -128,7 +128,7 @@ function freshSnapshots({ durable: { snapshots }, replication }: CatchUpModules)
 
 interface Installation {
   readonly machine: JobsStateMachine;
-  readonly image: CheckpointState;
+  readonly checkpoint: CheckpointState;
   readonly records: () => AsyncIterable<readonly CheckpointRecord[]>;
   readonly from: NodeId;
 }
@@ -136,10 +136,10 @@ interface Installation {
 /** Until the new state is in its place the old one answers reads; nothing is applied meanwhile. */
 async function install(modules: CatchUpModules, gap: HistoryGap, given: Installation): Promise<void> {
   const { state, checkpointWriter } = modules.replication;
-  const { image } = modules.durable;
+  const { checkpoint } = modules.durable;
   await checkpointWriter.pause();
-  await gap.open(given.image.slot, given.from);
-  await image.replace(given.image, given.records());
+  await gap.open(given.checkpoint.slot, given.from);
+  await checkpoint.replace(given.checkpoint, given.records());
   state.replace(given.machine);
   checkpointWriter.resume();
   gap.begin();

@@ -36,7 +36,7 @@ export interface SnapshotFetcherModules {
   /** Puts the restored state in place of the present one, and its records in place of the image. */
   readonly install: (
     machine: JobsStateMachine,
-    image: CheckpointState,
+    checkpoint: CheckpointState,
     records: () => AsyncIterable<readonly CheckpointRecord[]>,
     from: NodeId,
   ) => Promise<void>;
@@ -57,7 +57,7 @@ const SILENCE_MS = 10_000;
 const FAILURE_PAUSE_MS = 500;
 
 /** What there is of a snapshot. */
-interface Part {
+interface Download {
   readonly offer: SnapshotOffer;
   readonly incoming: IncomingSnapshot;
 }
@@ -75,7 +75,7 @@ interface Ready {
  */
 export class SnapshotFetcher implements SnapshotPort {
   private fetching: { readonly from: NodeId; readonly abort: AbortController } | undefined;
-  private part: Part | undefined;
+  private download: Download | undefined;
   private ready: Ready | undefined;
   private installing = false;
   private cleared: Promise<void> = Promise.resolve();
@@ -88,11 +88,11 @@ export class SnapshotFetcher implements SnapshotPort {
   get progress(): SnapshotProgress | undefined {
     const from = this.fetching?.from ?? this.ready?.from;
     if (from === undefined) return undefined;
-    const offer = this.ready?.offer ?? this.part?.offer;
+    const offer = this.ready?.offer ?? this.download?.offer;
     return {
       fromId: from,
       slot: offer?.slot ?? 0,
-      receivedRecords: this.ready?.offer.records ?? receivedRecords(this.part),
+      receivedRecords: this.ready?.offer.records ?? receivedRecords(this.download),
       totalRecords: offer?.records ?? 0,
       installing: this.installing,
     };
@@ -134,7 +134,7 @@ export class SnapshotFetcher implements SnapshotPort {
       const { offer, incoming } = await this.receive(peer, aboveSlot, abort);
       logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot is here and is being restored');
       // Complete or damaged, it takes no more chunks.
-      this.part = undefined;
+      this.download = undefined;
       const snapshot = await incoming.complete();
       const machine = await restore(offer, snapshot.records());
       if (this.stopped) return;
@@ -144,9 +144,9 @@ export class SnapshotFetcher implements SnapshotPort {
     } catch (error) {
       if (isDamage(error)) {
         logger.error({ error, peer }, 'a snapshot is damaged and is dropped');
-        this.part = undefined;
+        this.download = undefined;
         this.clear();
-      } else logger.warn({ error, peer, kept: this.part?.incoming.nextChunk ?? 0 }, 'a snapshot did not come');
+      } else logger.warn({ error, peer, kept: this.download?.incoming.nextChunk ?? 0 }, 'a snapshot did not come');
       this.pauseAndFail(peer);
     }
   }
@@ -160,15 +160,15 @@ export class SnapshotFetcher implements SnapshotPort {
     });
   }
 
-  private async receive(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<Part> {
-    if (this.part !== undefined && this.part.offer.slot <= aboveSlot) this.part = undefined;
+  private async receive(peer: NodeId, aboveSlot: Slot, abort: AbortController): Promise<Download> {
+    if (this.download !== undefined && this.download.offer.slot <= aboveSlot) this.download = undefined;
     // Twice: an earlier run of this process may have left some of it, which is seen when the first chunk names the snapshot.
-    for (let round = 0; this.part?.incoming.hasAll !== true && round < 2; round += 1) {
+    for (let round = 0; this.download?.incoming.hasAll !== true && round < 2; round += 1) {
       await this.receiveFrom(peer, aboveSlot, abort);
     }
-    const { part } = this;
-    if (part?.incoming.hasAll !== true) throw new Error('the snapshot ended before its last chunk');
-    return part;
+    const { download } = this;
+    if (download?.incoming.hasAll !== true) throw new Error('the snapshot ended before its last chunk');
+    return download;
   }
 
   /** Ends early when chunks would come that are here already. */
@@ -178,8 +178,8 @@ export class SnapshotFetcher implements SnapshotPort {
       timers.after(SILENCE_MS, () => {
         abort.abort();
       });
-    const resumeSnapshotId = this.part?.offer.snapshotId ?? '';
-    const request = { aboveSlot, resumeSnapshotId, fromChunk: this.part?.incoming.nextChunk ?? 0 };
+    const resumeSnapshotId = this.download?.offer.snapshotId ?? '';
+    const request = { aboveSlot, resumeSnapshotId, fromChunk: this.download?.incoming.nextChunk ?? 0 };
     let cancelWatch = watch();
     try {
       for await (const response of this.modules.fetch(peer, request, abort.signal)) {
@@ -196,13 +196,13 @@ export class SnapshotFetcher implements SnapshotPort {
     if (response.preparing) return true;
     const { clusterId, groupId } = this.modules;
     const offer = { clusterId, groupId, ...offerOf(response) };
-    if (this.part?.offer.snapshotId !== offer.snapshotId) {
+    if (this.download?.offer.snapshotId !== offer.snapshotId) {
       if (offer.slot <= aboveSlot) throw new Error('the snapshot is of a slot that is known already');
-      this.part = undefined;
-      this.part = { offer, incoming: await this.modules.inbox.receive(offer) };
+      this.download = undefined;
+      this.download = { offer, incoming: await this.modules.inbox.receive(offer) };
     }
     const { chunkIndex, data, checksum } = response;
-    return this.part.incoming.add(chunkIndex, data, checksum);
+    return this.download.incoming.add(chunkIndex, data, checksum);
   }
 
   private async runInstall({ offer, snapshot, machine, from }: Ready): Promise<void> {
@@ -244,8 +244,8 @@ function offerOf({
 }
 
 /** Chunks are of about the same size. */
-function receivedRecords(part: Part | undefined): number {
-  if (part === undefined) return 0;
-  const { offer, incoming } = part;
+function receivedRecords(download: Download | undefined): number {
+  if (download === undefined) return 0;
+  const { offer, incoming } = download;
   return Math.floor((offer.records * incoming.nextChunk) / Math.max(1, offer.chunks));
 }

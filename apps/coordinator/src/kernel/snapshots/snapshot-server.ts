@@ -65,7 +65,7 @@ export class SnapshotServer {
       yield* this.whilePending(making);
       snapshot = await making;
       if (snapshot === undefined) {
-        throw notFound('SNAPSHOT_UNAVAILABLE', `this coordinator has no image above slot ${String(aboveSlot)}`);
+        throw notFound('SNAPSHOT_UNAVAILABLE', `this coordinator has no checkpoint above slot ${String(aboveSlot)}`);
       }
       hold.slot = snapshot.info.slot;
       yield* this.chunks(peer, snapshot, request);
@@ -88,14 +88,14 @@ export class SnapshotServer {
       () => true,
     );
     let cancel: CancelTimer = () => undefined;
-    const timeForAWord = (): Promise<false> =>
+    const timeForAToken = (): Promise<false> =>
       new Promise((resolve) => {
         cancel = this.modules.timers.after(PREPARING_INTERVAL_MS, () => {
           resolve(false);
         });
       });
     try {
-      while (!(await Promise.race([settled, timeForAWord()]))) {
+      while (!(await Promise.race([settled, timeForAToken()]))) {
         yield { preparing: true };
       }
     } finally {

@@ -11,7 +11,7 @@ const submit = (count = 1): Command => ({
 
 const jobIdsOf = (reply: CommandReply): readonly JobId[] => (reply.type === 'jobsSubmitted' ? reply.jobIds : []);
 
-describe('image and snapshots (N=3)', () => {
+describe('checkpoint and snapshots (N=3)', () => {
   let group: TestGroup;
 
   beforeEach(async () => {
@@ -66,7 +66,7 @@ describe('image and snapshots (N=3)', () => {
     );
   };
 
-  it('a restart loads the image and replays what the log has behind it', async () => {
+  it('a restart loads the checkpoint and replays what the log has behind it', async () => {
     const jobIds = await submitted(5);
     await trimAll();
     const more = await submitted(5);
@@ -82,7 +82,7 @@ describe('image and snapshots (N=3)', () => {
     expect(again.snapshots.made).toBe(0);
   });
 
-  it('the whole group restarts from images over trimmed logs', async () => {
+  it('the whole group restarts from checkpoints over trimmed logs', async () => {
     const jobIds = await submitted(30);
     await trimAll();
     for (const id of group.ids) group.crash(id);
@@ -103,7 +103,7 @@ describe('image and snapshots (N=3)', () => {
     const [jobId] = await submitted(1, behind);
     expect(state(behind).view.job(jobId ?? '')?.state).toBe('ready');
     // Its image is that of the snapshot, and a restart needs no other.
-    await group.until('its image', () => status(behind).imageSlot === state(behind).appliedSlot);
+    await group.until('its checkpoint', () => status(behind).imageSlot === state(behind).appliedSlot);
     const chunks = group.snapshotChunks;
     group.crash(behind.id);
     await group.startNode(behind.id);
@@ -112,7 +112,7 @@ describe('image and snapshots (N=3)', () => {
     expect(group.snapshotChunks).toBe(chunks);
   });
 
-  it('a snapshot has what was applied since the last image, so that little is left to the log', async () => {
+  it('a snapshot has what was applied since the last checkpoint, so that little is left to the log', async () => {
     const behind = group.followers()[0] as TestNode;
     group.cutOff(behind.id);
     await submitted(5);
@@ -126,12 +126,12 @@ describe('image and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('a member whose image is damaged and whose log is trimmed comes back by a snapshot', async () => {
+  it('a member whose checkpoint is damaged and whose log is trimmed comes back by a snapshot', async () => {
     await submitted(40);
     await trimAll();
     const { id } = group.followers()[0] as TestNode;
     group.crash(id);
-    const disk = group.diskOf(id).image;
+    const disk = group.diskOf(id).checkpoint;
     disk.damagedKeys.add([...disk.records.keys()].find((key) => key.startsWith('j/')) ?? '');
     const again = await group.startNode(id);
     expect(state(again).appliedSlot).toBe(0);
@@ -140,34 +140,34 @@ describe('image and snapshots (N=3)', () => {
     expect(group.snapshotChunks).toBeGreaterThan(0);
   });
 
-  it('an image whose records are whole but of two states is found by its hash, and dropped', async () => {
+  it('a checkpoint whose records are whole but of two states is found by its hash, and dropped', async () => {
     await submitted(10);
     await trimAll();
     const { id } = group.followers()[0] as TestNode;
     group.crash(id);
-    const { records, state: was } = group.diskOf(id).image;
+    const { records, state: was } = group.diskOf(id).checkpoint;
     const job = [...records.keys()].find((key) => key.startsWith('j/')) ?? '';
     records.delete(job);
-    if (was !== undefined) group.diskOf(id).image.state = { ...was, records: records.size };
+    if (was !== undefined) group.diskOf(id).checkpoint.state = { ...was, records: records.size };
     await group.startNode(id);
     await converged();
     equalHashes();
   });
 
-  it('a damaged image over a whole log is made anew from the log, without a snapshot', async () => {
+  it('a damaged checkpoint over a whole log is made again from the log, without a snapshot', async () => {
     const jobIds = await submitted(10);
     await converged();
     const { id } = group.followers()[0] as TestNode;
-    await group.until('its image', () => status(group.node(id)).imageSlot > 0);
+    await group.until('its checkpoint', () => status(group.node(id)).imageSlot > 0);
     group.crash(id);
-    const disk = group.diskOf(id).image;
+    const disk = group.diskOf(id).checkpoint;
     disk.damagedKeys.add([...disk.records.keys()][0] ?? '');
     const again = await group.startNode(id);
     await converged();
     for (const jobId of jobIds) expect(state(again).view.job(jobId)).toBeDefined();
     equalHashes();
     expect(group.snapshotChunks).toBe(0);
-    await group.until('another image', () => status(again).imageSlot === state(again).appliedSlot);
+    await group.until('another checkpoint', () => status(again).imageSlot === state(again).appliedSlot);
   });
 
   it('a transfer that breaks goes on where it ended, and no chunk crosses twice', async () => {
@@ -187,16 +187,16 @@ describe('image and snapshots (N=3)', () => {
     await leaveBehind(group.node(id), () => submitted(200));
     await group.until('half of a transfer', () => group.breakSnapshotAfter === undefined);
     group.crash(id);
-    group.imageFlushMs = 5;
+    group.checkpointFlushMs = 5;
     await group.startNode(id);
     const installing = (): boolean => group.node(id).catchUp.fetcher.progress?.installing === true;
     await group.until('an installation', installing);
-    const imageBefore = group.diskOf(id).image.state;
+    const checkpointBefore = group.diskOf(id).checkpoint.state;
     await group.pass(10);
     expect(installing()).toBe(true);
-    expect(group.diskOf(id).image.state).toEqual(imageBefore);
+    expect(group.diskOf(id).checkpoint.state).toEqual(checkpointBefore);
     group.crash(id);
-    group.imageFlushMs = 0;
+    group.checkpointFlushMs = 0;
     await group.startNode(id);
     await converged();
     equalHashes();
@@ -305,21 +305,21 @@ describe('image and snapshots (N=3)', () => {
     equalHashes();
   });
 
-  it('P15: a member without room promises nothing, writes no image, and says so; it goes on when there is room', async () => {
+  it('P15: a member without room promises nothing, writes no checkpoint, and says so; it goes on when there is room', async () => {
     const [full] = group.followers() as [TestNode];
     full.diskLevel = 'full';
     await group.pass(50);
-    const flushes = full.image.stats().flushes;
+    const flushes = full.checkpoint.stats().flushes;
     await submitted(20);
     await group.pass(3_000, 5);
-    expect(full.image.stats().flushes).toBe(flushes);
+    expect(full.checkpoint.stats().flushes).toBe(flushes);
     expect(status(full).unfitReason).toBe('diskFull');
     full.diskLevel = 'ok';
     await converged();
     equalHashes();
   });
 
-  it('workers connected at a member that installs a snapshot are asked to open their session anew', async () => {
+  it('workers connected at a member that installs a snapshot are asked to open their session again', async () => {
     const [behind] = group.followers() as [TestNode];
     const ended: string[] = [];
     const session = {

@@ -71,7 +71,7 @@ class Harness {
 
 const keysOf = (batch: CheckpointBatch | undefined) => batch?.changes.map(({ key }) => key);
 
-describe('image writer', () => {
+describe('checkpoint writer', () => {
   it('a batch is of one applied slot, with its hash and all that changed until then', async () => {
     const { apply, clock, written, flushed } = bound(new Harness());
     apply('a');
@@ -119,7 +119,7 @@ describe('image writer', () => {
     expect(harness.flushed).toEqual([1, 51]);
   });
 
-  it('no image comes before the records that left the state are on the disk', async () => {
+  it('no checkpoint comes before the records that left the state are on the disk', async () => {
     const harness = new Harness();
     let written = (): void => undefined;
     harness.history = new Promise((resolve) => (written = resolve));
@@ -205,7 +205,7 @@ describe('image writer', () => {
     expect(harness.written).toHaveLength(1);
   });
 
-  it('a failed write is told, and no image of it is', async () => {
+  it('a failed write is told, and no checkpoint of it is', async () => {
     const harness = new Harness();
     harness.holds = true;
     harness.apply('a', 'b', 'c', 'd', 'e');

@@ -201,7 +201,7 @@ export class CheckpointWriter {
     this.batches += 1;
     this.records += taken.length;
     this.lastBatchRecords = taken.length;
-    this.modules.logger.debug({ slot, records: taken.length, cutMs }, 'image written');
+    this.modules.logger.debug({ slot, records: taken.length, cutMs }, 'checkpoint written');
     flushed(slot);
   }
 

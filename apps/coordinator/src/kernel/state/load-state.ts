@@ -20,36 +20,36 @@ export interface LoadedState {
  * snapshot of another member takes its place.
  */
 export async function loadState(
-  image: Pick<CheckpointStore, 'state' | 'absence' | 'records' | 'discard' | 'replace'>,
+  checkpoint: Pick<CheckpointStore, 'state' | 'absence' | 'records' | 'discard' | 'replace'>,
   modules: RestoreModules & { readonly logger: Logger },
 ): Promise<LoadedState> {
   const { logger, clock } = modules;
-  const { state, absence } = image;
+  const { state, absence } = checkpoint;
   if (state === undefined) {
     if (absence !== 'new') {
       logger.warn(
         { absence },
-        'there is no usable image of the state: it is made anew from the log, or from a snapshot',
+        'there is no usable checkpoint of the state: it is rebuilt from the log, or from a snapshot',
       );
     }
     return { machine: undefined, imageSlot: 0 };
   }
   const startedMs = clock.monotonicMs();
   try {
-    const isReleased = await isReleasedCheckpoint(image);
+    const isReleased = await isReleasedCheckpoint(checkpoint);
     const machine = isReleased
-      ? await takeOverCheckpoint(image, state.slot, modules)
-      : await restoreState(state, image.records(), modules);
+      ? await takeOverCheckpoint(checkpoint, state.slot, modules)
+      : await restoreState(state, checkpoint.records(), modules);
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
-    logger.info({ slot: state.slot, records: state.records, tookMs }, 'image of the state loaded');
+    logger.info({ slot: state.slot, records: state.records, tookMs }, 'checkpoint of the state loaded');
     return { machine, imageSlot: state.slot };
   } catch (error) {
     if (!isDamage(error)) throw error;
     logger.error(
       { error, slot: state.slot },
-      'the image of the state is damaged and dropped: it is made anew from the log, or from a snapshot; look at the disk',
+      'the checkpoint of the state is damaged and dropped: it is rebuilt from the log, or from a snapshot; look at the disk',
     );
-    await image.discard();
+    await checkpoint.discard();
     return { machine: undefined, imageSlot: 0 };
   }
 }
@@ -57,9 +57,9 @@ export async function loadState(
 export interface RecoverModules {
   readonly restoring: RestoreModules;
   readonly log: Pick<LogStore, 'identity' | 'recover' | 'read'>;
-  readonly image: Parameters<typeof loadState>[0];
+  readonly checkpoint: Parameters<typeof loadState>[0];
   /** What the image holds, where that is in memory already. */
-  readonly imaged?: JobsStateMachine | undefined;
+  readonly checkpointed?: JobsStateMachine | undefined;
   readonly state: Pick<ReplicatedState, 'replace' | 'apply'>;
   readonly logger: Logger;
   /** Resolves when what applying sets off is on the disk. */
@@ -68,12 +68,12 @@ export interface RecoverModules {
 
 /** Brings the state to where the disk has it: the image, and what the log has chosen behind it. For `Replication.start`. */
 export async function recoverState(modules: RecoverModules): Promise<RecoveredLog> {
-  const { log, image, imaged, state, logger, written } = modules;
+  const { log, checkpoint, checkpointed, state, logger, written } = modules;
   const { clock, begin, decode } = modules.restoring;
   const { machine, imageSlot: loadedSlot } =
-    imaged === undefined
-      ? await loadState(image, { clock, begin, decode, logger })
-      : { machine: imaged, imageSlot: imaged.appliedSlot };
+    checkpointed === undefined
+      ? await loadState(checkpoint, { clock, begin, decode, logger })
+      : { machine: checkpointed, imageSlot: checkpointed.appliedSlot };
   if (machine !== undefined) state.replace(machine);
   // Without an image the state is as empty as that of a new group.
   const imageSlot = machine === undefined ? (log.identity.base ?? 0) : loadedSlot;
@@ -82,7 +82,7 @@ export async function recoverState(modules: RecoverModules): Promise<RecoveredLo
   if (imageSlot < trimmedThroughSlot) {
     logger.warn(
       { imageSlot, trimmedThroughSlot },
-      'the log no longer goes back to the image of the state: a snapshot of another member is needed, and fetched',
+      'the log no longer goes back to the checkpoint of the state: a snapshot of another member is needed, and fetched',
     );
     return recovered;
   }

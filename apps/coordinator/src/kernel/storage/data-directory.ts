@@ -36,13 +36,13 @@ export interface DurableOptions {
 export interface Durable {
   readonly log: LogStore;
   /** The write-behind image of the state. */
-  readonly image: CheckpointStore;
+  readonly checkpoint: CheckpointStore;
   /** Snapshots of the image for other members, and one of another member while it comes. */
   readonly snapshots: SnapshotSource & SnapshotInbox & { close(): Promise<void> };
   readonly history: History;
   readonly roster: Roster;
   /** The state that the image holds, where a restore or a recovery has just written it: it need not be read again. */
-  readonly imaged?: JobsStateMachine;
+  readonly checkpointed?: JobsStateMachine;
 }
 
 /** Groups of one process; there is one today. */
@@ -89,18 +89,18 @@ export async function openDurable(
     opened.push(log);
     checkIdentity(log.identity, options);
     const { clusterId, groupId } = log.identity;
-    const image = await openCheckpointStore({ directory: options.directory, owner: ownerOf(log.identity) });
-    opened.push(image);
+    const checkpoint = await openCheckpointStore({ directory: options.directory, owner: ownerOf(log.identity) });
+    opened.push(checkpoint);
     const snapshots = await SnapshotDirectory.open({
       directory: options.directory,
       clusterId,
       groupId,
-      image,
+      image: checkpoint,
       reuseForMs: SNAPSHOT_REUSE_MS,
     });
     opened.push(snapshots);
     const finished = join(options.directory, 'history');
-    await takeOverHistory(finished, image.state?.slot ?? 0, logger);
+    await takeOverHistory(finished, checkpoint.state?.slot ?? 0, logger);
     const blocks = openHistoryStore(join(finished, 'blocks'));
     const limits = options.history ?? DEFAULT_HISTORY_LIMITS;
     const history = new History(blocks, { clock, timers, logger, groupId: GROUP_ID, limits });
@@ -108,7 +108,7 @@ export async function openDurable(
 
     const roster = new Roster(options.id, membersOf(log.identity));
     for (const { id, address } of movedTo(log.identity, options)) roster.maybeAt(id, address);
-    return { log, image, snapshots, history, roster };
+    return { log, checkpoint, snapshots, history, roster };
   } catch (error) {
     for (const store of opened.reverse()) await store.close();
     throw error;
@@ -163,7 +163,7 @@ function textOf(members: readonly Member[]): string {
   return members.map(({ id, address }) => `${id}=${address}`).join(',');
 }
 
-export async function closeDurable({ log, image, snapshots, history }: Durable): Promise<void> {
+export async function closeDurable({ log, checkpoint, snapshots, history }: Durable): Promise<void> {
   await snapshots.close();
-  await Promise.all([image.close(), history.stop(), log.close()]);
+  await Promise.all([checkpoint.close(), history.stop(), log.close()]);
 }

@@ -107,7 +107,7 @@ describe('peer sender', () => {
     expect(rounds()).toEqual([[1]]);
   });
 
-  it('a broken stream is told once, drops what waits, and is made anew after a moment', async () => {
+  it('a broken stream is told once, drops what waits, and is made again after a moment', async () => {
     const { clock, sender, calls, disconnected, rounds } = setUp();
     sender.send(poll(1));
     calls[0]?.emit('error', new Error('reset'));
@@ -135,7 +135,7 @@ describe('peer sender', () => {
     expect(disconnected).toEqual(['c2', 'c2']);
   });
 
-  it('stop cancels the stream, tells nobody, and makes none anew', async () => {
+  it('stop cancels the stream, tells nobody, and makes none again', async () => {
     const { clock, sender, calls, disconnected } = setUp();
     sender.stop();
     clock.advance(10_000);

@@ -6,8 +6,8 @@ import { restoreState } from '../../state/restore-state.js';
 import type { RestoreModules } from '../../state/restore-state.js';
 
 /** Whether the first release wrote this image. All of its records are of one format. */
-export async function isReleasedCheckpoint(image: Pick<CheckpointStore, 'records'>): Promise<boolean> {
-  for await (const chunk of image.records()) return chunk.some(isReleasedCheckpointRecord);
+export async function isReleasedCheckpoint(checkpoint: Pick<CheckpointStore, 'records'>): Promise<boolean> {
+  for await (const chunk of checkpoint.records()) return chunk.some(isReleasedCheckpointRecord);
   return false;
 }
 
@@ -16,18 +16,18 @@ export async function isReleasedCheckpoint(image: Pick<CheckpointStore, 'records
  * that is durable. Its state hash is of another kind and can't be compared; what the store's checksums say has held.
  */
 export async function takeOverCheckpoint(
-  image: Pick<CheckpointStore, 'records' | 'replace'>,
+  checkpoint: Pick<CheckpointStore, 'records' | 'replace'>,
   slot: number,
   modules: RestoreModules,
 ): Promise<JobsStateMachine> {
-  const machine = await restoreState({ slot, stateHash: undefined }, converted(image.records()), {
+  const machine = await restoreState({ slot, stateHash: undefined }, converted(checkpoint.records()), {
     clock: modules.clock,
     begin: modules.begin,
     decode: (record) => record,
   });
   let records = 0;
   for (const _ of machine.records()) records += 1;
-  await image.replace({ slot, stateHash: machine.stateHash(), records }, encoded(machine));
+  await checkpoint.replace({ slot, stateHash: machine.stateHash(), records }, encoded(machine));
   return machine;
 }
 

@@ -34,7 +34,7 @@ describe('a data directory of version 0.1', () => {
   };
   const close = async (): Promise<void> => {
     await durable.snapshots.close();
-    await Promise.all([durable.image.close(), durable.history.stop(), durable.log.close()]);
+    await Promise.all([durable.checkpoint.close(), durable.history.stop(), durable.log.close()]);
   };
 
   beforeEach(async () => {
@@ -51,11 +51,11 @@ describe('a data directory of version 0.1', () => {
     rmSync(directory, { recursive: true });
   });
 
-  const recovered = async (image: Durable['image']): Promise<JobsStateMachine> => {
+  const recovered = async (checkpoint: Durable['checkpoint']): Promise<JobsStateMachine> => {
     const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommand);
     await recoverState({
       log: durable.log,
-      image,
+      checkpoint,
       state,
       logger: quiet,
       restoring: {
@@ -68,20 +68,20 @@ describe('a data directory of version 0.1', () => {
     return state.machine;
   };
 
-  it('opens whole, and its image with the log behind it gives the state that the whole log gives', async () => {
-    const fromImage = await recovered(durable.image);
+  it('opens whole, and its checkpoint with the log behind it gives the state that the whole log gives', async () => {
+    const fromCheckpoint = await recovered(durable.checkpoint);
     await close();
     await open();
-    const again = await recovered(durable.image);
+    const again = await recovered(durable.checkpoint);
     await close();
     await open();
     const fromLog = await recovered(NO_CHECKPOINT);
-    expect(fromImage.appliedSlot).toBeGreaterThan(50);
-    expect([fromImage.stateHash(), again.stateHash()]).toEqual([fromLog.stateHash(), fromLog.stateHash()]);
+    expect(fromCheckpoint.appliedSlot).toBeGreaterThan(50);
+    expect([fromCheckpoint.stateHash(), again.stateHash()]).toEqual([fromLog.stateHash(), fromLog.stateHash()]);
   });
 
   it('knows all that it knew: jobs, limits of queues, schedules, and a worker that still runs something', async () => {
-    const state = await recovered(durable.image);
+    const state = await recovered(durable.checkpoint);
     const jobs = state.listJobs({ states: [], queue: '' }, undefined, 100);
     expect(jobs.map((job) => [job.state, job.spec.task.kind, job.spec.queue].join(' '))).toEqual([
       'ready exec default',

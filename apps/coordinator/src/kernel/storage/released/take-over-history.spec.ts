@@ -74,7 +74,7 @@ describe('finished jobs of version 0.1', () => {
     await history.stop();
   });
 
-  it('a replay passes over what the image has, and adds the rest; a start without an old file changes nothing', async () => {
+  it('a replay passes over what the checkpoint has, and adds the rest; a start without an old file changes nothing', async () => {
     await takeOverHistory(directory, 77, quiet);
     await takeOverHistory(directory, 90, quiet);
     const { history } = openHistory();
