@@ -1,5 +1,5 @@
-# For synod job cancel ID. The first has time to put its things in order, the second ignores SIGTERM and is killed when its
-# grace is over, the third has not started yet.
+# Try `synod job cancel ID` on each job. The first has time to clean up. The second ignores SIGTERM and is killed after its
+# grace period. The third hasn't started yet.
 exec: 'trap "echo in order > \"$OUT/orderly\"; exit 0" TERM; echo up > "$OUT/orderly-up"; while :; do sleep 0.05; done'
 killGrace: 10s
 labels: { example: orderly }

@@ -1,4 +1,5 @@
-# Fails for good while the thing that it needs is away. Then: synod queue dead-letters imports; synod queue redrive imports
+# These jobs fail until $OUT/repaired exists. List them with `synod queue dead-letters imports`, create the file, and run
+# them again with `synod queue redrive imports`.
 queues:
   imports: { maxRunning: 4 }
 jobs:

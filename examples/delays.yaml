@@ -1,4 +1,4 @@
-# A job that waits two seconds, one that waited for a time that is over, and one that nobody can start before it expires.
+# The first job waits two seconds. The second has a start time in the past. The third matches no worker, so it expires.
 exec: 'date +%s%3N > "$OUT/delayed"'
 delay: 2s
 labels: { example: delayed }

@@ -1,5 +1,5 @@
-# Submitted again within an hour, also by somebody else and to another coordinator, it gives the ids of the first time, and nothing
-# runs twice.
+# Submitting this file again within an hour, from any client and to any coordinator, returns the original job ids.
+# Nothing runs twice.
 idempotencyKey: report-of-2026-11-25
 idempotencyKeyLifetime: 1h
 jobs:

@@ -1,10 +1,10 @@
-# What follows a failure may be a request: here it tells a hook.
+# An on-failure job can be an HTTP request, here to a webhook.
 exec: 'exit 3'
 onFailure:
   http: { url: '$URL/failed', method: POST, body: 'the backup failed' }
 labels: { example: tells-a-hook }
 ---
-# What expires has failed as well.
+# A job that expires also triggers its on-failure job.
 exec: 'echo must not run > "$OUT/never-started"'
 workerLabels: { there-is: no-such-worker }
 startWithin: 1s

@@ -1,4 +1,4 @@
-# Nothing of it starts before: synod queue resume later
+# The job waits until you run `synod queue resume later`.
 queues:
   later: { paused: true }
 jobs:

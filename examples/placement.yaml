@@ -1,4 +1,4 @@
-# Jobs that leave it open are placed as their queue says: here those of one key go to one worker.
+# Jobs without a placement policy use their queue's. Here, all jobs with the same key go to the same worker.
 queues:
   caches: { placement: consistentHash }
 jobs:

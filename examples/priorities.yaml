@@ -1,4 +1,4 @@
-# One at a time: the order is that of priorities, then that in which they were submitted.
+# The jobs run one at a time: by priority, then in order of submission.
 queues:
   priorities: { maxRunning: 1, paused: true }
 jobs:

@@ -1,9 +1,9 @@
-# Fails twice, then succeeds: the wait doubles from 200 ms.
+# Fails twice, then succeeds. The backoff starts at 200 ms and doubles.
 exec: 'echo x >> "$OUT/tries"; test "$(wc -l < "$OUT/tries")" -ge 3'
 retry: { maxAttempts: 5, backoff: exponential, initial: 200ms, max: 10s, jitterPercent: 0 }
 labels: { example: retried }
 ---
-# Exit status 64 says that another try is of no use; the job that follows the failure is told which one failed.
+# Exit status 64 is not retried. The on-failure job receives the failed job's id.
 exec: 'echo x >> "$OUT/hopeless"; exit 64'
 retry: { maxAttempts: 5, initial: 200ms, notRetriedExitCodes: [64] }
 onFailure:

@@ -1,14 +1,14 @@
-# What happens to times that passed while no coordinator led, for more than ten seconds.
+# Policies for times that are more than ten seconds late because the cluster had no leader.
 schedules:
-  # They are missed.
+  # All late times are missed.
   catch-up-none: &tick
     every: 1s
     catchUp: none
     overlap: allowAll
     job: { exec: 'echo $SYNOD_NOMINAL_TIME_MS >> "$OUT/$SYNOD_SCHEDULE_ID"' }
-  # The newest fires, unless one that is on time follows at once.
+  # The most recent time fires, unless an on-time firing follows immediately.
   catch-up-latest: { <<: *tick, every: 6h, catchUp: latest }
-  # Each fires.
+  # All late times fire.
   catch-up-all: { <<: *tick, catchUp: all }
-  # Those fire that are no later than twelve seconds.
+  # Times that are at most twelve seconds late fire.
   catch-up-window: { <<: *tick, catchUp: window, window: 12s }

@@ -1,4 +1,4 @@
-# Each even second of a clock in Kolkata (six fields: the second comes first), and each workday at half past nine there.
+# Every even second (with six fields, seconds come first), and every weekday at 09:30 Kolkata time.
 schedules:
   even:
     cron: '*/2 * * * * *'

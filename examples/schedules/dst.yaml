@@ -1,7 +1,7 @@
-# Half past two, each night: on 30 March 2025 there was none in Berlin, on 26 October 2025 there were two.
-# See what each rule does with: synod schedule backfill dst-once --from 2025-03-30 --to 2025-03-31
+# Every night at 02:30 in Berlin. That time was skipped on 30 March 2025, and occurred twice on 26 October 2025.
+# To see what a rule does, run: synod schedule backfill dst-once --from 2025-03-30 --to 2025-03-31
 schedules:
-  # As Debian's cron: right after the jump; of two the first.
+  # Like Debian's cron: a skipped time fires right after the jump, and a repeated time fires only the first time.
   dst-cron: &dst
     cron: 30 2 * * *
     timeZone: Europe/Berlin

@@ -1,17 +1,17 @@
 schedules:
-  # Each second, 300 ms after it began.
+  # Every second, 300 ms past the second.
   interval:
     every: 1s
     offset: 300ms
     overlap: allowAll
     job: { exec: 'echo $SYNOD_NOMINAL_TIME_MS >> "$OUT/interval"' }
-  # Each second, put off by up to 700 ms, so that not all of a thousand schedules fire at once.
+  # Every second, delayed by up to 700 ms. Jitter keeps many schedules from firing at the same moment.
   jitter:
     every: 1s
     jitter: 700ms
     overlap: allowAll
     job: { exec: 'echo $SYNOD_NOMINAL_TIME_MS >> "$OUT/jitter"' }
-  # Only in that year.
+  # Fires only during 2099.
   bounded:
     every: 1s
     from: 2099-01-01T00:00:00Z

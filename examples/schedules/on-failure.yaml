@@ -1,4 +1,4 @@
-# A job that fails is tried again, and when that fails as well another one is told.
+# The job is retried once. If the retry fails too, the on-failure job runs.
 schedules:
   failing:
     cron: '@yearly'

@@ -1,6 +1,7 @@
-# What happens to a firing while the job of an earlier one runs. They fire once a year; fire one with: synod schedule trigger overlap-skip
+# Policies for a firing while an earlier job is still running. These schedules fire once a year, so trigger them by hand:
+# synod schedule trigger overlap-skip
 schedules:
-  # It is skipped.
+  # The new firing is skipped.
   overlap-skip: &long
     cron: '@yearly'
     overlap: skip
@@ -9,13 +10,13 @@ schedules:
         echo + >> "$OUT/$SYNOD_SCHEDULE_ID"
         while [ ! -e "$OUT/stop" ]; do sleep 0.1; done
         echo - >> "$OUT/$SYNOD_SCHEDULE_ID"
-  # One waits, further ones are skipped.
+  # One job waits, and further firings are skipped.
   overlap-bufferOne: { <<: *long, overlap: bufferOne }
-  # All wait, and run one after another.
+  # All jobs wait, and run one after another.
   overlap-bufferAll: { <<: *long, overlap: bufferAll }
-  # All run.
+  # All jobs run at the same time.
   overlap-allowAll: { <<: *long, overlap: allowAll }
-  # The one that runs is cancelled, and has time to say good-bye; then the new one starts.
+  # The running job is cancelled and has time to clean up. Then the new job starts.
   overlap-cancelOther: &polite
     cron: '@yearly'
     overlap: cancelOther
@@ -26,5 +27,5 @@ schedules:
         while [ ! -e "$OUT/stop" ]; do sleep 0.1; done
         echo - >> "$OUT/$SYNOD_SCHEDULE_ID"
       killGrace: 10s
-  # It is killed at once.
+  # The running job is killed immediately.
   overlap-terminateOther: { <<: *polite, overlap: terminateOther }

@@ -1,4 +1,4 @@
-# Made paused. What passes until "synod schedule resume nightly" is not made up for.
+# The schedule is created paused. Times that pass before `synod schedule resume nightly` are not caught up.
 schedules:
   nightly:
     every: 1s

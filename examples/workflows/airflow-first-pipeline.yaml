@@ -1,4 +1,4 @@
-# The shape of Airflow's first tutorial: one task, then two beside each other, every day.
+# Airflow's first tutorial: every day, one task and then two in parallel.
 # Run it now with: synod schedule trigger first-pipeline
 schedules:
   first-pipeline:
@@ -13,7 +13,7 @@ schedules:
         retry: { maxAttempts: 4, backoff: fixed, initial: 5m }
       templated:
         needs: [print-date]
-        # The day that the run stands for, and the same day a week later.
+        # Prints the run's nominal date, and the date a week later.
         exec: |
           seconds=$((SYNOD_NOMINAL_TIME_MS / 1000))
           date -u -d @$seconds +%F

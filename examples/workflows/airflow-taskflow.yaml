@@ -1,4 +1,4 @@
-# The shape of Airflow's TaskFlow tutorial: extract, transform, load, with values handed on.
+# Airflow's TaskFlow tutorial: extract, transform and load, passing results from step to step.
 jobs:
   extract:
     exec: |

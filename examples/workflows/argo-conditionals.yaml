@@ -1,4 +1,4 @@
-# Argo's conditionals: a coin decides which step runs. The other is skipped, and holds up nothing.
+# Argo's conditionals: a coin flip decides which step runs. The other step is skipped, which doesn't block `done`.
 jobs:
   flip:
     exec: shuf -n 1 -e heads tails > "$SYNOD_RESULT"

@@ -1,4 +1,4 @@
-# Argo's exit handlers: steps for any end, for success and for failure. The workflow still fails.
+# Argo's exit handlers: steps that run always, on success and on failure. The workflow still fails.
 jobs:
   work: { exec: exit 3 }
   tidy: { needs: { work: finished }, exec: echo "tidying after $SYNOD_PARENT_ID" }

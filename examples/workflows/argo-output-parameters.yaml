@@ -1,4 +1,4 @@
-# Argo's output parameters: what one step writes, the next one reads.
+# Argo's output parameters: one step writes a result, and the next step reads it.
 jobs:
   produce:
     exec: echo 'grüß dich' > "$SYNOD_RESULT"

@@ -1,4 +1,4 @@
-# Argo's retries: a step is tried again with a back-off, and the next one waits for its last try.
+# Argo's retries: a step is retried with backoff, and the next step waits for its last attempt.
 jobs:
   flaky:
     exec: test "$SYNOD_ATTEMPT" -ge 3

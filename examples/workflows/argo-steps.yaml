@@ -1,4 +1,4 @@
-# Argo's steps: one, then two beside each other. Here a list with names.
+# Argo's steps: one step, then two in parallel. This file uses a list of named jobs.
 jobs:
   - { name: first, exec: echo first }
   - { name: left, needs: [first], exec: echo left }
