@@ -2,9 +2,9 @@ import { CommandRefusedError } from '@synod/contracts';
 import { neededFeatureLevel } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, SetSchedule, SubmitJobs } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
-import type { FindJob } from '../features/events/wanted-events.js';
 import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
+import type { FindJob } from '../kernel/state/job-lookup.js';
 
 /** Proposes a command in the name of whoever makes the call. */
 export type ProposeFor = (command: Command, options: ProposeOptions, call: CallContext) => Promise<CommandReply>;

@@ -2,7 +2,6 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import type { Ballot, NodeId, ReplicaStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { LogIdentity } from '@synod/storage';
-import type { FindJob } from '../features/events/wanted-events.js';
 import type { ProposeOptions } from './commands/gateway-options.js';
 import type { History } from './history/history.js';
 import type { LeaderLink } from './leadership/leader-link.js';
@@ -15,6 +14,7 @@ import type { Replication } from './replica/replication.js';
 import type { CatchUp } from './snapshots/catch-up.js';
 import type { SnapshotSource } from './snapshots/snapshot-source.js';
 import type { JobChanges } from './state/job-changes.js';
+import type { FindJob } from './state/job-lookup.js';
 import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
 
 /** Who leads the group, as this coordinator knows it. */

@@ -2,7 +2,7 @@ import { CommandRefusedError } from '@synod/contracts';
 import { coversQueue, queuesOfSpec } from '@synod/jobs';
 import type { CommandCaller, JobSpec, TokenRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
-import type { FindJob } from '../../features/events/wanted-events.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 /** Whom the gate has found behind a call. */
 export interface Caller extends CommandCaller {

@@ -7,8 +7,8 @@ import { relayedMetadata } from '../../api/relayed.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Transport } from '../../kernel/transport/transport.js';
-import type { FindJob } from '../events/index.js';
 import type { Feature } from '../feature.js';
 import { accessRpcs } from './access-rpcs.js';
 

@@ -3,9 +3,9 @@ import { compareEventPositions, cursorToWire, eventToWire } from '@synod/contrac
 import type { EventPosition, WatchEventsQuery } from '@synod/contracts';
 import { resourceExhausted } from '@synod/rpc';
 import type { WireEventInput, WireWatchEventsResponseInput } from '@synod/wire';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { EventLog, PlacedEvent } from './event-log.js';
 import { lastOfEach, wantedEvents } from './wanted-events.js';
-import type { FindJob } from './wanted-events.js';
 
 /** The type of the event that stands for those which a merging watch leaves out. */
 export const CHANGES_OMITTED = 'changesOmitted';

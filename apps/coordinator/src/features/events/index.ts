@@ -1,12 +1,10 @@
 import { addGauge } from '../../kernel/kernel-metrics.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
 import { EventLog } from './event-log.js';
 import { eventRpcs } from './event-rpcs.js';
 import { EventWatch } from './event-watch.js';
-import type { FindJob } from './wanted-events.js';
-
-export type { FindJob } from './wanted-events.js';
 
 export interface EventsOptions {
   readonly findJob: FindJob;

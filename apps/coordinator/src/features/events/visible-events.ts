@@ -1,8 +1,8 @@
 import type { CallContext } from '@synod/rpc';
 import type { WireWatchEventsResponseInput } from '@synod/wire';
 import { maySeeSpec, queuesOf } from '../../api/access/caller.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { CHANGES_OMITTED } from './event-watch.js';
-import type { FindJob } from './wanted-events.js';
 
 /** A caller that is kept to some queues gets the events of their jobs, and no others. */
 export async function* visibleEvents(

@@ -1,8 +1,7 @@
 import type { WatchEventsQuery } from '@synod/contracts';
 import type { JobEvent, JobRecord } from '@synod/jobs';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { PlacedEvent } from './event-log.js';
-
-export type FindJob = (jobId: string) => Promise<JobRecord | undefined>;
 
 /** Those that a watch asks for. Events don't say the queue or the schedule of their job: it is looked up, as it is now. */
 export async function wantedEvents(

@@ -1,9 +1,9 @@
 import { unavailable } from '@synod/rpc';
 import { relayedMetadata } from '../../api/relayed.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { untilAborted } from '../../kernel/transport/transport.js';
 import type { Transport } from '../../kernel/transport/transport.js';
-import type { FindJob } from '../events/index.js';
 import type { Feature } from '../feature.js';
 import type { Workers } from '../workers/index.js';
 import { JobLogs } from './job-logs.js';

@@ -1,6 +1,6 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
-import type { FindJob } from '../events/index.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
 import { ScheduleLoop } from './schedule-loop.js';
 import { addScheduleMetrics } from './schedule-metrics.js';

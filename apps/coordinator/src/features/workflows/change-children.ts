@@ -2,7 +2,7 @@ import { CommandRefusedError } from '@synod/contracts';
 import type { CancelJob, ChangeJob, JobRecord, RetryJob } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
-import type { FindJob } from '../events/index.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 // The log knows a part by its own id, or by parent and index. These functions turn what people name into that; other commands stay as they are.
 

@@ -12,7 +12,7 @@ import {
 import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } from '@synod/jobs';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
-import type { FindJob } from '../events/index.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface ChildReaderModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job' | 'livePart'>;

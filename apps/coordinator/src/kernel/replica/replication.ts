@@ -151,7 +151,24 @@ export function buildReplication(modules: ReplicationModules): Replication {
     if (flushed > recovered.imageSlot) host.imageFlushed(flushed);
     behind.comparison.start();
   };
-  return { state, host, health, board, stampClock, proposals, link, reads, gateway, ...behind, propose, start };
+  const { pacing, checkpointWriter, comparison, featureLevels } = behind;
+  return {
+    state,
+    host,
+    health,
+    board,
+    stampClock,
+    proposals,
+    link,
+    reads,
+    gateway,
+    pacing,
+    checkpointWriter,
+    comparison,
+    featureLevels,
+    propose,
+    start,
+  };
 }
 
 /** What the log says of members is what others are told. */
