@@ -5,7 +5,7 @@ lint:
   use:
     - STANDARD
   ignore:
-    # Vendored as published.
+    # These third-party protos are copied unchanged, so they are not linted.
     - proto/google
 breaking:
   use:
@@ -15,6 +15,6 @@ breaking:
   ignore:
     - proto/google
   ignore_only:
-    # Between coordinators of one version only: a field may go, and its number and name are never used again.
+    # Only coordinators of one version use this service. A field may be removed if its number and name are reserved.
     FIELD_NO_DELETE:
       - proto/synod/v1/paxos_service.proto

@@ -1,4 +1,5 @@
-// What every project's jest.config.cjs shares. TypeScript (ES modules) becomes CommonJS by swc; types are checked by `nx typecheck` only.
+// The settings that every project's jest.config.cjs shares. swc compiles TypeScript to CommonJS; only `nx typecheck`
+// checks types.
 const { join } = require('node:path');
 
 /** Dependencies published as ES modules only: they have to be transformed too. */
@@ -34,7 +35,7 @@ module.exports = {
     '^(\\.{1,2}/.*)\\.js$': ['$1', '$1.js'],
   },
   transform: {
-    // What an index passes on is loaded when it is first used: a test that takes one name from a library doesn't wait for all of it.
+    // Load an index's re-exports lazily, so that a test that imports one name from a library doesn't load all of it.
     '/src/index\\.ts$': bySwc({ lazy: { patterns: ['.*'] } }),
     '^.+\\.m?[tj]s$': bySwc({}),
   },

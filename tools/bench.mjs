@@ -1,4 +1,4 @@
-// npm run bench: the benchmarks, against the built apps. All arguments go to them: see `npm run bench -- --help`.
+// npm run bench: builds the apps and runs the benchmarks with the given arguments. See `npm run bench -- --help`.
 import { join } from 'node:path';
 import { runMain } from './lib/run-main.mjs';
 import { ROOT } from './lib/workspace.mjs';

@@ -1,6 +1,7 @@
-// node tools/bundle.mjs APP: bundles an app (or bench) and its closure to dist/apps/APP/<entry>.cjs, which needs Node alone.
-// Entries are those of `synod.entries` in the app's package.json. Native packages, where imported, are copied beside the bundle, and so
-// are the app's unit files for systemd and the files that `synod.assets` names. `synod.console` names the folder for the console.
+// node tools/bundle.mjs APP: bundles an app (or bench) and its dependencies into dist/apps/APP/<entry>.cjs, which runs
+// with only Node installed. In the app's package.json, `synod.entries` lists the entry points, `synod.assets` lists
+// files to copy, and `synod.console` names the output folder for the console. Imported native packages and the app's
+// systemd unit files are copied next to the bundle too.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -35,13 +36,13 @@ const { metafile } = await build({
   platform: 'node',
   format: 'cjs',
   target: 'node20',
-  // A script that is run from its code cache has no import().
+  // A script that runs from the V8 code cache can't use dynamic import().
   supported: { 'dynamic-import': !PROGRAMS.includes(app) },
   sourcemap: 'linked',
   sourcesContent: false,
   metafile: true,
   logLevel: 'warning',
-  // The bench finds Playwright in the checkout: it reads files of its own package.
+  // Playwright can't be bundled, because it reads files from its own package. The benchmarks load it from the checkout.
   external: [...NATIVE_PACKAGES, 'playwright-core'],
   plugins: [protoAssets(outdir)],
 });
@@ -66,7 +67,7 @@ for (const [file, { bytes }] of Object.entries(metafile.outputs)) {
   if (file.endsWith('.cjs')) process.stdout.write(`${file}  ${Math.ceil(bytes / 1024)} KiB\n`);
 }
 
-/** A folder of the workspace that imports the package `name`: where npm put it is looked up from there. */
+/** Returns the folder of a file that imports the package `name`, from which the package's location can be resolved. */
 function importerOf(name) {
   const [input] =
     Object.entries(metafile.inputs).find(([, { imports }]) => imports.some((it) => it.path === name)) ?? [];

@@ -1,4 +1,4 @@
-// npm run chaos: real processes under faults. All arguments go to it: see `npm run chaos -- --help`.
+// npm run chaos: tests real processes under injected faults, with the given arguments. See `npm run chaos -- --help`.
 import { join } from 'node:path';
 import { runMain } from './lib/run-main.mjs';
 import { ROOT } from './lib/workspace.mjs';

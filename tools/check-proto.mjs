@@ -1,4 +1,5 @@
-// node tools/check-proto.mjs: lints proto/, and refuses changes that would break clients of the last release or of main.
+// node tools/check-proto.mjs: lints proto/, and rejects changes that would break clients of the last release or of the
+// main branch.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from './lib/workspace.mjs';

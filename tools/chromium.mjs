@@ -1,5 +1,6 @@
-// node tools/chromium.mjs: prints the path of a Chromium for the tests of the console. Status 3, and the reason on stderr, when none is to be had.
-// Looked for in CHROMIUM_BIN, the PATH and the cache, and then fetched from the package archive of this system, without installing it.
+// node tools/chromium.mjs: prints the path of a Chromium for the console's tests. It tries CHROMIUM_BIN, the PATH and
+// the cache, and then downloads Chromium from the system's package archive without installing it. If all that fails, it
+// prints the reason on stderr and exits with status 3.
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +13,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod/chromium');
 const SHELL = 'chromium-headless-shell';
 const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
 
-/** `{ path }`, or `{ reason }` why there is none. */
+/** Returns `{ path }`, or `{ reason }` if no Chromium is available. */
 export function findChromium() {
   const works = (path) => path !== undefined && runs(path, ['--version']);
   const { CHROMIUM_BIN: given } = process.env;
@@ -32,7 +33,7 @@ export function findChromium() {
   }
 }
 
-/** With the libraries that this system lacks, and a font: without one no text has a size. */
+/** Downloads Chromium with the libraries that this system lacks, and a font, without which all text has zero size. */
 function fetchChromium() {
   const work = mkdtempSync(join(tmpdir(), 'synod-chromium-'));
   mkdirSync(join(CACHE, '..'), { recursive: true });
@@ -40,14 +41,14 @@ function fetchChromium() {
   try {
     const apt = aptIn(work);
     const plan = String(apt('install', '--simulate', '--no-install-recommends', SHELL));
-    // Lines of upgrades have the old version in brackets behind the name.
+    // Match only new packages. In apt's line for an upgrade, the old version in brackets follows the name.
     const missing = [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
     apt('download', ...new Set([SHELL, 'chromium-common', 'fonts-liberation', ...missing]));
     unpackAll(work, aside);
     const fonts = `<fontconfig><dir>${CACHE}/usr/share/fonts</dir><cachedir>${CACHE}/font-cache</cachedir></fontconfig>\n`;
     writeFileSync(join(aside, 'fonts.conf'), fonts);
     writeFileSync(join(aside, SHELL), startScript(), { mode: 0o755 });
-    // Renamed into place, so that another reader sees all of it or nothing.
+    // Rename into place, so that a concurrent run sees either the complete cache or none.
     if (!existsSync(CACHE)) renameSync(aside, CACHE);
   } finally {
     for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });

@@ -1,5 +1,6 @@
-// node tools/configuration.mjs: writes docs/reference/configuration.md from the options that the programs define, and docs/reference/cli.md from the commands.
-//   --check   change nothing; exit 1 when a page is not what they define today
+// node tools/configuration.mjs: generates docs/reference/configuration.md from the programs' options, and
+// docs/reference/cli.md from the CLI's commands.
+//   --check   write nothing, and exit with status 1 if a page is out of date
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { cliPage } from './lib/cli-page.mjs';
 import { formatted } from './lib/formatted.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
-/** Where each program defines its options. The command line's are those of every command; its help has the rest. */
+/** A module that exports each program's options. For the CLI these are the global options; its help covers the rest. */
 const ENTRY = `
 export { COORDINATOR_OPTIONS as coordinator } from './apps/coordinator/src/options.ts';
 export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts';
@@ -39,7 +40,7 @@ async function put(name, markdown) {
   }
 }
 
-/** The options themselves, from the sources. */
+/** Bundles and loads `ENTRY`, to get the option definitions from the TypeScript sources. */
 async function load() {
   const folder = mkdtempSync(join(tmpdir(), 'synod-configuration-'));
   try {
@@ -78,7 +79,7 @@ function section({ name, summary, list }) {
   return `## ${name}\n\n${summary}\n\n${tables.join('\n')}`;
 }
 
-/** Map.groupBy is not in Node 20. */
+/** Groups options by their `group`. Node 20 has no Map.groupBy. */
 function groupBy(options) {
   const groups = new Map();
   for (const option of options) groups.set(option.group, [...(groups.get(option.group) ?? []), option]);
@@ -102,7 +103,8 @@ function table(options) {
 
 function defaultOf(text, valueName, unit) {
   if (text === 'required') return '**required**';
-  // What is in words is no value that could be given; durations and sizes say their units themselves.
+  // A default with spaces is a description, so it isn't formatted as code. Durations and sizes already include their
+  // unit.
   if (text.includes(' ')) return text;
   return [text === '' ? '' : `\`${text}\``, ['duration', 'size'].includes(valueName) ? '' : unit]
     .filter((it) => it !== '')

@@ -1,6 +1,6 @@
-// node tools/consul.mjs: prints the path of a Consul binary for the tests. Status 3, and the reason on stderr, when none is to be had.
-// Looked for in CONSUL_BIN, in the PATH, in the cache, and then fetched, without installing it, from the package archive that this
-// system itself is set up to use: Debian's bullseye still has Consul (1.8.7).
+// node tools/consul.mjs: prints the path of a Consul binary for the tests. It tries CONSUL_BIN, the PATH and the cache,
+// and then downloads Consul from the system's package archive without installing it (Debian bullseye still has Consul
+// 1.8.7). If all that fails, it prints the reason on stderr and exits with status 3.
 import { spawnSync } from 'node:child_process';
 import {
   accessSync,
@@ -26,7 +26,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod/consul');
 const APT_SOURCES = '/etc/apt/sources.list';
 const APT_SOURCES_DIR = '/etc/apt/sources.list.d';
 
-/** `{ path }`, or `{ reason }` why there is none. */
+/** Returns `{ path }`, or `{ reason }` if no Consul is available. */
 export function findConsul() {
   const given = process.env.CONSUL_BIN;
   if (given) return isConsul(given) ? { path: given } : { reason: `CONSUL_BIN=${given} does not run` };
@@ -55,7 +55,10 @@ function isConsul(path) {
   return spawnSync(path, ['version'], { stdio: 'ignore', timeout: 30_000 }).status === 0;
 }
 
-/** The archives of this system: `{ uri, signedBy }`, from one-line and deb822 sources, the distribution's own main archive first. */
+/**
+ * Lists the system's apt archives as `{ uri, signedBy }`, read from one-line and deb822 sources in file order. Security
+ * and third-party archives are left out.
+ */
 export function systemArchives(files = sourceFiles()) {
   const entries = files.flatMap(({ path, text }) => (path.endsWith('.sources') ? deb822(text) : oneLine(text)));
   const usable = entries.filter(
@@ -119,7 +122,7 @@ function fetchInto(target) {
     try {
       downloadFrom(archive, work);
       mkdirSync(CACHE, { recursive: true });
-      // Renamed into place, so that a reader at the same time sees a whole file or none.
+      // Rename into place, so that a concurrent run sees either the complete file or none.
       const aside = `${target}.${process.pid}`;
       cpSync(join(work, 'tree/usr/bin/consul'), aside);
       renameSync(aside, target);
@@ -138,7 +141,7 @@ function fetchInto(target) {
   throw new Error(failures.join('; '));
 }
 
-/** Fetches and unpacks into `work`, from that archive alone. */
+/** Downloads Consul from this one archive and unpacks it under `work`. */
 function downloadFrom({ uri, signedBy }, work) {
   const signature = signedBy === undefined ? '' : `Signed-By: ${signedBy}\n`;
   const sources = join(work, 'synod.sources');

@@ -1,5 +1,6 @@
-// node tools/earlier.mjs COMMIT: builds the coordinator and the worker agent of an earlier commit of this repository, for tests of an upgrade, and
-// prints the folder in which they are. Status 3, and the reason on stderr, when the commit isn't there, as in a clone without its history.
+// node tools/earlier.mjs COMMIT: builds the coordinator and the worker agent of an earlier commit for the upgrade
+// tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the reason on stderr and
+// exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -27,14 +28,17 @@ function build() {
     execFileSync('tar', ['-x', '-C', sources], { input: archive, stdio: 'pipe' });
     providePackages(sources);
     for (const app of APPS) execFileSync(process.execPath, [join(sources, 'tools/bundle.mjs'), app], { stdio: 'pipe' });
-    // Last, so that a run that was interrupted leaves no half of it.
+    // Rename last, so that an interrupted run leaves no partial build in the cache.
     renameSync(join(sources, 'dist/apps'), built);
   } finally {
     rmSync(sources, { recursive: true, force: true });
   }
 }
 
-/** Those of this checkout, if it has all versions that the earlier programs need: else they get their own, which takes longer. */
+/**
+ * Gives the old sources a node_modules. It links to this checkout's packages if all needed versions are there, and
+ * otherwise runs the slower `npm ci`.
+ */
 function providePackages(sources) {
   const installed = packagesOf(join(ROOT, 'node_modules/.package-lock.json'));
   const places = new Map(installed.map(({ id, path }) => [id, path]));
@@ -44,7 +48,7 @@ function providePackages(sources) {
     return;
   }
   for (const { id, path, link, resolved } of wanted) {
-    // What lies within a package comes with it.
+    // Skip nested packages, which come with the package that contains them.
     if (path.split('node_modules/').length !== 2) continue;
     mkdirSync(dirname(join(sources, path)), { recursive: true });
     symlinkSync(link ? join(sources, resolved) : join(ROOT, places.get(id) ?? path), join(sources, path));

@@ -1,6 +1,6 @@
-// node tools/lint-cases.mjs: lints the cases of tools/lint-fixtures/ with the repository's own configuration and prints, as JSON, what was
-// reported for each: `{ failing: [{ name, rule, found, reported }], passing: [{ name, reported }] }`. Run by tools/src/lint.full.spec.ts, in a process
-// of its own because jest can't load an ES module configuration.
+// node tools/lint-cases.mjs: lints the cases in tools/lint-fixtures/ with the repository's configuration, and prints
+// the reports as JSON: `{ failing: [{ name, rule, found, reported }], passing: [{ name, reported }] }`.
+// tools/src/lint.full.spec.ts runs it as a separate process, because jest can't load an ES module configuration.
 import { mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,13 +10,13 @@ import { run } from './lib/ensure.mjs';
 import { ROOT } from './lib/workspace.mjs';
 import { CASES, PASSING } from './lint-fixtures/cases.mjs';
 
-// The boundary rule reads the cached graph, and reports nothing without one.
+// Build nx's project graph first. Without a cached graph, the module boundary rule silently reports nothing.
 process.chdir(ROOT);
 await nxDevkit.createProjectGraphAsync({ exitOnError: true });
 
 const eslint = new ESLint({ cwd: ROOT });
 
-/** It reads files, and names its rules as `plugin(rule)`. */
+/** Lints a case with oxlint, which needs a real file. oxlint names its rules `plugin(rule)`. */
 async function reportedByOxlint({ code }) {
   const folder = mkdtempSync(join(tmpdir(), 'synod-lint-'));
   try {
@@ -37,7 +37,8 @@ async function reportedFor({ as, code, rule }) {
 
 const passing = [];
 
-// The true sources of a core project and of an adapter have to pass. First, as the cases put other text in place of files.
+// The real sources of a core project and of an adapter must pass. Lint them first, because the cases substitute other
+// text for real files.
 for (const root of ['libs/hashing', 'libs/observability']) {
   const results = await eslint.lintFiles([`${root}/src/**/*.ts`]);
   const reported = results.flatMap(({ filePath, messages }) => messages.map((it) => ({ ...it, filePath })));

@@ -1,4 +1,5 @@
-// npm run mutants: the pitfalls P1 to P26 as quiet mutants, applied one at a time until each dies. See docs/internals/mutants.md.
+// npm run mutants: applies subtle bugs (mutants) for the pitfalls P1 to P26, one at a time, and checks that a test or
+// the simulator catches each. See docs/internals/mutants.md.
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +58,7 @@ async function trials() {
   return summary.passed ? 0 : 1;
 }
 
-/** What can't be told about one mutant is an error of the run, which goes on with the others. */
+/** Tests one mutant. An error becomes that mutant's result, so that the run continues with the others. */
 async function trial(court, mutant) {
   const startedMs = performance.now();
   try {

@@ -1,4 +1,4 @@
-// npm run package: all packages, in dist/packages. The .deb is left out where there is no dpkg-deb.
+// npm run package: builds all packages into dist/packages. The .deb is skipped if dpkg-deb is not installed.
 import { ensure, fail, nx, run } from './lib/ensure.mjs';
 import { PROGRAMS } from './lib/packing.mjs';
 

@@ -1,6 +1,6 @@
-// node tools/package-client.mjs: makes dist/packages/synod-client-VERSION.tgz, the npm package @synod/client.
-// It needs Node alone: what it imports is inside, so that it installs without a registry and speaks with the gRPC library that it
-// was tested with. ESM and CommonJS share one copy of the code; the types are one file that names nothing from outside.
+// node tools/package-client.mjs: builds the npm package @synod/client as dist/packages/synod-client-VERSION.tgz.
+// Its dependencies are bundled, so it installs without a registry and uses the gRPC library that it was tested with.
+// ESM and CommonJS share one copy of the code. The type declarations are one self-contained file.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -24,7 +24,7 @@ try {
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
   copyFileSync(join(source, 'README.md'), join(target, 'README.md'));
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
-  // npm's own packing and publint's rules: what they refuse is not a package.
+  // The package must pass publint's strict rules and npm's own packing.
   execFileSync(process.execPath, [join(ROOT, 'node_modules/publint/src/cli.js'), 'run', target, '--strict'], {
     stdio: 'inherit',
   });
@@ -59,7 +59,10 @@ function entry(name) {
   };
 }
 
-/** One CommonJS file with all that both entries need, and ES modules that export the same objects: `instanceof` holds across all. */
+/**
+ * Writes one CommonJS bundle for both entry points, and ES modules that re-export its objects, so that `instanceof`
+ * works across all of them.
+ */
 async function bundleCode() {
   const { metafile } = await build({
     stdin: {
@@ -78,7 +81,8 @@ async function bundleCode() {
     logLevel: 'warning',
   });
   for (const name of ENTRIES) {
-    // In two steps: Node would read all of the code for names of exports otherwise, which takes longer than to run it.
+    // Use two statements. With `module.exports = require(…)`, Node would scan the whole bundle for export names, which
+    // takes longer than running it.
     writeFileSync(
       join(target, `${name}.cjs`),
       `const all = require('./client.cjs');\n\nmodule.exports = all.${name};\n`,
@@ -90,13 +94,16 @@ async function bundleCode() {
   return metafile;
 }
 
-/** What a CommonJS module exports, as Node sees it. */
+/** The names that a CommonJS module exports when Node loads it. */
 function exportsOf(file) {
   const code = `process.stdout.write(JSON.stringify(Object.keys(require(${JSON.stringify(file)}))))`;
   return JSON.parse(execFileSync(process.execPath, ['-e', code], { encoding: 'utf8' }));
 }
 
-/** The declarations without what is marked @internal, rolled into one file; it may name no package, and nothing of the wire. */
+/**
+ * Rolls the declarations, except `@internal` ones, into one file. Fails if that file refers to another package or to a
+ * wire type.
+ */
 function bundleTypes() {
   const emitted = join(staging, 'emitted');
   const emitConfig = join(staging, 'tsconfig.emit.json');
@@ -124,7 +131,8 @@ function bundleTypes() {
   writeFileSync(noWire, 'export {};\n');
   writeJson(rollConfig, {
     compilerOptions: {
-      // Nothing is checked here, and the generator walks every declaration that it finds: those of Node and gRPC would take it a minute.
+      // Leave out ambient types. The generator checks nothing but walks every declaration, and those of Node and gRPC
+      // would take it a minute.
       types: [],
       lib: ['es2023'],
       skipLibCheck: true,
@@ -132,7 +140,8 @@ function bundleTypes() {
       module: 'nodenext',
       moduleResolution: 'nodenext',
       strict: true,
-      // Nothing of the wire or of gRPC is part of the API: they are empty here, and whatever names them is found below.
+      // Wire and gRPC types are not part of the API. They map to an empty module, and any remaining reference is caught
+      // below.
       paths: {
         '@synod/base': [declared('base')],
         '@synod/rpc': [declared('rpc')],
@@ -160,7 +169,7 @@ function bundleTypes() {
     process.exit(1);
   }
   copyFileSync(out, join(target, 'index.d.cts'));
-  // All that the other entry names is exported by the first: classes would be others if they were declared twice.
+  // The testing entry imports its types from the main entry. A class declared twice would be two incompatible types.
   const testing = readFileSync(join(emitted, 'client/src/testing.d.ts'), 'utf8');
   for (const [end, index] of [
     ['ts', './index.js'],

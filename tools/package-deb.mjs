@@ -1,4 +1,5 @@
-// node tools/package-deb.mjs [DIR]: makes synod_VERSION_ARCH.deb of the command line's package, which has all programs; by default in dist/packages.
+// node tools/package-deb.mjs [DIR]: builds synod_VERSION_ARCH.deb from the CLI's package, which contains all programs.
+// DIR defaults to dist/packages.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
-// node tools/package.mjs APP: packs dist/apps/APP into dist/packages/synod-APP-VERSION.tgz, which needs Node alone: unpack it anywhere.
-// Native libraries inside are those of the machine that packs. That of the command line is an npm package too (synod, with the
-// command of that name) and brings the programs that `synod dev` starts.
+// node tools/package.mjs APP: packs dist/apps/APP into dist/packages/synod-APP-VERSION.tgz, which can be unpacked
+// anywhere and needs only Node. Its native libraries are for the platform that built it. The CLI's archive is also the
+// npm package `synod`, and includes the programs that `synod dev` starts.
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -38,7 +38,8 @@ try {
   if (app === 'cli') layCommandLine();
   else cpSync(built(app), target, { recursive: true, filter: (path) => !path.endsWith(CODE_CACHE_SUFFIX) });
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
-  // Unpacked by root, the files would else belong to whoever has the packer's user id there.
+  // Make root the owner. Otherwise, when root unpacks the archive, the files would belong to whoever has the packer's
+  // user id on that host.
   const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0'] : [];
   execFileSync('tar', [...ofRoot, '-czf', join(packages, `${name}.tgz`), '-C', staging, name], { stdio: 'inherit' });
 } finally {
@@ -47,8 +48,9 @@ try {
 process.stdout.write(`${relative(ROOT, join(packages, `${name}.tgz`))}\n`);
 
 /**
- * apps/cli with the apps that it starts as its neighbours, as in dist/, and one copy of the native packages above them. They are
- * where Node finds them and npm does not look: an install has nothing to fetch and no script to run.
+ * Lays out the CLI's package: apps/cli next to the apps that it starts, as in dist/, with one shared copy of the native
+ * packages in apps/node_modules. Node finds them there but npm doesn't look, so an install downloads nothing and runs
+ * no script.
  */
 function layCommandLine() {
   const apps = join(target, 'apps');
@@ -75,7 +77,8 @@ function layCommandLine() {
     type: 'commonjs',
     bin: { synod: 'main.cjs' },
     engines: readJson(join(ROOT, 'package.json')).engines,
-    // The native library inside is of this machine: elsewhere npm refuses, rather than the coordinator at its start.
+    // The native library is for this platform. Declaring it makes npm refuse an install elsewhere, instead of the
+    // coordinator failing at startup.
     os: [process.platform],
     cpu: [process.arch],
   };

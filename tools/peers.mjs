@@ -1,7 +1,10 @@
-// node tools/peers.mjs [redis] [postgres] [etcd]: what the benchmarks compare Synod with. Prints as JSON, for each of these servers, its program
-// and the folder of libraries that it needs besides the system's, and the folder of npm packages. Status 3, and the reason on stderr, when one is not to be had.
-// A server is looked for in the PATH and where Debian puts it; else it is unpacked from the system's package archive into a cache, never
-// installed or started as a service. The npm packages are pinned in tools/peers and go into the cache too: nobody else has to install them.
+// node tools/peers.mjs [redis] [postgres] [etcd]: provides the systems that the benchmarks compare Synod with. It
+// prints JSON with each server's program and extra library folder, and the folder of the npm packages. If one is
+// unavailable, it prints the reason on stderr and exits with status 3.
+//
+// A server is searched for in the PATH and in Debian's locations. Failing that, it is unpacked from the system's
+// package archive into a cache, never installed or started as a service. The npm packages are pinned in tools/peers and
+// also go into the cache, so an ordinary install doesn't need them.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -19,7 +22,10 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod/peers');
 const MANIFESTS = join(ROOT, 'tools/peers');
 const NPM_TIMEOUT_MS = 300_000;
 
-/** `{ servers: { NAME: { path, libraries } }, packages }`; throws with the reason when one is missing and can't be had. */
+/**
+ * Returns `{ servers: { NAME: { path, libraries } }, packages }`. Throws if something is missing and can't be
+ * downloaded.
+ */
 export function findPeers(names) {
   const unknown = names.find((name) => !Object.hasOwn(SERVERS, name));
   if (unknown !== undefined) throw new Error(`no server ${unknown}; there are ${Object.keys(SERVERS).join(', ')}`);
@@ -38,7 +44,9 @@ function findServer(name) {
   ].find(runs);
 }
 
-/** Debian keeps the programs of each version of Postgres in a folder of their own. */
+/**
+ * The folders under `tree` that may hold a server's program. Debian has a separate folder for each Postgres version.
+ */
 function programFolders(tree) {
   const ofPostgres = foldersIn(join(tree, 'usr/lib/postgresql')).map((version) => join(version, 'bin'));
   return [join(tree, 'usr/bin'), ...ofPostgres];

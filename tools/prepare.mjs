@@ -1,15 +1,16 @@
-// npm's `prepare`: builds the programs when npm makes a package of this folder, as for `npm install git+…`, `npm install -g .` and `npm pack`.
-// npm also runs it after each install and before `npx` in a checkout. There it does nothing: `npm start` and `npm test` build what they need.
+// npm's `prepare` script. It builds the programs when npm packs this folder, as for `npm install git+…`, `npm install
+// -g .` and `npm pack`. npm also runs it after each install and before `npx` in a checkout. Then it does nothing,
+// because `npm start` and `npm test` build what they need.
 import { fail, install, requireNode, run } from './lib/ensure.mjs';
 import { isPacked, PROGRAMS } from './lib/packing.mjs';
 
-// npm would report success, and leave a link to its temporary clone.
+// Without --install-links, a global install from git would report success but leave a link to npm's temporary clone.
 const { _PACOTE_NO_PREPARE_: fromGit, npm_config_global: isGlobal, npm_config_install_links: copies } = process.env;
 if (fromGit !== undefined && isGlobal === 'true' && copies !== 'true')
   fail('npm installs globally from git only with one more flag: npm install -g --install-links git+…');
 
 if (isPacked(process.env)) {
-  // These are about the package that is being installed, and would reach the install of what builds it.
+  // These settings are meant for the outer install, and must not affect the install of the build tools.
   for (const name of ['global', 'location', 'prefix', 'omit', 'dry_run']) delete process.env[`npm_config_${name}`];
   process.env.npm_config_include = 'dev';
   requireNode();

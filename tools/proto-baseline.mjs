@@ -1,5 +1,5 @@
-// node tools/proto-baseline.mjs: part of a release. Writes proto/baseline.binpb, the schema of that release, which `npm test`
-// compares every later one with: buf refuses what would break a client that was made for it.
+// node tools/proto-baseline.mjs: a release step that writes the release's schema to proto/baseline.binpb. `npm test`
+// then has buf reject any change that would break a client built for that schema.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ROOT } from './lib/workspace.mjs';

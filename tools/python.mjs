@@ -1,6 +1,7 @@
-// node tools/python.mjs: prints the path of a Python with grpcio-tools, for the tests of the client and the worker in Python. Status 3, and
-// the reason on stderr, when none is to be had. Looked for in SYNOD_TEST_PYTHON, as python3 in the PATH and in /usr/bin (Debian's package
-// python3-grpc-tools), in the cache; then made there, as a virtual environment, from the package index that pip is set up to use.
+// node tools/python.mjs: prints the path of a Python with grpcio-tools, for the tests of the Python client and worker.
+// It tries SYNOD_TEST_PYTHON, python3 in the PATH and in /usr/bin (Debian's package python3-grpc-tools), and the cache.
+// Then it creates a virtual environment in the cache, from pip's configured index. If all that fails, it prints the
+// reason on stderr and exits with status 3.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod');
 const PACKAGES = ['grpcio', 'grpcio-tools'];
 const INSTALL_TIMEOUT_MS = 120_000;
 
-/** `{ path }`, or `{ reason }` why there is none. */
+/** Returns `{ path }`, or `{ reason }` if no suitable Python is available. */
 export function findPython() {
   const given = process.env.SYNOD_TEST_PYTHON;
   if (given) return hasGrpc(given) ? { path: given } : { reason: `SYNOD_TEST_PYTHON=${given} has no grpcio-tools` };
@@ -19,7 +20,7 @@ export function findPython() {
   const cached = join(folder, 'bin/python');
   const found = ['python3', '/usr/bin/python3', cached].find(hasGrpc);
   if (found) return { path: found };
-  // What an interrupted run left behind is no environment.
+  // Remove any incomplete environment that an interrupted run left behind.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(CACHE, { recursive: true });
   const failure =
@@ -35,7 +36,7 @@ function hasGrpc(python) {
   return spawnSync(python, check, { stdio: 'ignore', timeout: 60_000 }).status === 0;
 }
 
-/** The last line of what it complains about; undefined when all is well. */
+/** Runs a command. Returns undefined on success, or else the last line of its output. */
 function failureOf(command, args) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS });
   if (status === 0) return undefined;

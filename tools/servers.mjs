@@ -1,6 +1,7 @@
-// node tools/servers.mjs NAME: prints the path of a real server for the tests: redis-server, memcached or zookeeper (which takes its
-// configuration file). Status 3, and the reason on stderr, when none is to be had.
-// Looked for in the PATH, in the cache, and then fetched from the package archive of this system, without installing it.
+// node tools/servers.mjs NAME: prints the path of a real server for the tests: redis-server, memcached or zookeeper
+// (whose argument is its configuration file). It tries the PATH and the cache, and then downloads the server from the
+// system's package archive without installing it. If all that fails, it prints the reason on stderr and exits with
+// status 3.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,10 @@ import { ROOT } from './lib/workspace.mjs';
 const CACHE = join(ROOT, 'node_modules/.cache/synod/servers');
 const JARS = 'usr/share/java';
 
-/** Debian's packages of each server, with what it needs beside a usual system, and how it is started from their unpacked files. */
+/**
+ * For each server, its Debian packages with the dependencies that a typical system lacks, and the command that starts
+ * it from the unpacked files.
+ */
 const SERVERS = {
   'redis-server': {
     packages: [
@@ -50,7 +54,7 @@ const SERVERS = {
         'commons-cli',
       ];
       const paths = [...jars, 'metrics-core', 'log4j-1.2'].map((jar) => `${tree}/${JARS}/${jar}.jar`);
-      // A test may add options of Java, as for SASL.
+      // A test may pass Java options in JAVA_OPTIONS, for example for SASL.
       return `java -Xmx128m $JAVA_OPTIONS -cp "${paths.join(':')}" org.apache.zookeeper.server.ZooKeeperServerMain`;
     },
     needs: 'java',
@@ -59,11 +63,11 @@ const SERVERS = {
 
 export const SERVER_NAMES = Object.keys(SERVERS);
 
-/** `{ path }`, or `{ reason }` why there is none. */
+/** Returns `{ path }`, or `{ reason }` if the server is unavailable. */
 export function findServer(name) {
   const { needs, test = [] } = SERVERS[name];
   const inPath = programInPath(name);
-  // What is called zookeeper in a PATH could be anything.
+  // A `zookeeper` in the PATH is ignored, because no standard program has that name.
   if (inPath !== undefined && needs === undefined && runs(inPath, test)) return { path: inPath };
   if (needs !== undefined && programInPath(needs) === undefined)
     return { reason: `${name} needs ${needs}, which is not in the PATH` };
@@ -91,7 +95,7 @@ export function runs(path, args) {
   return spawnSync(path, args, { stdio: 'ignore', timeout: 30_000 }).status === 0;
 }
 
-/** All of them at once: most of the time goes into the lists of packages. */
+/** Downloads all servers at once, because most of the time goes into fetching the package lists. */
 function fetchServers() {
   const work = mkdtempSync(join(tmpdir(), 'synod-servers-'));
   mkdirSync(join(CACHE, '..'), { recursive: true });
@@ -104,7 +108,7 @@ function fetchServers() {
       const text = `#!/bin/sh\nLD_LIBRARY_PATH="${CACHE}/usr/lib/${libraries}" exec ${command(CACHE)} "$@"\n`;
       writeFileSync(join(aside, name), text, { mode: 0o755 });
     }
-    // Renamed into place, so that another reader sees all of it or nothing.
+    // Rename into place, so that a concurrent run sees either the complete cache or none.
     if (!existsSync(CACHE)) renameSync(aside, CACHE);
   } finally {
     for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });

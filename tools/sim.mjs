@@ -1,4 +1,4 @@
-// npm run sim: the deterministic simulator. All arguments go to it: see `npm run sim -- --help`.
+// npm run sim: runs the deterministic simulator with the given arguments. See `npm run sim -- --help`.
 import { appMain } from './lib/ensure.mjs';
 import { runMain } from './lib/run-main.mjs';
 

@@ -1,5 +1,5 @@
-// npm start: a cluster on this machine in the foreground, one real job submitted to it and its output shown, until Ctrl-C.
-// It drives the same two commands that a person would use: `synod dev` and `synod run`.
+// npm start: runs a local cluster in the foreground until Ctrl-C, submits one job to it and shows the job's output.
+// It uses the same two commands that a person would: `synod dev` and `synod run`.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
@@ -41,7 +41,7 @@ const basePort = Number(optionValue(passedOn, 'base-port') ?? 7400);
 let cluster;
 let stopRequested = false;
 
-// A terminal that closes ends nothing; it only takes no more output.
+// Keep running if the terminal closes, and ignore the write errors that follow.
 process.on('SIGHUP', () => undefined);
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 whenNpmIsKilled(() => process.exit(1));
@@ -76,7 +76,10 @@ async function main() {
   return code || 1;
 }
 
-/** `synod dev` in a process group of its own, so that Ctrl-C reaches it once: from here. With an IPC channel it ends when this ends. */
+/**
+ * Starts `synod dev` in its own process group, so that Ctrl-C reaches it only once, forwarded from here. The IPC
+ * channel makes it exit when this process does.
+ */
 function startCluster() {
   const defaults = [
     ...(optionValue(passedOn, 'data') === undefined ? ['--data', data] : []),
@@ -124,7 +127,7 @@ function signalGroup(pid, signal) {
   }
 }
 
-/** The first signal stops the cluster in order, the second kills it. */
+/** The first signal stops the cluster gracefully. A second signal kills it. */
 function onSignal(signal) {
   if (stopRequested) return cluster.kill('SIGKILL');
   stopRequested = true;
@@ -139,7 +142,7 @@ async function stop(signal) {
   clearTimeout(timer);
 }
 
-/** What `synod dev` wrote down about its processes; an empty list when it wrote nothing. */
+/** The processes that `synod dev` recorded in cluster.json, or an empty list if that file is missing. */
 function processes() {
   const file = join(isAbsolute(data) ? data : join(ROOT, data), 'cluster.json');
   return existsSync(file) ? (readJson(file).processes ?? []) : [];
@@ -170,7 +173,7 @@ function submitHint() {
   return `${usual}npx --no-install synod run -- echo hello`;
 }
 
-/** Runs one job to its end as `synod run` does, and resolves with the job's own status. */
+/** Runs one job with `synod run`, and resolves with the job's exit status. */
 function runJob() {
   say(`\n$ synod run -- sh -c '${GREETING}'`);
   return new Promise((resolve) => {

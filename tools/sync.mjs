@@ -1,8 +1,8 @@
-// npm run sync: makes package.json dependencies between projects, and the references of tsconfig files, follow the imports, and the version of
-// each package.json that of libs/base/src/version.ts.
-//   --check   change nothing; exit 1 and say what differs
-// A project imported by sources becomes a dependency, one imported by spec files alone a devDependency. Packages from npm are
-// added by hand to the package.json that imports them: here they are only checked.
+// npm run sync: updates the projects' package.json dependencies and tsconfig references to match their imports, and
+// sets each package.json's version from libs/base/src/version.ts.
+//   --check   write nothing; list the differences and exit with status 1 if there are any
+// A project imported by source files becomes a dependency. One imported only by spec files becomes a devDependency.
+// npm packages are only checked here. Add them by hand to the package.json of the project that imports them.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
@@ -38,7 +38,10 @@ function importsOf(project) {
   return { sources, tests: [...found.tests].filter((name) => !found.sources.has(name)).sort() };
 }
 
-/** A formatted file stays as it is. */
+/**
+ * Writes `value` as formatted JSON, unless the file is up to date or `--check` is set. Returns whether the file
+ * differed.
+ */
 async function put(path, value) {
   const text = await formatted(path, JSON.stringify(value, null, 2));
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return false;

@@ -11,7 +11,10 @@ import { projects, readJson, ROOT } from './lib/workspace.mjs';
 import { startReaper } from './test/reaper.cjs';
 import { Results } from './test/results.mjs';
 
-/** Stages run one after the other, so work that only computes never competes with tests that use real processes. */
+/**
+ * The stages of each test tier. They run in sequence, so CPU-heavy work never competes with tests that use real
+ * processes.
+ */
 const TIERS = {
   quick: [
     { name: 'format, types and lint', targets: ['check', 'typecheck', 'lint'] },

@@ -1,22 +1,22 @@
 import { HEARTBEAT_INTERVAL_MS, ThinAgent } from './thin-agent.js';
 
-/** What {@link AgentProcess} asks a process of simulated agents. */
+/** The request that {@link AgentProcess} sends to a process of simulated agents. */
 export type CrowdRequest = { readonly ask: 'disconnections' };
 
-/** What such a process says. */
+/** The messages that a process of simulated agents sends to its parent. */
 export type CrowdMessage =
   | { readonly ready: number }
-  /** Workers whose session broke since the last time, and by what. */
+  /** The workers whose session broke since the previous request, each with the reason. */
   | { readonly disconnections: readonly (readonly [workerId: string, why: string])[] };
 
-/** Sessions that are opened at the same time. */
+/** How many sessions are opened concurrently. */
 const OPENED_AT_ONCE = 25;
-/** One timer for all of them: in each of its turns the next part of the agents sends what is due. */
+/** The interval of the one timer that all agents share. Each tick lets the next group of agents send heartbeats. */
 const TURN_MS = 20;
 
 /**
- * A process of its own with many simulated agents, each with a session and heartbeats on connections of their own:
- * `node agent-crowd.cjs ADDRESSES PREFIX COUNT CAPACITY LOST_AFTER_MS`. Their handler `hold` never ends.
+ * A process that simulates many agents, each with its own connections for its session and heartbeats. Their handler
+ * `hold` never finishes. Usage: `node agent-crowd.cjs ADDRESSES PREFIX COUNT CAPACITY LOST_AFTER_MS`.
  */
 async function main(): Promise<void> {
   const [addresses = '', prefix = '', count = '', capacity = '', lostAfterMs = ''] = process.argv.slice(2);
@@ -48,13 +48,13 @@ async function main(): Promise<void> {
   say({ ready: agents.length });
 }
 
-/** A turn that comes late makes up for those before it. */
+/** Spreads the agents' heartbeats evenly over the heartbeat interval. A late tick catches up on missed heartbeats. */
 function beatInTurns(agents: readonly ThinAgent[]): void {
   const startedAtMs = performance.now();
   let sent = 0;
   setInterval(() => {
     const due = Math.floor(((performance.now() - startedAtMs) * agents.length) / HEARTBEAT_INTERVAL_MS);
-    // One of each at most: after a stall nobody wants several heartbeats of one agent.
+    // After a stall, send at most one heartbeat per agent.
     sent = Math.max(sent, due - agents.length);
     for (; sent < due; sent += 1) agents[sent % agents.length]?.tick();
   }, TURN_MS);

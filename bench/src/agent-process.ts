@@ -9,7 +9,7 @@ import type { CrowdMessage, CrowdRequest } from './agent-crowd.js';
 export class AgentProcess {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Resolves when all of them have a session. */
+  /** Starts the process and resolves when all its agents have a session. */
   static async start(
     addresses: readonly string[],
     prefix: string,
@@ -28,7 +28,7 @@ export class AgentProcess {
     return new AgentProcess(child);
   }
 
-  /** Workers whose session broke since this was asked last, and by what. */
+  /** Returns the workers whose session broke since the previous call, each with the reason. */
   async disconnections(): Promise<readonly (readonly [workerId: string, why: string])[]> {
     const answered = once(this.child, 'message');
     this.child.send({ ask: 'disconnections' } satisfies CrowdRequest);
@@ -36,7 +36,7 @@ export class AgentProcess {
     return 'disconnections' in message ? message.disconnections : [];
   }
 
-  /** All its agents die at once. */
+  /** Kills the process, and with it all its agents at once. */
   async kill(): Promise<void> {
     if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const ended = once(this.child, 'exit');

@@ -6,31 +6,34 @@ import { cpuSeconds, memoryMib } from './process-costs.js';
 import type { Row } from './report.js';
 
 export interface AgentsOptions {
-  /** Simulated agents in all. */
+  /** The total number of simulated agents. */
   readonly agents: number;
 }
 
 const COORDINATORS = 3;
 const DOOMED = 'doomed-';
-/** A tenth of them dies at once. */
+/** One in this many agents is killed, all at the same moment. */
 const DOOMED_SHARE = 10;
-/** Room for what the dead ones held. */
+/** A capacity of 2 leaves the surviving agents room for the killed agents' jobs. */
 const JOBS = { capacity: 2, lostAfterMs: 10_000 };
 const WINDOW_MS = 20_000;
 const SETTLE_MS = 3_000;
-/** For sessions that break late: a session that is given no answer is left after 5 s. */
+/**
+ * How long to wait for broken sessions after the leader is killed. An agent abandons an unanswered session after 5 s.
+ */
 const AFTER_LEADER_MS = 8_000;
 const SUBMIT_BATCH = 500;
 const OPENED_LIMIT_MS = 120_000;
 const REASSIGNED_LIMIT_MS = 60_000;
 
-/** Of a core, for all heartbeats of all agents. */
+/** The CPU budget for handling the heartbeats of all agents, in percent of one core. */
 const MAX_HEARTBEAT_PERCENT = 20;
 const MAX_BEYOND_LOST_AFTER_MS = 3_000;
 
 /**
- * Many agents with real streams to three real coordinators: what their heartbeats cost, whose sessions a leader's death breaks, and
- * how soon the work of a tenth of them runs elsewhere when they die at once.
+ * Connects many agents over real streams to three real coordinators. Measures the cost of their heartbeats, which
+ * sessions break when the leader is killed, and how soon jobs are reassigned when a tenth of the agents are killed at
+ * once.
  */
 export async function measureAgents({ agents }: AgentsOptions): Promise<Row[]> {
   const scenario = `${String(agents)} agents, real streams`;
@@ -82,7 +85,7 @@ export async function measureAgents({ agents }: AgentsOptions): Promise<Row[]> {
 
 type MakeRow = (metric: string, value: number, unit: string) => Row;
 
-/** There are as many jobs as agents; then a tenth of the agents die. */
+/** Submits as many jobs as there are agents, kills a tenth of the agents, and times the reassignment. */
 async function loseMany(
   cluster: LocalCluster,
   crowds: readonly AgentProcess[],
@@ -105,7 +108,7 @@ async function loseMany(
       },
       OPENED_LIMIT_MS,
     );
-    // About one at each: while a heartbeat is late its agent gets nothing, and another one a second job.
+    // Most agents have one job, but not all: an agent with a late heartbeat gets none, and another gets two.
     const doomed = workers.filter(({ workerId }) => workerId.startsWith(DOOMED));
     const doomedJobs = doomed.reduce((sum, { activeAttempts }) => sum + activeAttempts, 0);
     const idle = workers.filter(({ activeAttempts }) => activeAttempts === 0).length;
@@ -134,7 +137,7 @@ async function loseMany(
   }
 }
 
-/** The leader dies: the agents that are connected elsewhere notice nothing. */
+/** Kills the leader, and checks that agents connected to other coordinators keep their sessions. */
 async function loseLeader(cluster: LocalCluster, crowds: readonly AgentProcess[], row: MakeRow): Promise<Row[]> {
   const living = crowds.slice(1);
   for (const crowd of living) await crowd.disconnections();
@@ -165,7 +168,7 @@ async function homes(client: SynodClient): Promise<ReadonlyMap<string, string>> 
   return new Map(online.map(({ workerId, coordinatorId }) => [workerId, coordinatorId]));
 }
 
-/** When each job was assigned another time, by this process's clock. */
+/** Records when each job was reassigned, by this process's monotonic clock. */
 class AssignmentWatch {
   readonly again = new Map<string, number>();
   private readonly watching = new AbortController();
@@ -192,7 +195,7 @@ class AssignmentWatch {
   }
 }
 
-/** Cores that each coordinator uses, over a while. */
+/** The average number of cores that each coordinator uses during `WINDOW_MS`. */
 async function coresOf(cluster: LocalCluster): Promise<number[]> {
   const processes = cluster.coordinatorIds().map((id) => cluster.process(id));
   const cpu = (): number[] => processes.map(({ pid }) => cpuSeconds(pid));

@@ -15,7 +15,10 @@ const JOBS_OF_ROUND = 30_000;
 
 const row = (metric: string, value: number, unit: string): Row => ({ scenario: SCENARIO, metric, value, unit });
 
-/** One array of no-op handlers, between rounds of ordinary jobs on the same three coordinators; then another whose leader is killed. */
+/**
+ * Compares the throughput of one large array of no-op jobs with ordinary jobs on the same cluster. Then runs a second
+ * array and kills the leader halfway.
+ */
 export async function measureArray({ jobs: size = 1_000_000 }: { readonly jobs: number | undefined }): Promise<Row[]> {
   return [...(await measureRate(size)), ...(await measureFailover(size))];
 }
@@ -29,7 +32,7 @@ async function measureRate(size: number): Promise<Row[]> {
     return JOBS_OF_ROUND / seconds;
   };
   try {
-    // The first one warms up.
+    // The first round is a warm-up.
     await round();
     const rates = [await round(), await round()];
     const { from, to } = await timed(() => runArray(client, size));
@@ -51,7 +54,7 @@ async function runArray(client: SynodClient, size: number): Promise<void> {
   if (parts?.succeeded !== size) throw new Error(`of ${size} indexes, ${parts?.succeeded} succeeded`);
 }
 
-/** Each is cancelled, and has ended, before the next. */
+/** Measures how long it takes to submit an array. Each array is cancelled and finished before the next is submitted. */
 async function acceptances(client: SynodClient, size: number): Promise<number[]> {
   const latenciesMs: number[] = [];
   while (latenciesMs.length < SUBMISSIONS) {
@@ -64,7 +67,7 @@ async function acceptances(client: SynodClient, size: number): Promise<number[]>
   return latenciesMs;
 }
 
-/** The handler counts how often each index runs. */
+/** Kills the leader halfway through an array, and counts the indexes that ran never or more than once. */
 async function measureFailover(size: number): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
   const runs = new Uint8Array(size);
@@ -80,7 +83,7 @@ async function measureFailover(size: number): Promise<Row[]> {
     await worker.start();
     await runArray(cluster.client, size);
     await killed;
-    // The file never shrinks, so its size bounds the largest state that it has held.
+    // The checkpoint file never shrinks, so its size bounds the largest state that it has held.
     const images = cluster.coordinatorIds().map((id) => bytesIn(join(cluster.dataOf(id), 'image')));
     return [
       { ...row('largest image of the state', Math.max(...images) / 2 ** 20, 'MiB'), atMost: 64 },

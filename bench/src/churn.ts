@@ -7,22 +7,22 @@ import { quantile } from './report.js';
 import type { Row, Span } from './report.js';
 
 export interface ChurnOptions {
-  /** Of changing members; as long again with kills. */
+  /** How long the membership changes run. They then run for as long again with kills. */
   readonly minutes: number;
 }
 
 const FEW = 3;
 const MANY = 5;
-/** Places for members: two are always empty, and the next to join are those that have been away for longest. */
+/** The number of coordinator ids. At least two are always unused, and the ids unused for longest join next. */
 const PLACES = 7;
 const CHANGE_EVERY_MS = 10_000;
 const KILL_EVERY_MS = 15_000;
-/** Kills without any change, for comparison: as many as of the leader and of others. */
+/** The number of kills in the comparison phase, which has no membership changes. */
 const PLAIN_KILLS = 20;
 
 /**
- * Three members become five, and five three, every 10 seconds, under half the load that five carry: what clients notice of it, with and without kills
- * at random; and what they notice of such kills alone.
+ * Switches the cluster between three and five members every 10 seconds, at half the load that five members can carry.
+ * Measures the latency that clients see with and without random kills, and with kills alone.
  */
 export async function measureChurn({ minutes }: ChurnOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: FEW, joining: PLACES - FEW, agents: 0 });
@@ -79,16 +79,16 @@ function waits(scenario: string, load: LoadUnderTest, span: Span): Row[] {
   return [row('p50', quantile(tookMs, 0.5)), row('p99', quantile(tookMs, 0.99)), row('longest', quantile(tookMs, 1))];
 }
 
-/** Who is in the group, and who is told to come or go. */
+/** Tracks the cluster's members, and adds, removes and kills them. */
 class Members {
   changes = 0;
   kills = 0;
   private present: string[];
-  /** Those that left first come first. */
+  /** The ids that are not members now, in the order in which they left. */
   private readonly away: string[];
-  /** Nobody is killed while its place is about to change hands. */
+  /** The members that are being removed. They are never picked to be killed. */
   private leaving: readonly string[] = [];
-  /** Nor is one told to leave that is being started again. */
+  /** The member that is being restarted after a kill. It is never picked for removal. */
   private killed: string | undefined;
 
   constructor(private readonly cluster: LocalCluster) {
@@ -101,7 +101,10 @@ class Members {
     return this.present.length;
   }
 
-  /** From three to five, or from five to three: any three, the leader among those that leave or not. */
+  /**
+   * Grows from three members to five, or shrinks from five to three. The removed members are random and may include the
+   * leader.
+   */
   async change(): Promise<void> {
     if (this.present.length === FEW) await this.grow();
     else await this.shrink();
@@ -125,7 +128,7 @@ class Members {
     }
   }
 
-  /** One of them dies and is started again; resolves when all are well. */
+  /** Kills and restarts a random member. Resolves when all members are healthy again. */
   async killOne(): Promise<void> {
     const candidates = this.present.filter((id) => !this.leaving.includes(id));
     const id = anyOf(candidates);

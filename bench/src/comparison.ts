@@ -1,15 +1,16 @@
 import type { Row } from './report.js';
 import { median } from './report.js';
 
-/** What one round gave, by metric. */
+/** The measurements of one round, by metric. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** The rounds of each contender, by its name, in the order in which they were given. */
+/** Each contender's results per round, keyed by its name. Contenders keep the order in which they were given. */
 export type Rounds = ReadonlyMap<string, readonly Figures[]>;
 
 /**
- * Measures all contenders in each round, so that a machine that is slower for a while is so for all of them. Every second round goes
- * the other way around: what one leaves behind doesn't always meet the same neighbour. Each figure is told on stderr as it comes.
+ * Measures every contender in each round, so that a temporary slowdown of the machine affects all of them. Every second
+ * round reverses the order, so that one contender's after-effects don't always hit the same neighbour. Results are
+ * logged to stderr as they come.
  */
 export async function takeTurns<C extends { readonly name: string }>(
   scenario: string,
@@ -31,8 +32,9 @@ export async function takeTurns<C extends { readonly name: string }>(
 }
 
 /**
- * One metric of all contenders: medians over the rounds, and how many times the first contender's each other one is. That is the
- * median of the ratios within the rounds, not the ratio of the medians: it says more when the machine's speed changes.
+ * Returns a row per contender with its median of one metric and its ratio to the first contender. The ratio is the
+ * median of the per-round ratios, not the ratio of the medians, which makes it more robust when the machine's speed
+ * varies.
  */
 export function comparedRows(scenario: string, metric: string, unit: string, rounds: Rounds): Row[] {
   const [yardstick = []] = rounds.values();

@@ -12,7 +12,7 @@ import { quantile, timed } from './report.js';
 import type { Row } from './report.js';
 
 export interface DisasterOptions {
-  /** Separate jobs that wait. */
+  /** The number of distinct jobs in the backlog. */
   readonly backlogJobs: number;
 }
 
@@ -22,13 +22,15 @@ const LIMIT_MS = 600_000;
 const MEMORY_DISK = '/dev/shm';
 const NEEDED_BYTES = 4 * 2 ** 30;
 
-/** What a bad day costs where many jobs wait: a backup, a member that is replaced, a cluster restored from the backup. */
+/**
+ * Measures disaster recovery with a large backlog: taking a backup, replacing a member and restoring from the backup.
+ */
 export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({
     coordinators: 3,
     joining: 2,
     agents: 0,
-    // The new member would have a host of its own: here it gets the processor time that the others leave (SCHED_IDLE).
+    // In production the new member has its own host. Here it gets only the CPU time that the others leave (SCHED_IDLE).
     coordinatorWrapper: (id) => (id === NEW_MEMBER ? ['chrt', '--idle', '0'] : []),
   });
   let ownDisk = (): void => undefined;
@@ -84,7 +86,9 @@ async function hasVote(cluster: LocalCluster): Promise<true | undefined> {
   return members.some(({ id, learner }) => id === NEW_MEMBER && !learner) || undefined;
 }
 
-/** The new member would have a disk of its own, too: here it writes to memory, where there is room. Gives what takes it away. */
+/**
+ * Links `directory` to memory if there is room, since a real new member has its own disk. Returns a cleanup function.
+ */
 function diskInMemory(directory: string): () => void {
   const { bavail, bsize } = existsSync(MEMORY_DISK) ? statfsSync(MEMORY_DISK) : { bavail: 0, bsize: 0 };
   if (bavail * bsize < NEEDED_BYTES) return () => undefined;

@@ -13,23 +13,25 @@ import { latencyRows } from './report.js';
 import type { Row } from './report.js';
 
 export interface FailoverOptions {
-  /** Times that the leader is killed. */
+  /** How many times the leader is killed. */
   readonly kills: number;
-  /** Times that it is stopped, and that it is cut off. */
+  /** How many times the leader is paused with SIGSTOP, and how many times it is partitioned. */
   readonly pauses: number;
 }
 
 const COORDINATORS = 3;
 const CLIENT_COUNT = 6;
-/** 100 jobs a second: light. */
+/** A light load of 100 jobs a second. */
 const LOAD_INTERVAL_MS = 10;
 const READ_INTERVAL_MS = 20;
-/** Faults come at no particular time of the election's rounds. */
+/** Each fault follows a random pause in this range, so that faults don't line up with the election timer. */
 const MIN_QUIET_MS = 300;
 const MAX_QUIET_MS = 800;
 const PAUSE_MS = 5_000;
 
-/** How long the cluster does not acknowledge after its leader was lost, at default settings and under a light load. */
+/**
+ * Measures how long submissions go unacknowledged after the leader is lost, at default settings and under a light load.
+ */
 export async function measureFailover(options: FailoverOptions): Promise<Row[]> {
   const rows: Row[] = [];
   await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 }), async (load) => {
@@ -89,11 +91,11 @@ async function withLoad(cluster: LocalCluster, work: (loaded: Loaded) => Promise
   }
 }
 
-/** What befell the leader, and how to make it good again. */
+/** A fault that was applied to the leader, and how to undo it. */
 interface Loss {
   readonly leader: string;
   readonly lostAtMs: number;
-  /** Resolves when it may come back; nothing else is done for its return. */
+  /** Undoes the fault. Resolves when the old leader is free to rejoin, without waiting for it to catch up. */
   readonly undo: () => Promise<unknown>;
 }
 

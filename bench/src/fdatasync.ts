@@ -7,7 +7,7 @@ import type { Row } from './report.js';
 const WRITES = 300;
 const BLOCK_BYTES = 4096;
 
-/** What a flush costs on this machine, by itself: a block appended and flushed, again and again. */
+/** Measures this machine's raw flush latency by repeatedly appending a block and calling fdatasync. */
 export function measureFdatasync(): Row[] {
   const directory = mkdtempSync(join(tmpdir(), 'synod-bench-'));
   const file = openSync(join(directory, 'file'), 'w');

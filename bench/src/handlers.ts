@@ -1,6 +1,8 @@
 import { SynodWorker } from '@synod/client';
 
-/** A process of its own that serves a handler which does nothing: `node handlers.cjs ADDRESSES CAPACITY [CREDENTIALS as JSON]`. */
+/**
+ * A worker process that serves the no-op handler. Usage: `node handlers.cjs ADDRESSES CAPACITY [CREDENTIALS as JSON]`.
+ */
 async function main(): Promise<void> {
   const [addresses = '', capacity = '1000', credentials = '{}'] = process.argv.slice(2);
   const worker = new SynodWorker({

@@ -1,4 +1,6 @@
-/** Splits `total` into parts of `size`, the last one maybe smaller, and does them in order, `atOnce` at the same time. */
+/**
+ * Splits `total` into chunks of `size`, of which the last may be smaller, and runs `work` on them, `atOnce` at a time.
+ */
 export async function inParts(
   total: number,
   { size, atOnce }: { readonly size: number; readonly atOnce: number },

@@ -8,24 +8,25 @@ import type { Row, Span } from './report.js';
 import { SteadyStream } from './steady-stream.js';
 
 export interface LargeOptions {
-  /** Files that are submitted, one after the other. */
+  /** The number of job files, which are submitted one after another. */
   readonly files: number;
 }
 
 const COORDINATORS = 3;
 const JOBS_OF_A_FILE = 10_000;
-/** Of all others together. */
+/** The total rate of single-job submissions that run in the background. */
 const OTHERS_PER_S = 200;
-/** Until code is compiled and queues are even. */
+/** Time for the JIT compiler to warm up and for queues to settle. */
 const WARM_UP_MS = 5_000;
-/** What the last file left to do, such as its part of the image, is over by then. */
+/** Time for the follow-up work of a file, such as checkpointing its jobs, to finish. */
 const DIGESTION_MS = 1_000;
-/** Before each file, so that both are measured on the same machine. */
+/** A baseline period before each file, so that both are measured under the same machine conditions. */
 const QUIET_MS = 3_000;
 
 /**
- * Files of ten thousand jobs, alike and different ones in turn, each submitted by the command line, while others submit single jobs at 200 a second, a third of them to each
- * coordinator: what that does to the others, to the leader, and to the event loop of each member.
+ * Submits files of 10,000 jobs through the CLI, alternating identical and distinct jobs. Meanwhile other clients submit
+ * 200 single jobs a second, a third to each coordinator. Measures the effect on their latency, on leadership and on
+ * each member's event loop.
  */
 export async function measureLarge({ files }: LargeOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 });
@@ -82,8 +83,8 @@ function writeJobs(file: string, commandOf: (job: number) => readonly string[]):
 }
 
 /**
- * The command line would run on a host of its own: here it gets the processor time that the others leave (SCHED_IDLE), as `chrt` of every
- * Debian has it.
+ * Submits a file through the CLI. In production the CLI has its own host, so here `chrt` gives it only the CPU time
+ * that the other processes leave (SCHED_IDLE).
  */
 async function submitFile(cluster: LocalCluster, file: string): Promise<void> {
   const program = [process.execPath, appMain('cli'), 'submit', file];
@@ -93,7 +94,7 @@ async function submitFile(cluster: LocalCluster, file: string): Promise<void> {
   if (status !== 0 || ids.size !== JOBS_OF_A_FILE) throw new Error(`${ids.size} ids, status ${status}: ${stderr}`);
 }
 
-/** Rises with each election. */
+/** The highest ballot round among the members, which rises with each election. */
 async function ballotRound(cluster: LocalCluster): Promise<number> {
   const { members } = await cluster.status();
   return Math.max(...members.map(({ ballot }) => Number(ballot?.round)));

@@ -129,7 +129,7 @@ async function main(): Promise<void> {
   if (broken.length > 0) process.exitCode = 1;
 }
 
-/** Names of scenarios stand in front of the flags. */
+/** Splits the arguments into scenario names, which come first, and flags. */
 function splitArguments(args: readonly string[]): {
   readonly names: readonly string[];
   readonly flags: readonly string[];

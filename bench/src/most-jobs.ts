@@ -6,7 +6,10 @@ const WARM_UP_MS = 3_000;
 const MEASURED_MS = 5_000;
 const JOB = { handler: { handler: 'most-jobs' } } as const;
 
-/** How many jobs, submitted one by one, a cluster finishes in a second when there are always some under way. */
+/**
+ * Measures the cluster's peak throughput in jobs per second, with single submissions and `UNDER_WAY` jobs always in
+ * flight.
+ */
 export async function mostJobsPerS(addresses: readonly string[]): Promise<number> {
   const clients = Array.from({ length: CLIENTS }, () => new SynodClient({ addresses }));
   const handlers = { [JOB.handler.handler]: () => Promise.resolve(undefined) };

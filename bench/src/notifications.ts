@@ -4,7 +4,10 @@ import type { Row } from './report.js';
 
 const TIMED_FAILURES = 10;
 
-/** How soon a failing schedule is told of by webhook, Slack and mail, and whether that survives kills of the leader. */
+/**
+ * Measures how soon a schedule's failure is notified by webhook, Slack and mail, and whether notifications survive
+ * leader kills.
+ */
 export async function measureNotifications(kills: number): Promise<Row[]> {
   const receivers = await Receivers.start();
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 1, coordinatorArgs: ['--smtp', receivers.smtp] });

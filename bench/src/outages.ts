@@ -6,7 +6,10 @@ import type { Row } from './report.js';
 /** The length of each phase: before the outage, and each stage of it. */
 const PHASE_MS = 15_000;
 
-/** The rate of jobs under a steady load of 50 a second, before and while the servers that a cluster uses are away. */
+/**
+ * Measures throughput under a steady load of 50 jobs a second, before and during outages of the cluster's external
+ * services.
+ */
 export async function measureOutages(): Promise<Row[]> {
   return [...(await measureConsulOutage()), ...(await measureStoreOutage())];
 }
@@ -66,7 +69,7 @@ async function measureStoreOutage(): Promise<Row[]> {
   }
 }
 
-/** Measures the rate before the outage, and again after each stage has been brought about. */
+/** Measures throughput before the outage, and again after causing each stage of it. */
 async function measureStages(
   scenario: string,
   cluster: LocalCluster,

@@ -5,24 +5,24 @@ import { latencyRows } from './report.js';
 import type { Row } from './report.js';
 
 export interface OutputOptions {
-  /** What one job prints. */
+  /** How much output the job prints. */
   readonly outputMib: number;
 }
 
 const COORDINATORS = 3;
 const AGENT = 'w1';
-/** How much more memory any process of Synod may need while a job prints, however much it prints. */
+/** How much extra memory any Synod process may use while a job prints, regardless of the output's size. */
 const MAX_MORE_MEMORY_MIB = 128;
-/** Small jobs beside it, one after the other. */
+/** The pause between the small probe jobs that run while the large job prints. */
 const PROBE_PAUSE_MS = 100;
 
-/** Who reads what the job prints, as it comes. */
+/** The kinds of reader that follow the job's output. */
 type Reader = 'nobody' | 'a reader through another coordinator' | 'a reader that stands still';
 const READERS: readonly Reader[] = ['nobody', 'a reader through another coordinator', 'a reader that stands still'];
 
 /**
- * A job that prints as fast as it can, on a real agent: what it costs agent, guard and coordinators in CPU and memory, by who reads it,
- * and what jobs beside it notice.
+ * Runs a job that prints as fast as it can on a real agent, once for each kind of reader. Measures the CPU and memory
+ * of agent, guard and coordinators, and the latency of other jobs.
  */
 export async function measureOutput({ outputMib }: OutputOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 1 });
@@ -85,14 +85,16 @@ async function printing(cluster: LocalCluster, reader: Reader, outputMib: number
   ];
 }
 
-/** An address of a coordinator that has not the agent's session: output takes one step more. */
+/** The address of a coordinator that doesn't hold the agent's session, so that the output needs an extra hop. */
 async function coordinatorWithout(cluster: LocalCluster): Promise<string> {
   const [agent] = (await cluster.client.workers()).filter(({ workerId }) => workerId === AGENT);
   const other = cluster.coordinatorIds().find((id) => id !== agent?.coordinatorId);
   return cluster.addressOf(other ?? '');
 }
 
-/** Begins to read; what it gives ends that, and says how many bytes came. */
+/**
+ * Starts reading a job's output. Returns a function that finishes the read and returns the number of bytes received.
+ */
 function read(address: string, jobId: string, reader: Reader): () => Promise<number> {
   if (reader === 'nobody') return () => Promise.resolve(0);
   const client = new SynodClient({ addresses: [address] });
@@ -107,7 +109,7 @@ function read(address: string, jobId: string, reader: Reader): () => Promise<num
       }
     }
   })();
-  // A reader that was ended in the middle, or too slow for what is kept.
+  // An error is expected only from a reader that was aborted.
   const settled = reading.catch((error: unknown) => {
     if (!stop.signal.aborted) throw error;
   });
@@ -119,7 +121,7 @@ function read(address: string, jobId: string, reader: Reader): () => Promise<num
   };
 }
 
-/** How long small jobs take, one after the other, until this settles. */
+/** Runs small jobs one after another until `work` settles, and returns how long each took. */
 async function probeWhile(client: SynodClient, work: Promise<unknown>): Promise<number[]> {
   let over = false;
   const settled = work.then(

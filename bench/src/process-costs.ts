@@ -3,30 +3,30 @@ import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
 
 const CLOCK_TICKS = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
 
-/** User and system time of a process, all threads; Linux only, as all of this file. */
+/** The user and system CPU time of all threads of a process. Like everything in this file, it works only on Linux. */
 export function cpuSeconds(pid: number): number {
   const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
-  // The name in parentheses may hold spaces; user and system time are the 14th and 15th field.
+  // Skip the process name in parentheses, which may contain spaces. User and system time are fields 14 and 15.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS;
 }
 
-/** Memory that the process has now. */
+/** The process's current resident memory. */
 export function memoryMib(pid: number): number {
   return statusMib(pid, 'VmRSS');
 }
 
-/** The same without files that it has mapped: the kernel takes their memory back when it needs it. */
+/** The process's resident memory without mapped files, whose pages the kernel can reclaim at any time. */
 export function ownMemoryMib(pid: number): number {
   return statusMib(pid, 'RssAnon');
 }
 
-/** The most memory that it had since {@link forgetPeak}. */
+/** The process's peak resident memory since {@link forgetPeak} was called. */
 export function peakMemoryMib(pid: number): number {
   return statusMib(pid, 'VmHWM');
 }
 
-/** Measures the peak from now on. */
+/** Resets the kernel's record of the process's peak memory. */
 export function forgetPeak(pid: number): void {
   writeFileSync(`/proc/${String(pid)}/clear_refs`, '5');
 }
@@ -36,7 +36,7 @@ function statusMib(pid: number, field: string): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0) / 1_024;
 }
 
-/** Pids of processes whose command line has all of these. */
+/** The pids of the processes whose command line contains all of these words. */
 export function pidsOf(...words: readonly string[]): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -46,7 +46,7 @@ export function pidsOf(...words: readonly string[]): number[] {
         const commandLine = readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8');
         return words.every((word) => commandLine.includes(word)) && readlinkSync(`/proc/${String(pid)}/exe`) !== '';
       } catch {
-        // It ended meanwhile, or is a thread of the kernel.
+        // The process has exited, or is a kernel thread.
         return false;
       }
     });

@@ -6,16 +6,16 @@ import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
 import { endWithThis } from '@synod/e2e';
 
-/** A program that was bundled beside this one, in a process of its own. */
+/** A helper program from the benchmark's bundle, running as a child process. */
 export class Program {
   private constructor(
     private readonly child: ChildProcess,
     private readonly lines: Interface,
-    /** The first line that it printed. */
+    /** The first line that the program printed. */
     readonly firstLine: string,
   ) {}
 
-  /** Resolves when it has printed its first line: then it is ready. */
+  /** Starts a program and resolves when it prints its first line, which signals that it is ready. */
   static async start(name: string, args: readonly string[]): Promise<Program> {
     const child = spawn(process.execPath, [join(__dirname, `${name}.cjs`), ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -30,12 +30,12 @@ export class Program {
     return new Program(child, lines, firstLine);
   }
 
-  /** Told of each line after the first. */
+  /** Calls `listener` for each line of output after the first. */
   onLine(listener: (line: string) => void): void {
     this.lines.on('line', listener);
   }
 
-  /** Ends it at once: what it does doesn't matter any more, and it must not wait for a cluster that is gone. */
+  /** Kills the program. Its work no longer matters, and a graceful stop could hang on a cluster that has shut down. */
   async stop(): Promise<void> {
     const ended = once(this.child, 'exit');
     this.child.kill('SIGKILL');
@@ -43,7 +43,7 @@ export class Program {
   }
 }
 
-/** A process of its own that serves the handler `noop`. */
+/** Starts a worker process that serves the handler `noop`. */
 export function startHandlers(
   addresses: readonly string[],
   capacity: number,

@@ -1,33 +1,33 @@
-/** One figure. */
+/** One measurement in the report. */
 export interface Row {
   readonly scenario: string;
   readonly metric: string;
   readonly value: number;
   readonly unit: string;
-  /** Whose figure it is, where several are measured side by side. */
+  /** The system or build that was measured, if several are compared. */
   readonly contender?: string;
-  /** How many times the figure of the first contender it is. */
+  /** This value as a multiple of the first contender's value. */
   readonly times?: number;
-  /** What has to be known to compare it. */
+  /** Context that a reader needs to compare the value. */
   readonly note?: string;
-  /** What it must not exceed; a run in which it does fails. */
+  /** An upper bound for the value. Exceeding it fails the run. */
   readonly atMost?: number;
 }
 
-/** In milliseconds of this process's monotonic clock. */
+/** A time interval, in milliseconds on this process's monotonic clock. */
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** When this work began and ended. */
+/** Runs `work` and returns when it started and finished. */
 export async function timed(work: () => Promise<unknown>): Promise<Span> {
   const from = performance.now();
   await work();
   return { from, to: performance.now() };
 }
 
-/** What is wrong with rows that are beyond their bound, in words. */
+/** Returns an error message for each row that exceeds its `atMost` bound. */
 export function brokenBounds(rows: readonly Row[]): string[] {
   return rows.flatMap(({ scenario, metric, value, unit, atMost }) =>
     atMost === undefined || value <= atMost
@@ -36,7 +36,7 @@ export function brokenBounds(rows: readonly Row[]): string[] {
   );
 }
 
-/** The middle one, or the mean of the two in the middle; 0 of nothing. */
+/** The middle value, or the mean of the two middle values. Returns 0 for an empty list. */
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length / 2;
@@ -44,19 +44,19 @@ export function median(values: readonly number[]): number {
   return Number.isInteger(middle) ? (upper + (sorted[middle - 1] ?? 0)) / 2 : upper;
 }
 
-/** Nearest rank; 0 of nothing. */
+/** The quantile `q` by the nearest-rank method. Returns 0 for an empty list. */
 export function quantile(values: readonly number[], q: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? 0;
 }
 
-/** Median, 99th percentile and worst of these milliseconds. */
+/** Returns rows for the median, the 99th percentile and the maximum of these latencies. */
 export function latencyRows(scenario: string, metric: string, valuesMs: readonly number[]): Row[] {
   const row = (which: string, value: number): Row => ({ scenario, metric: `${metric} ${which}`, value, unit: 'ms' });
   return [row('p50', median(valuesMs)), row('p99', quantile(valuesMs, 0.99)), row('max', Math.max(...valuesMs))];
 }
 
-/** A table; columns that say nothing are left out. */
+/** Formats rows as an aligned table, leaving out empty columns. */
 export function formatRows(rows: readonly Row[]): string {
   const cells = rows.map(({ scenario, metric, contender = '', value, unit, times, note = '' }) => [
     scenario,

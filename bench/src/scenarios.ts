@@ -39,12 +39,12 @@ export interface BenchOptions {
 
 export interface Scenario {
   readonly summary: string;
-  /** Runs when no scenario is named. */
+  /** Whether the scenario runs when the command line names none. */
   readonly byDefault: boolean;
   readonly measure: (options: BenchOptions) => Promise<Row[]>;
 }
 
-/** By the name on the command line, in the order in which they run. */
+/** All scenarios, keyed by their name on the command line. */
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   life: {
     summary: 'the whole life of jobs, in batches and one by one; with --beside, of two builds in turn',
@@ -158,7 +158,9 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
 };
 
-/** The machine's own figures stand at both ends, so that a change of it meanwhile shows. */
+/**
+ * Runs the named scenarios. The disk's flush latency is measured before and after, to reveal a change during the run.
+ */
 export async function measure(names: readonly string[], options: BenchOptions): Promise<Row[]> {
   const rows: Row[] = measureFdatasync();
   for (const name of names) rows.push(...((await SCENARIOS[name]?.measure(options)) ?? []));

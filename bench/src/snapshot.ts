@@ -10,7 +10,7 @@ import { SteadyStream, WAITING_JOB } from './steady-stream.js';
 
 export interface SnapshotOptions {
   readonly rounds: number;
-  /** Jobs that wait all the time: with those that ended lately they are what a snapshot holds. */
+  /** The number of jobs that stay ready throughout. Together with recently finished jobs they make up the snapshot. */
   readonly waitingJobs: number;
 }
 
@@ -18,24 +18,25 @@ const COORDINATORS = 3;
 const COMMANDS_PER_S = 2_000;
 const BATCH_JOBS = 1_000;
 /**
- * So that the others trim past it soon: half a minute at this load; the default keeps 20,000. Members wait with a trim for one that
- * is connected and at most four times as far behind, so a snapshot has to be taken over within two minutes.
+ * A short log, so that the others soon trim past the killed member: half a minute at this load, where the default is
+ * 20,000 slots. Members delay trimming for a connected member that is at most four times this far behind, so the
+ * snapshot must be transferred within two minutes.
  */
 const KEPT_SLOTS = 5_000;
-/** Until code is compiled and queues are even. */
+/** Time for the JIT compiler to warm up and for queues to settle. */
 const WARM_UP_MS = 10_000;
-/** About as long as the member takes to catch up: rare pauses, such as a collection of garbage, are in both. */
+/** The baseline lasts about as long as the catch-up, so that both include rare pauses such as garbage collection. */
 const BASELINE_MS = 30_000;
 const CAUGHT_UP_SLOTS = 500;
 const CATCH_UP_LIMIT_MS = 300_000;
 const LOOK_INTERVAL_MS = 500;
 
 /**
- * A member that fell behind what the others have in their logs comes back while single submissions go on at 2,000 a second, each
- * a command of its own, to the leader: how long it takes, and what it does to the latency of those submissions.
+ * Restarts a member that has fallen behind the others' trimmed logs, while the leader receives 2,000 single submissions
+ * a second, each a separate command. Measures how long the catch-up takes and its effect on their latency.
  *
- * The one that comes back would have a host of its own. Here it gets the processor time that the others leave, and a disk in memory:
- * what is measured is what it asks of the leader, not what it takes from it as a neighbour.
+ * In production the restarted member has its own host. Here it gets only idle CPU time and a disk in memory, so that we
+ * measure the work it causes on the leader rather than competition for the machine.
  */
 export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> {
   const rounds: Round[] = [];
@@ -71,10 +72,10 @@ export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> 
   ];
 }
 
-/** The member that comes back. */
+/** The member that is restarted and has to catch up. */
 interface Guest {
   id: string | undefined;
-  /** A place in memory where it may have its data. */
+  /** A directory in memory for the member's data. */
   readonly disk: string;
 }
 
@@ -85,7 +86,7 @@ async function onNewCluster<T>(measure: (cluster: LocalCluster, guest: Guest) =>
     coordinators: COORDINATORS,
     agents: 0,
     coordinatorArgs: ['--log-kept-slots', String(KEPT_SLOTS)],
-    // SCHED_IDLE: a processor only while nobody else wants it. `chrt` is part of every Debian.
+    // With SCHED_IDLE the member gets a CPU only while no other process wants it. Every Debian system has `chrt`.
     coordinatorWrapper: (id) => (id === guest.id ? ['chrt', '--idle', '0'] : []),
   });
   try {
@@ -146,7 +147,7 @@ async function oneRound(cluster: LocalCluster, waitingJobs: number, guest: Guest
     const catchUp = { from: startedAtMs, to: performance.now() };
     times = { baseline, catchUp, busyWithoutPercent, busyDuringPercent: busyDuring(), leaderChanges, ...lag };
   } finally {
-    // What is not answered yet counts, too: the longest waits are among it.
+    // Wait for the outstanding submissions too, because they include the longest latencies.
     await load.stop();
   }
   const { baseline, catchUp, ...counted } = times;
@@ -162,14 +163,17 @@ async function oneRound(cluster: LocalCluster, waitingJobs: number, guest: Guest
   };
 }
 
-/** Moves what a member that doesn't run has on its disk. */
+/** Moves a stopped member's data directory, and leaves a symbolic link in its place. */
 async function moveData(from: string, to: string): Promise<void> {
   await cp(from, to, { recursive: true, dereference: true });
   await rm(from, { recursive: true });
   await symlink(to, from);
 }
 
-/** Share of all processors that was busy from the first call to the second; what waits for the disk is not (`os.cpus` leaves it out). */
+/**
+ * Returns a function that reports how busy all CPUs have been since this call, in percent. I/O wait counts as idle;
+ * `os.cpus` doesn't report it.
+ */
 function busyFromHere(): () => number {
   const read = () => {
     const ticks =
@@ -184,7 +188,7 @@ function busyFromHere(): () => number {
   };
 }
 
-/** Kills a member, and resolves when the leader's log no longer has what that one needs next. */
+/** Kills a member, and resolves when the leader has trimmed the log entries that this member needs next. */
 async function fallBehind(
   cluster: LocalCluster,
   { leader, away, load }: { leader: string; away: string; load: SteadyStream },
@@ -203,7 +207,7 @@ async function fallBehind(
   return { lagSlots: trimmed.appliedSlot - before.appliedSlot, lagCommands: load.answered - answeredBefore };
 }
 
-/** Resolves when the member is close to whoever leads, with how often that changed meanwhile. */
+/** Waits until the member has nearly caught up with the leader. Returns the number of leader changes in that time. */
 async function catchUpOf(cluster: LocalCluster, away: string): Promise<number> {
   let leader = '';
   let leaderChanges = 0;
@@ -211,7 +215,7 @@ async function catchUpOf(cluster: LocalCluster, away: string): Promise<number> {
   await untilWithin(
     'the member to catch up',
     async () => {
-      // Each question goes to all members, and is answered by those that are measured.
+      // Poll slowly, because each status request adds load to the members that are being measured.
       await pause(LOOK_INTERVAL_MS);
       const { leaderId, members } = await cluster.status();
       const own = members.find(({ id }) => id === away);

@@ -1,12 +1,12 @@
 import { SynodClient } from '@synod/client';
 import type { Span } from './report.js';
 
-/** Nobody serves it: it waits, and is part of the state that has to be sent. */
+/** A job that no worker can run. It stays ready, and so adds to the size of a snapshot. */
 export const WAITING_JOB = { handler: { handler: 'nobody' } } as const;
-/** Ends by itself, so that the state is as large after a minute of this load as it would be after an hour. */
+/** A job that expires after a second, so that the state doesn't grow however long the load runs. */
 export const PASSING_JOB = { ...WAITING_JOB, scheduleToStartTimeoutMs: 1_000 };
 
-/** Single submissions on one stream at an even pace, whatever becomes of those before. */
+/** Submits single jobs on one stream at a fixed rate, without waiting for earlier responses. */
 export class SteadyStream {
   answered = 0;
   private readonly client: SynodClient;
@@ -31,7 +31,7 @@ export class SteadyStream {
     }, 1);
   }
 
-  /** Of the submissions that were sent within this time and are answered by now. */
+  /** The latencies of the submissions that were sent within this span and have been acknowledged. */
   latenciesMs({ from, to }: Span): number[] {
     return this.answers.filter(({ sentAtMs }) => sentAtMs >= from && sentAtMs < to).map(({ tookMs }) => tookMs);
   }

@@ -10,15 +10,15 @@ import type { Row } from './report.js';
 const BATCH = 100;
 const HANDLER_CAPACITY = 4_000;
 const MAX_UNENDED = 20_000;
-/** How long Redis has no room. */
+/** How long Redis stays out of memory. */
 const FULL_MS = 5_000;
 const KEPT_FOR_MS = 86_400_000;
 const PAGE = 10_000;
 const CATCH_UP_LIMIT_MS = 60_000;
 
 /**
- * Many finished jobs on their way into a Redis with a replica, while it is full for some seconds, killed so that the replica takes over, and
- * killed again: which of them are there in the end.
+ * Streams many finished jobs into a Redis with a replica. Meanwhile Redis runs out of memory for some seconds, is
+ * killed so that the replica takes over, and is killed again. Checks that every job is in Redis at the end.
  */
 export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: number | undefined }): Promise<Row[]> {
   const first = await RealServer.start(redisKind());
@@ -76,7 +76,7 @@ export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: numbe
   }
 }
 
-/** Submits in batches, and begins each trouble when its part of the jobs has been accepted. */
+/** Submits jobs in batches, and triggers the faults at evenly spaced points of the submission. */
 async function submitAll(
   cluster: LocalCluster,
   jobs: number,
@@ -111,7 +111,7 @@ async function unended(client: SynodClient): Promise<number> {
   return waiting + ready + assigned + running;
 }
 
-/** Those whose records are there too. */
+/** The ids of the jobs in the store, excluding any whose record is missing. */
 async function idsIn(store: ReturnType<typeof openRedisTaskStore>): Promise<ReadonlySet<string>> {
   const ids = new Set<string>();
   for (let before: { beforeJobId?: string } = {}; ;) {

@@ -7,23 +7,24 @@ import type { Row } from './report.js';
 
 export interface SubmitOptions {
   readonly rounds: number;
-  /** Of a round; default 10,000. */
+  /** The number of jobs per round. Default: 10,000. */
   readonly jobs: number | undefined;
 }
 
 const COORDINATORS = 3;
 const BATCH_JOBS = 100;
 const BATCHES_IN_FLIGHT = 32;
-/** No worker has it: what is measured is submission alone. */
+/** A job that no worker can run, so that only submission is measured. */
 const JOB = { handler: { handler: 'nobody' } } as const;
 
 /**
- * Submission alone, on three coordinators that flush before they answer: by the bare stream of the API, as a program would write it
- * against the generated types, and by the client library. The ways take turns, so that each meets the same machine.
+ * Measures submission alone, on three coordinators that flush before they respond. It compares the raw gRPC stream,
+ * used through the generated types, with the client library. The methods take turns, so that all see the same machine
+ * conditions.
  */
 export async function measureSubmit({ rounds, jobs = 10_000 }: SubmitOptions): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 });
-  // Both at the leader: a follower passes on what it gets, and that would be measured as well.
+  // Both clients connect to the leader, so that a follower's forwarding isn't part of the measurement.
   const address = cluster.addressOf(await cluster.leader());
   const raw = connect(services.JobService, address, { insecure: false });
   const client = new SynodClient({ addresses: [address] });
@@ -54,7 +55,10 @@ export async function measureSubmit({ rounds, jobs = 10_000 }: SubmitOptions): P
   }
 }
 
-/** A window of batches on one stream: as many as are answered together are written together. */
+/**
+ * Submits over the raw gRPC stream with a sliding window of batches. Each response triggers as many new batches as it
+ * acknowledges.
+ */
 function bareStream(client: JobServiceClient, jobs: number): Promise<void> {
   const stream = client.submitStream();
   const specs = Array.from({ length: BATCH_JOBS }, () => JOB);
@@ -84,7 +88,7 @@ function bareStream(client: JobServiceClient, jobs: number): Promise<void> {
   });
 }
 
-/** `together`: jobs in one call of the library. */
+/** Submits through the client library, `together` jobs per call. */
 async function byLibrary(client: SynodClient, jobs: number, together: number): Promise<void> {
   const submitter = client.submitter({
     maxBatchJobs: BATCH_JOBS,

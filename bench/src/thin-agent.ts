@@ -3,28 +3,30 @@ import { services } from '@synod/wire';
 import type { AgentServiceClient, WireAttemptRefInput, WireHeartbeatResponse, WireSessionResponse } from '@synod/wire';
 
 export interface ThinAgentOptions {
-  /** It begins at the one that its number says, and goes on to the next. */
+  /**
+   * The coordinators' addresses. The agent starts at the index `number`, and moves to the next when its session breaks.
+   */
   readonly addresses: readonly string[];
   readonly number: number;
   readonly workerId: string;
   readonly capacity: number;
-  /** Of the jobs that it is given. */
+  /** The `lostAfterMs` of the jobs that this agent is assigned. */
   readonly lostAfterMs: number;
 }
 
 export const HEARTBEAT_INTERVAL_MS = 1_000;
 
-/** From one session that broke to the next. */
+/** The average delay before a broken session is reopened. */
 const REOPEN_MS = 500;
-/** A coordinator that gives no answer for so long is left. */
+/** How long the agent waits for a coordinator's welcome before it tries the next one. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
 /**
- * What a coordinator sees of an agent, and nothing else: a session and heartbeats on connections of their own, attempts that are held
- * for ever. A thousand of them in one process take less of a processor than a thousand real ones would.
+ * A minimal simulated agent with only what a coordinator sees: a session and heartbeats on separate connections, and
+ * attempts that never finish. A thousand of them in one process need far less CPU than real agents.
  */
 export class ThinAgent {
-  /** Why its session broke last, since this was emptied. */
+  /** Why the agent's session last broke. The caller clears it after reading it. */
   brokenBy = '';
   private readonly incarnation = Date.now();
   private readonly held = new Map<string, WireAttemptRefInput>();
@@ -46,7 +48,7 @@ export class ThinAgent {
     return this.options.workerId;
   }
 
-  /** Resolves when a coordinator has taken it in. */
+  /** Opens a session and resolves when a coordinator has welcomed the agent. */
   start(): Promise<void> {
     return new Promise((resolve) => {
       this.welcomed = resolve;
@@ -54,7 +56,7 @@ export class ThinAgent {
     });
   }
 
-  /** To be called once in each {@link HEARTBEAT_INTERVAL_MS}: sends a heartbeat when a real agent would. */
+  /** Sends a heartbeat if a real agent would. Call it once every {@link HEARTBEAT_INTERVAL_MS}. */
   tick(): void {
     const shortestLeaseMs = this.held.size === 0 ? Infinity : workerLeaseMs(this.options.lostAfterMs);
     const paceMs = heartbeatPaceMs({ intervalMs: HEARTBEAT_INTERVAL_MS, wantedMs: this.wantedMs, shortestLeaseMs });

@@ -3,13 +3,15 @@ import { readFileSync } from 'node:fs';
 import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js';
 import type { Entrance } from './harness/closed-cluster.js';
 
-/** `SYNOD_E2E_MESSAGES=1000000` is the long run; it prints its figures. */
+/** The number of fuzzed requests. Set `SYNOD_E2E_MESSAGES=1000000` for a long run, which also prints statistics. */
 const MESSAGES = Number(process.env['SYNOD_E2E_MESSAGES'] ?? 2_000);
 /** The long run needs more time than jest gives a test. */
 const TEST_LIMIT_MS = MESSAGES > 2_000 ? 600_000 + MESSAGES * 5 : undefined;
 const AT_ONCE = 32;
 
-/** Some bytes flipped, cut, inserted or repeated, as `dice` say. */
+/**
+ * Returns `bytes` with some bytes flipped, cut, inserted or repeated. The random bytes in `dice` choose the mutation.
+ */
 function mutated(bytes: Buffer, dice: Buffer): Buffer {
   const at = dice.readUInt16LE(1) % (bytes.length + 1);
   const head = bytes.subarray(0, at);
@@ -41,7 +43,7 @@ describe('mutated messages at every method and route', () => {
           jobs: (await cluster.status()).jobsByState,
           tokens: await access.tokens(),
           newest: await access.audit().next(),
-          // The age of a ready job grows by itself.
+          // Ignore the age of the oldest ready job, which grows with time.
           queues: (await cluster.client.queues.list()).map((queue) => ({ ...queue, oldestReadyMs: 0 })),
         });
         const before = await state();
@@ -51,7 +53,8 @@ describe('mutated messages at every method and route', () => {
         const send = async (number: number): Promise<void> => {
           const dice = createHash('sha256').update(String(number)).digest();
           const entrance = entrances[number % entrances.length] as Entrance;
-          // Streams that the reader may open would have to be cancelled, which HTTP/2 allows a thousand times.
+          // Watch streams get no valid token: each would have to be cancelled, and HTTP/2 allows only a thousand
+          // cancellations.
           const valid = entrance.name.startsWith('watch') ? '' : reader.token;
           const token = [
             '',

@@ -3,8 +3,8 @@ import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js'
 import type { RawCaller } from './harness/raw-caller.js';
 import { Authority, until } from './index.js';
 
-// Who may call what, written down apart from the coordinator's own table. Whatever is added to the schemas is expected to be refused to all,
-// until it is named here.
+// The expected permissions, written independently of the coordinator's own table. A new RPC or route is expected to be
+// denied to every caller until it is listed here.
 const names = (text: string): string[] => text.trim().split(/\s+/);
 const PUBLIC = names('health readiness openapi logOut');
 const OF_NO_QUEUE = names(
@@ -42,7 +42,10 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   const token = (request: TokenRequest) => closed.cluster.client.access.createToken(request);
 
-  /** Calls them all. Each refusal has the status that goes with its reason, and comes to stand in the coordinator's file. */
+  /**
+   * Calls every endpoint. Checks that each denial has the right status for its reason and is recorded in
+   * `refusals.log`.
+   */
   async function tryAll(caller: RawCaller, secret = '') {
     const before = closed.refusals().length;
     const passed = new Set<string>();
@@ -83,7 +86,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it('shows and changes nothing of another queue', async () => {
     const red = await token({ role: 'operator', queues: ['red'] });
-    // Lists leave out what is of others. A preview of a bare expression is of no queue.
+    // These calls succeed but omit other queues' data. Previewing a bare cron expression involves no queue.
     const filtered = names(
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar',
     );

@@ -44,7 +44,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     const load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: 250, spec: TRUE, token });
     closers.push(() => load.abort());
     load.start();
-    // After a read there, c2 knows the token.
+    // A read at c2 makes sure that c2 has applied the new token.
     await clientOf('', 'c2').queues.list();
     await clientOf(token, 'c2').queues.pause('other');
     expect((await cluster.cli(['cluster', 'access', 'report'])).stdout).toMatch(
@@ -94,7 +94,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(await cluster.client.access.audit({ principal: id }).next()).toMatchObject({
       value: { detail: 'invitation' },
     });
-    // With the key alone, as a coordinator would ask that still takes the cluster for open.
+    // This client has the cluster key but no token, like a coordinator that still believes the cluster is open.
     const bare = new SynodClient({
       addresses: [cluster.addressOf('c1')],
       token: '',

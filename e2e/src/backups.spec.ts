@@ -56,7 +56,7 @@ describe('backups that coordinators make by themselves', () => {
   });
 
   it('a leader that is killed in the midst of one leaves no command behind, and the next leader makes it', async () => {
-    // The first one hangs; the others store what they get.
+    // The first backup command hangs. Later ones store the backup.
     const first = join(backups, 'first');
     const command = `if mkdir ${first}; then echo $$ > ${first}/pid; exec sleep 600; fi; cat > ${backups}/new && mv ${backups}/new "${backups}/$SYNOD_BACKUP_NAME"`;
     const jobId = await startWithJob(['--backup-command', command]);

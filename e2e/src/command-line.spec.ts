@@ -4,7 +4,7 @@ import { LocalCluster } from './harness/cluster.js';
 import { AppProcess } from './harness/processes.js';
 import { until } from './harness/until.js';
 
-/** The command line on a real cluster; its help and its many errors have tests of their own in apps/cli. */
+/** Tests the CLI against a real cluster. Its help and error messages are tested in apps/cli. */
 describe('synod on a cluster (3 coordinators, 2 agents)', () => {
   let cluster: LocalCluster;
 
@@ -90,14 +90,14 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
       '--',
       'sh',
       '-c',
-      // Not `kill -0`, which finds a dead process too, until the host's init has reaped it.
+      // `kill -0` won't do here: it also finds a dead process until init has reaped it.
       `for p in $(cat ${pids}); do grep -s '^State:.[^ZX]' /proc/$p/status; done; true`,
     ]);
     expect(alive.stdout).toBe('');
   });
 
   it('submit, wait, show and logs tell of one job', async () => {
-    // Each line is written when the one before has arrived: beside the working directory lies the output.
+    // To fix the order, the job waits until each line is in its output file, which is next to its working directory.
     const arrived = (stream: string): string => `until [ -s ../${stream}.0 ]; do sleep 0.01; done`;
     const script = `echo text; ${arrived('stdout')}; echo error >&2; ${arrived('stderr')}; echo more; exit 3`;
     const submitted = await cluster.cli(['submit', '--output', 'json', '--', 'sh', '-c', script]);

@@ -13,7 +13,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
-  /** Loaded once, before the kill: all that follows is reached by clicks. */
+  /** This tab is loaded once, before the leader is killed. The tests then navigate only by clicking. */
   let page: Page;
   let following: Page;
   let ofAnotherSite: Page;
@@ -45,7 +45,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     following = await visitor.open(`${base}/jobs/${jobId}`);
     ofAnotherSite = await visitor.open(`${base.replace('127.0.0.1', 'console.localhost')}/jobs?queue=x`, cluster.token);
     withoutCookie = await visitor.open(`${base}/jobs?queue=x`);
-    // As if the others were on hosts of another site.
+    // Simulates other coordinators on a different site, to which the browser wouldn't send the cookie.
     await withoutCookie.route(
       (url) => url.origin !== base && url.pathname === '/v1/me',
       (route) => (withoutCookie.url().startsWith(base) ? route.fulfill({ status: 401 }) : route.continue()),
@@ -55,7 +55,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await cluster.process(killed).end('SIGKILL');
   });
   afterEach(async () => {
-    // A dialog that a failed test left open would fail the others.
+    // Close any dialog that a failed test left open, or the later tests would fail too.
     await page.keyboard.press('Escape');
     expect(visitor.faults.splice(0)).toEqual([]);
   });
@@ -142,7 +142,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await follow(page, 'Schedules');
     await press(page, 'New schedule');
     await fill(page, { Name: 'backup', 'Shell command': 'echo saved', 'Time zone': 'Europe/Berlin' });
-    // There is no 02:30 on that day.
+    // 02:30 doesn't exist on the day that the clocks go forward.
     await see(page.getByRole('list', { name: 'Clocks go forward' }), '03:00:00');
     await confirm(page, 'Save');
     await press(page, 'Pause', 'Pause it', 'Run now', 'Run it');
@@ -204,7 +204,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     const leader = await cluster.leader(living);
     const next = living.find((id) => id !== leader) ?? '';
     await press(region(next), 'Make leader');
-    // A member that is short of processor time refuses for a while, and the dialog stays.
+    // A member that is short of CPU time refuses the handover for a while. The dialog stays open, so retry.
     await until('the lead handed over', async () => {
       const [answer] = await Promise.all([
         page.waitForResponse((it) => it.request().method() === 'POST'),

@@ -11,7 +11,7 @@ const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const RARELY = { cron: '0 0 29 2 *' };
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
 
-/** Has much that no form shows, and values that YAML would read as something else. */
+/** A job spec with many fields that no form shows, and with strings that YAML would parse as other types. */
 const ELABORATE: JobSpec = {
   exec: {
     command: 'report',
@@ -65,7 +65,7 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     await cluster.stop();
   });
 
-  /** What is wrong with the page, wide and light, and on a phone in the dark. */
+  /** Returns the page's problems, checked on a wide screen in light mode and on a phone in dark mode. */
   async function flaws(): Promise<string[]> {
     await page.locator('[aria-busy]').first().waitFor({ state: 'detached' });
     const found = (await page.locator('img, b').count()) > 0 ? ['text became markup'] : [];
@@ -148,7 +148,7 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     expect(readFileSync(await download.path()).length).toBe(8_000_000);
   });
 
-  /** Downloads the page's job file, and submits it after something else was done. */
+  /** Downloads the page's job file, runs `meanwhile`, and then submits the file. */
   async function submitJobFile(meanwhile: () => Promise<unknown>): Promise<void> {
     await press(page, 'Job file');
     const [download] = await Promise.all([page.waitForEvent('download'), follow(page, 'Download it')]);
@@ -218,7 +218,7 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     const { token } = await cluster.client.access.createToken({ role: 'reader', name: 'ann' });
     const { jobId } = await cluster.client.submit({ ...sh('true'), delayMs: 3_600_000 });
     const reader = await Visitor.of(browser);
-    // As on browsers of some phones: it is live all the same.
+    // Some mobile browsers have no SharedWorker. Live updates must still work there.
     await reader.context.addInitScript('delete window.SharedWorker');
     const tab = await reader.open(`${base}/jobs/${jobId}`, token);
     await see(tab, 'ann: reader', 'Why it waits');

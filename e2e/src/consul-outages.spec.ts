@@ -94,7 +94,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
       await registry.ready();
     };
     await Promise.all([startRegistry(0), startRegistry(1)]);
-    // It knows two registries, and coordinators from them alone.
+    // This agent is given only two registries, and has to discover the coordinators through them.
     const third = await cluster.startAgent('w3', ['--registry', addresses.join(','), '--labels', 'third=yes']);
     const onThird = { workerLabels: { third: 'yes' } };
     await cluster.workersOnline(3);
@@ -107,7 +107,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     }
     const [frozen, other] = consuls.clients as [ConsulNode, ConsulNode];
     frozen.freeze();
-    // On the other host there are c3 and w2.
+    // Only c3 and w2 are on the other host.
     await passing('synod-worker', 1, [other]);
     await passing('synod-coordinator', 1, [other]);
     expect((await cluster.client.workers()).map(({ workerId, state }) => [workerId, state])).toEqual(
@@ -132,7 +132,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     await passing('synod-worker', 2);
   }
 
-  /** Each of these Consul agents sees so many instances whose checks pass. */
+  /** Waits until each Consul agent in `seenBy` reports `count` instances of the service with passing checks. */
   async function passing(service: string, count: number, seenBy = consuls.clients): Promise<void> {
     await until(`${String(count)} passing ${service}`, async () => {
       const seen = await Promise.all(
@@ -166,7 +166,10 @@ async function expectOneAttemptEach(cluster: LocalCluster, { jobIds, gate }: Lon
   expect(jobs.map(({ attempts }) => attempts.map(({ state }) => state))).toEqual(jobIds.map(() => ['succeeded']));
 }
 
-/** All checks of Synod's services on this agent fail now; their owners let them pass again. */
+/**
+ * Marks all checks of Synod's services on this Consul agent as failing. Synod's processes then set them to passing
+ * again.
+ */
 async function flap(node: ConsulNode): Promise<void> {
   const checks =
     await node.get<Record<string, { readonly CheckID: string; readonly ServiceName: string }>>('agent/checks');

@@ -74,7 +74,7 @@ itself(
     });
 
     async function makeToken(): Promise<string> {
-      // ACLs are there a moment after the leader is.
+      // Consul's ACL system becomes ready shortly after a leader is elected, so retry.
       return until('ACLs', async () => {
         await ask('PUT', '/v1/acl/policy', { Name: PREFIX, Rules: RULES }).catch(() => undefined);
         const made = await ask<{ SecretID?: string }>('PUT', '/v1/acl/token', { Policies: [{ Name: PREFIX }] });
@@ -101,7 +101,10 @@ itself(
   },
 );
 
-/** Throwaway ones for 127.0.0.1: `ca.pem`, and `member.pem` with `member.key` for servers and clients alike. */
+/**
+ * Creates throwaway certificates for 127.0.0.1: `ca.pem`, and `member.pem` with `member.key` for both servers and
+ * clients.
+ */
 function makeCertificates(cwd: string): void {
   const openssl = (...args: string[]): void => {
     execFileSync('openssl', args, { stdio: 'pipe', cwd });

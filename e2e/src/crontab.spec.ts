@@ -12,10 +12,10 @@ interface ImportedLine {
 }
 
 const HOST = 'box-1';
-/** An agent that is root runs a job as anybody, another one as itself. */
+/** The user that the jobs run as. An agent running as root can switch to any user; other agents can't switch. */
 const [USER, HOME] = process.getuid?.() === 0 ? ofPasswd('daemon') : ofPasswd(userInfo().username);
 
-/** As Debian installs it (cron 3.0pl1-162). */
+/** The system crontab that Debian installs (cron 3.0pl1-162). */
 const DEBIAN = `# /etc/crontab: system-wide crontab
 # Unlike any other crontab you don't have to run the \`crontab'
 # command to install the new version when you edit this file
@@ -39,7 +39,7 @@ PATH=/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin
 describe('synod import crontab (1 coordinator, 2 agents, one of them labelled with its host)', () => {
   let cluster: LocalCluster;
   let receivers: Receivers;
-  /** Where jobs of any user may write. */
+  /** A directory that jobs of any user can write to. */
   let out: string;
 
   beforeAll(async () => {
@@ -58,7 +58,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     rmSync(out, { recursive: true, force: true });
   });
 
-  /** Writes the file, imports it and returns what is said of its lines. */
+  /** Writes a crontab file, imports it, and returns the import's report for each line. */
   async function imported(name: string, text: string, flags: readonly string[], status = 0): Promise<ImportedLine[]> {
     const path = join(cluster.directory, name);
     writeFileSync(path, text);

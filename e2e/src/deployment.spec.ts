@@ -55,7 +55,10 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       await hosts.close();
     });
 
-    /** As a reader would: words that were printed are pasted, and a shell keeps its functions. Gives what the last block printed. */
+    /**
+     * Runs a section's blocks as a reader would: printed join tokens are pasted into later blocks, and shell functions
+     * persist. Returns the last block's output.
+     */
     async function follow(heading: string): Promise<string> {
       let printed = '';
       for (const block of below(heading)) {
@@ -63,7 +66,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
         const script = `. ./functions\n${text}\ndeclare -f > functions`;
         printed = (await Promise.all(hostsOf(block).map((host) => hosts.run(host, script)))).join('');
         for (const [word, role = ''] of printed.matchAll(/^synod1\/(\w+)\S+/gm)) words.set(role.toUpperCase(), word);
-        // This process is a client that takes each step too.
+        // The test process is a client too, so it reloads its TLS files after each step.
         refreshTlsFiles();
         await load?.firstAnswersSince(performance.now());
         followed.push(block);
@@ -128,7 +131,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       expect(certificates().filter((it) => !new X509Certificate(it).verify(publicKey))).toEqual([]);
       expect(HOSTS.filter((host) => textOf(host, `${folderOf(host)}/ca.pem`) !== authority)).toEqual([]);
 
-      // After it no connection is left that began under the old authority.
+      // After a rolling restart, no connection remains that was opened under the old certificate authority.
       await follow('Rolling restart');
       expect((await members()).filter((it, index) => it.incarnation === before[index]?.incarnation)).toEqual([]);
       await load.stop();
@@ -136,11 +139,11 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       expect(await cluster.wait(load.jobIds.at(-1) ?? '')).toMatchObject({ state: 'succeeded' });
       expect(followed).toEqual(blocks);
 
-      // b has no key and asks a.
+      // Coordinator b doesn't have the certificate authority's key, so it asks a for the invitation.
       const word = await hosts.run('a', 'synod cluster invite --context default --address b:7401 --role coordinator');
       expect(word).toContain('/coordinator/1/a:7601/');
 
-      // A line of the authority's key is in no data directory, log or backup.
+      // The certificate authority's private key must not appear in any data directory, log or backup.
       await hosts.run('a', 'synod cluster backup /run/shared/cluster.backup');
       const [, , line = ''] = textOf('a', '/run/home/new-ca/ca.key').split('\n');
       const search = `grep -rlF --exclude ballast -e '${line}' /var/lib/synod-coordinator /run/shared /etc/synod || true`;

@@ -20,7 +20,7 @@ describe('synod dev', () => {
 
   beforeAll(async () => {
     directory = createWorkDirectory('synod-dev-');
-    // B is the registry; B+1 to B+3 are coordinators.
+    // The registry listens on the base port, and the coordinators on the next three ports.
     basePort = await until('four ports in a row', async () => {
       const [port = 0] = await freePorts(1);
       return port < 60_000 ? port : undefined;
@@ -51,7 +51,7 @@ describe('synod dev', () => {
     const leader = processes.find(({ id }) => id === leaderId);
     process.kill(leader?.pid ?? 0, 'SIGKILL');
     const others = processes.filter(({ id }) => id !== leaderId).map(({ pid }) => pid);
-    // As from a terminal that closes: it ends none of them.
+    // SIGHUP, which a closing terminal sends, must not stop any of these processes.
     for (const pid of [first.pid, ...others]) process.kill(pid, 'SIGHUP');
     const after = await client.submit({ exec: { command: 'echo', args: ['after'] } });
     expect((await client.wait(after.jobId)).state).toBe('succeeded');
@@ -59,7 +59,7 @@ describe('synod dev', () => {
     await until('the job runs', async () => (await client.get(lost.jobId)).state === 'running' || undefined);
     expect((await first.end('SIGKILL')).signal).toBe('SIGKILL');
 
-    // At once: what the killed one had started ends with it, jobs too.
+    // An immediate restart works, because the processes and jobs of the killed `synod dev` exit with it.
     const second = startDev(data);
     await second.line('ready');
     expect((await client.get(jobId)).state).toBe('succeeded');

@@ -30,7 +30,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       hosts.start(host, command.replace('--id c1', `--id ${id}`).replace('--advertise a', `--advertise ${host}`));
     const startAgain = (host: string, id: string) => start(host, id, first.replace(/ --initial-members \S+/, ''));
     const joinAs = async (host: string, id: string, more = '') => {
-      // On a busy machine a notice comes before it.
+      // On a busy machine, the CLI may print a notice before the join token.
       const word = (await hosts.run(commandOf(OPERATIONS, 'synod cluster invite'))).replace(/^synod: .*$/gm, '').trim();
       const command = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c4').replace('WORD', word);
       await hosts.start(host, command.replace('--id c4', `--id ${id}`).replace('d:7401', `${host}:7401`) + more);
@@ -74,7 +74,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await joinAs('d', 'c4', ' --replaces c2');
       await voters(client, 'c1', 'c3', 'c4');
 
-      // Two of three are lost. Once there is a new cluster, they come back after all.
+      // Two of three members are lost. They come back after a new cluster has been recovered from the survivor.
       await hosts.crash('a', 'c', 'd');
       await hosts.start('a', commandOf(DISASTER, 'synod cluster recover'));
       await servesAgain();
@@ -85,7 +85,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       await Promise.all([joinAs('b', 'c5'), joinAs('c', 'c6')]);
       await voters(client, 'c1', 'c5', 'c6');
 
-      // All are lost, and the backup is restored on another host, which gets the name of the first.
+      // All members are lost. The backup is restored on another host, which takes over the first host's name.
       await servesAgain();
       const backedUp = load.jobIds.slice(sinceRecovery);
       const go = join(hosts.directory, 'go');
@@ -93,7 +93,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       const running = await client.submit({ ...spec, exec: untilGo });
       await hasRun(running.jobId);
       await hosts.run(commandOf(DISASTER, 'synod cluster backup').replace('/backups/', ''));
-      // The backup has it as running. It must not be sent to its worker once more, under the same token.
+      // The backup records this job as running. After the restore, it must not be sent to its worker again with the
+      // same fencing token.
       writeFileSync(go, '');
       await client.wait(running.jobId);
       await servesAgain();
@@ -106,10 +107,11 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       expect(found.map(({ jobId }) => jobId)).toEqual(backedUp);
       expect(await hosts.run(commandOf(DISASTER, 'synod cluster release'))).toContain('released');
       await servesAgain();
-      // The agents have found it without a restart.
+      // The agents find the restored cluster without being restarted.
       await hasRun(load.jobIds.at(-1) ?? '');
 
-      // The same backup once more, beside it: the later cluster counts higher, and its worker doesn't serve the earlier one.
+      // Restore the same backup again as a second cluster. The newer cluster gets a higher base, and its worker doesn't
+      // serve the older cluster.
       await hosts.start('e', restore.replace('a:7401', 'e:7401'));
       await hosts.run('SYNOD_ADDRESS=e:7401 synod cluster release');
       const second = hosts.client('e');

@@ -26,7 +26,10 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     new Set(await Promise.all(ids.map(async (id) => (await cluster.client.get(id)).state)));
   const killAll = (...ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
-  /** The backup comes through a pipe that withholds its last byte, so the restore has begun and can't end. */
+  /**
+   * Kills a coordinator during a restore. The backup comes through a pipe that withholds its last byte, so the restore
+   * can't finish.
+   */
   async function killInRestore(id: string, file: string, args: readonly string[]): Promise<void> {
     const fifo = cluster.dataOf('fifo');
     execFileSync('mkfifo', [fifo]);
@@ -46,7 +49,7 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     const once = await submit(1, { ...QUICK, delayMs: 3_600_000, mode: 'atMostOnce' });
     const file = join(cluster.dataOf('backup'));
     const env = { SYNOD_BACKUP_KEY: 'a passphrase' };
-    // Others go on submitting: the backup is of one moment.
+    // Jobs are submitted during the backup, which must still capture a single point in time.
     const meanwhile = submit(200, QUICK);
     expect(await cluster.cli(['cluster', 'backup', file], { env })).toMatchObject({ status: 0 });
     await meanwhile;
@@ -85,7 +88,8 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     const [next = ''] = await submit(1, QUICK);
     expect((await cluster.client.wait(next)).state).toBe('succeeded');
 
-    // A majority of the old one: by themselves they serve, and would give its jobs out again. The worker knows better, and so does their status.
+    // Restart a majority of the old cluster. It can elect a leader and would assign its jobs again, but the worker
+    // refuses it, and its status reports that.
     const old = ['c1', 'c2'];
     await killAll('c3');
     await Promise.all(old.map((id) => cluster.startMember(id)));

@@ -3,7 +3,9 @@ import { FlushFault, LocalCluster, mountMissing, SmallDisk, straceMissing, until
 import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
 const MIB = 1024 * 1024;
-/** A coordinator does not lead with less than a tenth of a disk so small, and writes nothing with less than 3 %. */
+/**
+ * On a disk this small, a coordinator won't lead with less than 10 % free, and stops writing with less than 3 % free.
+ */
 const DISK_MIB = 512;
 const LOW_BYTES = 30 * MIB;
 const ROOMY_BYTES = DISK_MIB * MIB;
@@ -19,7 +21,7 @@ const withMount = noMount === undefined ? it : it.skip;
 
 describe('cluster (3 coordinators) under load, and one disk', () => {
   let cluster: LocalCluster;
-  /** Where c1 has its data, in the tests that need it. */
+  /** The small disk that holds c1's data, in the tests that need one. */
   let disk: SmallDisk | undefined;
 
   async function start(onSmallDisk = false): Promise<LoadUnderTest> {
@@ -86,7 +88,7 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
     async () => {
       const load = await start(true);
       disk?.leaveFree(LOW_BYTES);
-      // The replica learns it from its next tick, a moment after the watch of the disk.
+      // The replica learns of the low disk on its next tick, shortly after the disk monitor does.
       await until('c1 to say that its disk is low, and not to lead for that', async () => {
         const said = await member('c1');
         return said?.diskState === 'low' && !said.happy && said.unfitReason === 'disk' ? true : undefined;
@@ -101,7 +103,8 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       });
       await load.servesAgain();
       expect(await cluster.leader()).not.toBe('c1');
-      // Seen in time it takes no part; a write that is under way ends it, also just after it has said so. It never hangs.
+      // If c1 notices the full disk in time, it stops participating. If a write is in progress, c1 exits, possibly just
+      // after reporting the full disk. It never hangs.
       await untilPasses('c1 to report its full disk, or to have ended', async () => {
         expect(await member('c1')).toMatchObject(
           cluster.process('c1').isRunning ? { diskState: 'full' } : { role: 'unreachable' },

@@ -13,7 +13,7 @@ interface Request {
   readonly failedJobId: string | undefined;
 }
 
-/** Each example on a real cluster: what it does, not that it is accepted. */
+/** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
 describe('job files about failures, time-outs, keys and workers (3 coordinators, 2 agents)', () => {
   const requests: Request[] = [];
   let server: Server;
@@ -54,7 +54,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
         return attempts.slice(1).map(({ assignedAtMs }, at) => assignedAtMs - (attempts[at]?.finishedAtMs ?? 0));
       }),
     );
-    // The time of an end is its worker's, that of an assignment the log's: on one host they are those of one clock.
+    // Finish times come from the worker's clock and assignment times from the log's. On one host they are comparable.
     const least = [
       [300, 300],
       [300, 600],
@@ -69,7 +69,8 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
   });
 
   it('timeouts.yaml: what runs for too long is ended, tried again only where that is of use, and not started too late', async () => {
-    // On a busy machine the time-out can come before the stubborn shell has set its trap. The shell writes its line after that.
+    // On a busy machine the timeout can fire before the shell has set its SIGTERM trap. Retry until the line that the
+    // shell writes after the trap appears.
     const jobIds = await until('a stubborn job that ignores SIGTERM', async () => {
       const submitted = await examples.submit('timeouts.yaml');
       await examples.ended(submitted);

@@ -5,7 +5,7 @@ import { LocalCluster } from './harness/cluster.js';
 import { Examples } from './harness/examples.js';
 import { until } from './harness/until.js';
 
-/** Each example on a real cluster: what it does, not that it is accepted. */
+/** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
 describe('job files (3 coordinators, 2 agents)', () => {
   let cluster: LocalCluster;
   let examples: Examples;
@@ -84,7 +84,8 @@ describe('job files (3 coordinators, 2 agents)', () => {
     const assignedAtMs = jobs
       .filter(({ spec }) => spec.queue === 'slow')
       .map(({ attempts }) => attempts[0]?.assignedAtMs ?? 0);
-    // A burst of two, then one each half second: the fifth is assigned 1.5 s after the first, or later.
+    // The rate limit allows a burst of two, then one job per half second. So the fifth is assigned at least 1.5 s after
+    // the first.
     expect(Math.max(...assignedAtMs) - Math.min(...assignedAtMs)).toBeGreaterThan(1_200);
   });
 

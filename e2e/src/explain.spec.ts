@@ -4,7 +4,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 import { until } from './harness/until.js';
 
-/** A real cluster on which jobs wait; what `synod job explain` names is carried out word for word. */
+/** Makes jobs wait on a real cluster, then runs the remedies that `synod job explain` suggests, exactly as printed. */
 describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
   let cluster: LocalCluster;
   let marks: string;
@@ -28,7 +28,10 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
 
   let last = 0;
 
-  /** A job that runs until it is cancelled, and says so in a file; its id, and that file. */
+  /**
+   * Submits a job that writes a marker file and then runs until it is cancelled. Returns the job's id and the file's
+   * path.
+   */
   async function submit(...flags: readonly string[]): Promise<{ readonly jobId: string; readonly mark: string }> {
     const mark = join(marks, String((last += 1)));
     const script = `echo x >> ${mark}; sleep 600`;
@@ -42,7 +45,7 @@ describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
     return jobId;
   }
 
-  /** Does what each hindrance names, by the command line, and waits until the job has started. */
+  /** Runs the suggested remedy for each pending reason through the CLI, and waits until the job has started. */
   async function follow(
     { jobId, mark }: { readonly jobId: string; readonly mark: string },
     codes: readonly string[],

@@ -52,7 +52,7 @@ describe('an export of a cluster', () => {
   });
 });
 
-/** What the clusters say themselves, without the file's words. */
+/** Reads a cluster's schedules and queues through the API, independently of the export format. */
 async function specsOf({ client }: LocalCluster): Promise<Record<string, unknown>> {
   const specs: Record<string, unknown> = {};
   for await (const { scheduleId, spec, paused } of client.schedules.list()) specs[scheduleId] = { spec, paused };

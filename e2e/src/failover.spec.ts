@@ -21,7 +21,7 @@ interface Line {
 describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   let cluster: LocalCluster;
   let journal: string;
-  /** Key in the journal by acknowledged job id. */
+  /** Maps each acknowledged job's id to its key in the journal. */
   const acknowledged = new Map<string, string>();
 
   beforeAll(async () => {
@@ -47,7 +47,7 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     expect(killedLeader).not.toBe('');
 
     const repeated = jobs.filter((job) => job.attempts.length > 1);
-    // Only what the killed agent held was run again.
+    // Only jobs that were on the killed agent ran again.
     expect(
       repeated
         .flatMap((job) => job.attempts.slice(0, -1).map((attempt) => attempt.workerId))
@@ -100,7 +100,9 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     return leader;
   }
 
-  /** Kills the agent that runs the long job. The job's first attempt never ends, so the kill is certain to meet it. */
+  /**
+   * Kills the agent that runs the long job. The job's first attempt never finishes, so the kill always interrupts it.
+   */
   async function submitTenAndKillAgent(from: number): Promise<string> {
     const jobId = await submitTen(from, 'if [ "$SYNOD_ATTEMPT" = 1 ]; then sleep 600; fi', { priority: 1 });
     await untilRunning(cluster.client, [jobId]);
@@ -123,7 +125,7 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
   }
 });
 
-/** In the order of the file, an attempt's lines stand together, and tokens rise from attempt to attempt. */
+/** Asserts that attempts don't interleave in the journal, and that fencing tokens rise from one attempt to the next. */
 function expectNoOverlap(lines: readonly Line[]): void {
   let token = -1n;
   let open: bigint | undefined;

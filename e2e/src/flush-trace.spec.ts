@@ -8,7 +8,7 @@ const COORDINATORS = 3;
 const QUORUM = 2;
 const SAMPLES = 10;
 
-/** One system call of one coordinator, in seconds of Unix time. */
+/** One traced system call of a coordinator. Times are in seconds since the Unix epoch. */
 interface SystemCall {
   readonly name: string;
   readonly text: string;
@@ -33,7 +33,7 @@ const hasStrace = (() => {
       coordinators: COORDINATORS,
       agents: 0,
       coordinatorWrapper: (id, directory) => [
-        // -D: the tracer stays behind, so that the coordinator is our child and gets our signals.
+        // With -D, strace runs as a grandchild, so the coordinator is our direct child and receives our signals.
         'strace',
         '-D',
         '-ff',
@@ -81,12 +81,15 @@ const hasStrace = (() => {
   });
 });
 
-/** When the first bytes that name the job left this coordinator: nobody can know its id before. */
+/** When this coordinator first sent the job's id on a socket. No client can know the id before then. */
 function firstSent(calls: readonly SystemCall[], jobId: string): number {
   return calls.find(({ text }) => isSocket(text) && text.includes(jobId))?.beganAt ?? Infinity;
 }
 
-/** When the record with the marker was flushed here: written, then fdatasync, then the synchronous write of the meta page. */
+/**
+ * When the record with the marker became durable on this coordinator: after its write, an fdatasync and the synchronous
+ * write of the meta page.
+ */
 function durableAt(calls: readonly SystemCall[], marker: string): number {
   const ofLog = calls.filter(({ text }) => isLogFile(text));
   const written = ofLog.find(({ name, text }) => name !== 'fdatasync' && text.includes(marker));
@@ -97,7 +100,7 @@ function durableAt(calls: readonly SystemCall[], marker: string): number {
   return meta?.endedAt ?? Infinity;
 }
 
-/** The tracer writes what a descriptor is behind its number. */
+/** Whether a traced call is on a file of the log. `strace -y` prints each descriptor's path after its number. */
 function isLogFile(text: string): boolean {
   return /^\d+<[^>]*\/log\//.test(text);
 }
@@ -106,7 +109,7 @@ function isSocket(text: string): boolean {
   return /^\d+<socket:/.test(text);
 }
 
-/** All calls of a coordinator's threads, by their beginning. */
+/** Returns the system calls of all threads of a coordinator, sorted by start time. */
 function readTrace(directory: string, id: string): SystemCall[] {
   return readdirSync(directory)
     .filter((file) => file.startsWith(`trace-${id}.`))

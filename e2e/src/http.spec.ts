@@ -4,10 +4,10 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, runToEnd, until, untilPasses } from './index.js';
 import { ResumingEvents } from './harness/event-stream.js';
 
-/** Lines of the job that is followed while its coordinator dies, and how long each takes. */
+/** The number of lines printed by the job whose output is streamed while a coordinator is killed. */
 const LINES = 150;
 const LINE_SECONDS = 0.03;
-/** Jobs whose events are watched meanwhile. */
+/** The number of jobs whose events are watched while a coordinator is killed. */
 const JOBS = 60;
 
 describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
@@ -25,7 +25,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       headers: { 'content-type': 'application/json', ...headers },
     });
 
-  /** As a client would: the next coordinator, until one takes it; the key makes it one job. */
+  /** Tries the coordinators in turn until one accepts the job. The idempotency key prevents duplicates. */
   async function submit(bases: readonly string[], spec: object, key: string): Promise<string> {
     for (let turn = 0; ; turn += 1) {
       try {
@@ -34,7 +34,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
           return ((await response.json()) as { jobId: string }).jobId;
         if (response.status !== 503) throw new TypeError(`${String(response.status)} ${await response.text()}`);
       } catch (error) {
-        // A connection that was refused or broke; what it was is told with the cause.
+        // `fetch` sets `cause` when a connection is refused or broken. Only those errors are retried.
         if ((error as { cause?: unknown }).cause === undefined) throw error;
       }
     }
@@ -58,7 +58,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     const leader = await cluster.leader();
     const ids = [leader, ...cluster.coordinatorIds().filter((id) => id !== leader)];
     const bases = ids.map((id) => cluster.httpOf(id));
-    // The second half comes after the leader's death, however long that takes.
+    // The job prints the second half of its lines only after the leader is dead, however long that takes.
     const leaderIsDead = join(cluster.directory, 'leader-is-dead');
     const halfTime = `while [ $i = ${String(LINES / 2)} ] && [ ! -e ${leaderIsDead} ]; do sleep 0.05; done`;
     const script = `for i in $(seq ${String(LINES)}); do echo "line $i"; sleep ${String(LINE_SECONDS)}; ${halfTime}; done`;

@@ -24,7 +24,7 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     (
       await call(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) })
     ).json();
-  /** No worker has their handler. */
+  /** Submits jobs that stay ready, because no worker has their handler. */
   const backlog = (queue: string, count: number) =>
     cluster.client.submitMany(
       Array.from({ length: count }, () => ({ queue, handler: { handler: `Render-${queue}` } })),

@@ -3,7 +3,7 @@ import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
 
 const ROUNDS = 3;
 
-/** Safety only; how long it takes is for `npm run bench -- failover`. */
+/** These tests check safety only. `npm run bench -- failover` measures how long a failover takes. */
 describe('cluster (3 coordinators) under load whose leader is lost again and again', () => {
   let cluster: LocalCluster;
 
@@ -11,7 +11,7 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
   });
 
-  // A test that fails must leave a whole cluster to the next one.
+  // Restore all coordinators, so that a failed test doesn't break the next one.
   afterEach(async () => {
     LoadUnderTest.abortAll();
     for (const [id, process] of cluster.processes) {

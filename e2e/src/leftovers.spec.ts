@@ -31,7 +31,7 @@ describe('a program that starts a cluster for itself', () => {
   });
 });
 
-/** Command lines of running processes that have this in them. */
+/** Returns the command lines of running processes that contain `text`. */
 function commandsWith(text: string): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -39,7 +39,7 @@ function commandsWith(text: string): string[] {
       try {
         return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
       } catch {
-        // It ended meanwhile.
+        // The process has already exited.
         return '';
       }
     })

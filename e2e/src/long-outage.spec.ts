@@ -14,13 +14,13 @@ import {
 } from './index.js';
 import { outageMs } from './harness/outage.js';
 
-/** Longer than the shortest `lostAfter`, with time for the job to run elsewhere. */
+/** The outage is longer than the shortest `lostAfter`, and leaves time for the job to run on another worker. */
 const OUTAGE_MS = outageMs(12);
 const TEN_MINUTES_MS = 600_000;
 const SHORTEST_MS = 3_000;
 
 /**
- * Two clusters side by side, so that the time of the outage is spent once.
+ * Two clusters run side by side, so that the tests wait through the outage only once.
  * `npm run bench -- recovery` measures how soon the job of a frozen agent moves.
  */
 describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_000)} s`, () => {
@@ -48,7 +48,7 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     const gate = new Gate(cluster.directory);
     const script = `${gate.waitCommand}; echo lived on`;
     const patient = { lostAfterMs: TEN_MINUTES_MS, exec: { command: 'sh', args: ['-c', script] } };
-    // As many as it takes until the same worker has one.
+    // Submit jobs until one lands on the same worker.
     const living = await until('a patient job at the same worker', async () => {
       const { jobId } = await cluster.client.submit(patient);
       return (await workerOf(cluster, jobId)) === workerId ? jobId : undefined;
@@ -65,7 +65,7 @@ describe(`clusters (3 coordinators) through an outage of ${String(OUTAGE_MS / 1_
     // The agent was frozen, so it was the guard that ended the old attempt before the new one wrote.
     expect(files.overlaps(['lapses'])).toEqual([]);
     await cluster.workersOnline(2);
-    // It takes new work, and what had not lapsed ends here with its own attempt.
+    // The thawed worker accepts new work, and the job whose lease didn't expire finishes in its original attempt.
     await until('new work at the worker that was frozen', async () => {
       const { jobId } = await cluster.client.submit({ exec: { command: 'true' } });
       const [attempt] = (await cluster.client.wait(jobId)).attempts;

@@ -16,7 +16,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     await load.servesAgain();
     await cluster.process('c2').end('SIGKILL');
     rmSync(cluster.dataOf('c2'), { recursive: true });
-    // Again, and it is no better: it must not become a member by being stubborn.
+    // Try twice: a coordinator that lost its data must not regain membership just by restarting again.
     for (const _attempt of [1, 2]) {
       await expect(cluster.startCoordinator('c2')).rejects.toThrow(
         /\(3\).* c2 with another data directory.*--replaces c2/,
@@ -38,7 +38,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     const leader = await cluster.leader();
     const away = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
     await cluster.process(away).end('SIGKILL');
-    // It can't have had more than this.
+    // An upper bound on the slots that the killed member has applied.
     const before = Math.max(...(await cluster.status()).members.map(({ appliedSlot }) => appliedSlot));
     await until('the others to trim their logs past it', async () => {
       const others = (await cluster.status()).members.filter(({ id }) => id !== away);
@@ -49,7 +49,7 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     const back = await until(`${away} to answer`, async () =>
       (await cluster.status()).members.find(({ id, role }) => id === away && role !== 'unreachable'),
     );
-    // What it has below this slot came by the snapshot: the log of the others no longer had it.
+    // The member must have caught up by snapshot, because the others had trimmed these slots from their logs.
     expect(back.trimmedThroughSlot).toBeGreaterThan(before);
     expect(await load.finish()).toMatchObject(NOTHING_AMISS);
   });

@@ -21,7 +21,7 @@ describe('members that come and go under load', () => {
     const leaving = [leader, ...['c1', 'c2', 'c3'].filter((id) => id !== leader)].slice(0, 2);
     for (const id of leaving) {
       expect((await cluster.client.removeMember(id, { deadlineMs: HANG_LIMIT_MS })).wasMember).toBe(true);
-      // It finds out by itself that it isn't needed.
+      // The removed member notices its removal and exits by itself.
       expect((await cluster.process(id).endsByItself()).code).toBe(0);
       rmSync(cluster.dataOf(id), { recursive: true });
       await load.servesAgain();

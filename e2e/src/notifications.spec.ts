@@ -11,7 +11,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
   let key: string;
 
   const submit = (stdin: string) => cluster.cli(['submit', '-f', '-'], { stdin });
-  /** As the library of Standard Webhooks reads it, which checks its signature. */
+  /** Waits for a webhook and parses it with the Standard Webhooks library, which verifies its signature. */
   const hook = async (title: string) => {
     const { body, headers } = await receivers.first('/hook', title);
     return new Webhook(key).verify(body, headers) as { readonly incidentKey: string };

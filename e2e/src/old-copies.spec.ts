@@ -21,7 +21,10 @@ describe('disks that are set back to an earlier time', () => {
   };
   const killAll = (ids: readonly string[]) => Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
 
-  /** Members tell each other about once a second how far their disks are. Nobody can find out a copy that is newer than what was told. */
+  /**
+   * Waits until the other members know how far this member's disk has progressed, which members report about once a
+   * second. A disk copy newer than the last report can't be detected as stale.
+   */
   async function allHaveHeardOf(id: string): Promise<void> {
     await cluster.convergedHashes(3);
     const sinceMs = performance.now();

@@ -3,7 +3,10 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './harness/cluster.js';
 
 const CLIENTS = 50;
-/** Answered before the leader dies, and sent while it does; the rest is sent after. */
+/**
+ * `BEFORE` clients get a response before the leader is killed, and `MEANWHILE` clients submit during the kill. The rest
+ * submit afterwards.
+ */
 const BEFORE = 10;
 const MEANWHILE = 25;
 
@@ -23,7 +26,7 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
   it('through the death of the leader: one job, 50 equal answers', async () => {
     const leader = await cluster.leader();
     for (let at = 0; at < CLIENTS; at += 1) {
-      // Each begins at another coordinator, so a third of them talks to the one that dies.
+      // Rotate the addresses, so that a third of the clients start at the coordinator that will be killed.
       const addresses = cluster.addresses.map(
         (_, turn) => cluster.addresses[(at + turn) % cluster.addresses.length] ?? '',
       );

@@ -10,7 +10,7 @@ import { createWorkDirectory } from './harness/work-directory.js';
 
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 
-/** A package that `npx nx package NAME` made. */
+/** The path of the archive that `npx nx package NAME` built. */
 function archive(name: 'cli' | 'client'): string {
   const file = join(ROOT, 'dist', 'packages', `synod-${name}-${version}.tgz`);
   if (!existsSync(file)) throw new Error(`${file} is not there: npx nx package ${name}`);
@@ -51,7 +51,7 @@ export async function test(schema: PayloadSchema<{ readonly id: number }>): Prom
 export const isOurs = (error: unknown): boolean => error instanceof SynodClientError && error.code === 'notFound';
 `;
 
-/** What a newcomer has: an empty folder, Node, and two archives. */
+/** These tests start from what a new user has: an empty folder, Node and the two package archives. */
 describe('the npm packages, installed in an empty folder without a registry', () => {
   let directory: string;
   let env: NodeJS.ProcessEnv;
@@ -118,7 +118,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     const target = ['--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
     const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
     const { stdout } = await command(process.execPath, [tsc, ...strict, ...target, ...consumers]);
-    // What is wrong in the declarations of Node themselves is not ours.
+    // Ignore errors inside Node's own type declarations.
     const ours = stdout.split('\n').filter((line) => line !== '' && !/^node_modules\/@types\/|^ /.test(line));
     expect(ours).toEqual([]);
   });
@@ -128,7 +128,10 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     let quicker: SnippetRun;
     let address: string;
 
-    /** The README kills the leader and starts it again, and says c2 for it. */
+    /**
+     * The README kills and restarts the leader, which it calls c2. Returns the placeholder values for the actual
+     * leader.
+     */
     async function leaderIs(basePort: number): Promise<Record<string, string>> {
       const client = new SynodClient({ addresses: address.split(',') });
       const { leaderId } = await client.clusterStatus();
@@ -153,9 +156,9 @@ describe('the npm packages, installed in an empty folder without a registry', ()
         prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
         placeholders: { ...http, ...(await leaderIs(basePort)) },
       });
-      // The README of the client shows a schema of this library; users install it.
+      // The client's README uses a zod schema. Users would install zod themselves.
       symlinkSync(join(ROOT, 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'));
-      // The README is read in a checkout: there is what was built, and esbuild.
+      // The root README assumes a checkout, which has `dist` and esbuild.
       symlinkSync(join(ROOT, 'dist'), join(directory, 'dist'));
       const esbuild = join('node_modules', '.bin', 'esbuild');
       symlinkSync(join(ROOT, esbuild), join(directory, esbuild));
@@ -164,7 +167,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     afterAll(() => Promise.all([run.close(), quicker.close()]));
 
     it.each(FOLLOWED['packages.spec.ts'])('%s can be followed', async (page) => {
-      // npx takes most of a second for each of a hundred commands: one page shows that it works.
+      // npx adds almost a second to each of about a hundred commands, so only one page is run through it.
       const place = page === 'docs/using/quick-start.md' ? run : quicker;
       expect(await place.follow(page)).toBeGreaterThan(0);
     });

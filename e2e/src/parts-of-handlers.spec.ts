@@ -25,7 +25,7 @@ async function startWorker(options: SynodWorkerOptions): Promise<string> {
   return worker.workerId;
 }
 
-/** What a remedy gives to a flag. */
+/** Returns the key=value pairs that a suggested remedy passes to `flag`. */
 function flagIn(remedy: string, flag: string): [string, string][] {
   const pairs = new RegExp(`${flag} (\\S+)`).exec(remedy)?.[1]?.split(',') ?? [];
   return pairs.map((pair) => pair.split('=') as [string, string]);
@@ -75,7 +75,7 @@ describe('a job starts after the change that explain names', () => {
 
   it('a licence that is taken; a step that it needs; the limit of its array', async () => {
     const { client } = cluster;
-    // A handler that returns has succeeded, cancelled or not.
+    // The handler throws on abort, because a handler that returns counts as succeeded even if it was cancelled.
     const handlers = {
       hold: ({ signal }: HandlerContext) => once(signal, 'abort').then(() => signal.throwIfAborted()),
     };

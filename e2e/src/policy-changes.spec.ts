@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { PlacementPolicy } from '@synod/client';
 import { LocalCluster, SteadyLoad, until } from './index.js';
 
-/** 40 jobs a second of 100 ms each: while something changes, there are always some that run, and some that just come. */
+/** This gives 40 jobs a second, of 100 ms each, so that jobs are always running and arriving during a change. */
 const INTERVAL_MS = 50;
 const JOBS_BETWEEN_CHANGES = 40;
 /** A client skips its turn while this many submissions are unanswered, so a busy machine gets no more than it can answer. */
@@ -20,7 +20,7 @@ const POLICIES: Record<PlacementPolicy, true> = {
   spread: true,
 };
 
-/** What jobs wrote when they began: a line for each attempt. */
+/** A file to which each attempt appends a line when it starts. */
 class Journal {
   constructor(readonly path: string) {
     writeFileSync(path, '');
@@ -34,13 +34,13 @@ class Journal {
     });
   }
 
-  /** Resolves when this many more jobs have begun. */
+  /** Resolves when `count` more jobs have started. */
   async grows(count: number): Promise<void> {
     const wanted = this.begun.length + count;
     await until(`${String(count)} more jobs`, () => this.begun.length >= wanted || undefined);
   }
 
-  /** Resolves when this worker began another job. */
+  /** Resolves when this worker has started another job. */
   async begins(workerId: string): Promise<void> {
     const before = this.begun.length;
     await until(`a new job at ${workerId}`, () =>
@@ -75,7 +75,7 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     }
   }
 
-  /** One joins, one is drained and comes back, one leaves for good. */
+  /** Adds a worker, drains and reactivates a second, and removes a third. */
   async function changeWorkers(): Promise<void> {
     await startAgent('w4');
     await journal.begins('w4');
@@ -92,7 +92,8 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
       command: 'sh',
       args: ['-c', 'echo "$SYNOD_JOB_ID $SYNOD_WORKER_ID" >> "$0"; sleep 0.1', journal.path],
     };
-    // The second half goes by its key whatever the queue says: its owners change as workers do.
+    // Half of the jobs have a placement key, which overrides the queue's policy. The key's owner changes as workers
+    // come and go.
     const specs = [
       { queue: 'open', exec },
       { queue: 'keyed', placementKey: 'customer', exec },
@@ -114,7 +115,7 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     const jobIds = loads.flatMap((load) => load.jobIds);
     const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.wait(jobId)));
     expect(jobs.filter(({ state }) => state !== 'succeeded')).toEqual([]);
-    // A worker that leaves gives back what it was just assigned: an attempt that never started.
+    // A worker that shuts down returns its newest assignments. Those attempts never started, so they aren't counted.
     const started = jobs.map(({ attempts }) => attempts.filter(({ startedAtMs }) => startedAtMs !== undefined).length);
     expect(new Set(started)).toEqual(new Set([1]));
     expect(journal.begun.map(({ jobId }) => jobId).sort()).toEqual([...jobIds].sort());

@@ -7,7 +7,7 @@ import { LocalCluster } from './harness/cluster.js';
 type Unary = (request: unknown, answer: (error: ServiceError | null, response: unknown) => void) => void;
 type AnyClient = Client & Readonly<Record<string, Unary>>;
 
-/** gRPC's own description of its reflection service: all that this client knows beforehand. */
+/** The proto file of gRPC's reflection service. It is the only schema that the test client starts with. */
 const REFLECTION = join(
   dirname(require.resolve('@grpc/reflection/package.json')),
   'build/proto/grpc/reflection/v1/reflection.proto',
@@ -106,7 +106,7 @@ describe('a client that knows reflection alone (1 coordinator)', () => {
 
   it('submits a job and lists it', async () => {
     const spec = { exec: { command: 'echo', args: ['hi'] }, queue: 'reflected' };
-    // The loader keeps the names of the proto.
+    // The proto loader keeps the snake_case field names.
     const { job_id } = (await client.call('synod.v1.JobService', 'submitJob', { spec })) as { job_id: string };
     const listed = await client.call('synod.v1.JobService', 'listJobs', { queue: 'reflected' });
     expect(listed).toMatchObject({ jobs: [{ job_id, state: 'JOB_STATE_READY', spec: { exec: { command: 'echo' } } }] });

@@ -6,7 +6,7 @@ import { LocalCluster, until } from './index.js';
 import { withEndlessGrace } from './harness/examples.js';
 
 const EXAMPLES = join(__dirname, '..', '..', 'examples', 'schedules');
-/** The examples that this file submits; a new one has to be looked at here. */
+/** The examples that this spec submits. A new example must be added here and given a test. */
 const FILES = [
   'catch-up.yaml',
   'cron.yaml',
@@ -17,10 +17,10 @@ const FILES = [
   'paused.yaml',
 ];
 const SECOND = 1_000;
-/** What is decided later than this is late. */
+/** A firing counts as late if it is decided more than this long after its nominal time. */
 const ON_TIME_MS = 10_000;
 
-/** Each example on a real cluster: what it does, not that it is accepted. */
+/** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
 describe('files of schedules (3 coordinators, 2 agents)', () => {
   let cluster: LocalCluster;
   let out: string;
@@ -107,7 +107,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const { ledger } = await show('jitter');
     const delays = timed(ledger).map(({ fromMs, decidedAtMs }) => decidedAtMs - fromMs);
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
-    // Up to 700 ms, evenly: six or more that are all due within the first 100 ms are one in 100,000.
+    // Jitter is uniform up to 700 ms. The chance that six or more delays are all under 100 ms is about one in 100,000.
     expect(Math.max(...delays)).toBeGreaterThan(100);
     const preview = await cluster.cli(['schedule', 'preview', 'bounded', '-n', '1', '--output', 'json']);
     expect(JSON.parse(preview.stdout)).toMatchObject([{ time: '2099-01-01T00:00:00.000Z' }]);
@@ -126,7 +126,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       await lined(id, 1);
       expect(await trigger(id)).toBe('endsOthers');
     }
-    // The one that is cancelled has said good-bye before the next one begins; the one that is killed can't.
+    // A cancelled job prints "good-bye" before the next job starts. A terminated job gets no chance to.
     expect(await lined('overlap-cancelOther', 3)).toEqual(['+', 'good-bye', '+']);
     expect(await lined('overlap-terminateOther', 2)).toEqual(['+', '+']);
     expect(await lined('overlap-allowAll', 3)).toEqual(['+', '+', '+']);
@@ -188,7 +188,8 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     const ids = cluster.coordinatorIds();
     const killedAtMs = Date.now();
     await Promise.all(ids.map((id) => cluster.process(id).end('SIGKILL')));
-    // All times of the one that ends are late then, and some of the others too late for the window.
+    // Wait until all remaining firings of `latest` are late, and some firings of `window` are older than its catch-up
+    // window.
     await pause(untilMs + ON_TIME_MS + SECOND - Date.now());
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await cluster.leader();
@@ -221,7 +222,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
   });
 });
 
-/** Lines of nominal times that came by themselves. */
+/** Returns the ledger entries that the timer caused, except those with the outcome `notTaken`. */
 function timed(ledger: readonly FiringDecision[]): readonly FiringDecision[] {
   return ledger.filter(({ origin, outcome }) => origin === 'timer' && outcome !== 'notTaken');
 }

@@ -3,7 +3,7 @@ import { Gate, LocalCluster, until } from './index.js';
 
 const SECOND = 1_000;
 
-/** Nominal times of a ledger, each as often as it was decided. */
+/** Returns the nominal times in a ledger. A time that was decided twice would appear twice. */
 function decidedTimes(ledger: readonly FiringDecision[]): number[] {
   return ledger
     .filter(({ origin }) => origin === 'timer')
@@ -21,7 +21,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     await cluster.stop();
   });
 
-  /** Waits for so many more firings, whoever leads. */
+  /** Waits for `count` more firings, whichever coordinator leads. */
   async function firings(count: number): Promise<void> {
     const total = async (): Promise<number> => {
       const { fired, caughtUp } = (await schedule('tick')).counts;
@@ -52,7 +52,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     const times = decidedTimes(ledger);
     const first = times[0] as number;
     expect(times).toEqual(times.map((_, at) => first + at * SECOND));
-    // From the first second after it was made; the ledger has only the last fifty lines of them.
+    // The counts cover every second since the schedule was created. The ledger keeps only the last fifty entries.
     const seconds = Math.floor(decidedThroughMs / SECOND) - Math.floor(made / SECOND);
     expect(counts.fired + counts.caughtUp).toBe(seconds);
     expect(counts).toMatchObject({ skipped: 0, missed: 0 });
@@ -62,7 +62,7 @@ describe('a cluster (3 coordinators, 1 agent) with schedules', () => {
     expect(jobs).toHaveLength(seconds);
     expect(new Set(jobs.map(({ jobId }) => jobId)).size).toBe(seconds);
     expect(jobs.map(({ jobId }) => jobId)).toEqual(expect.arrayContaining(fired));
-    // All members have the same state: the ledger too.
+    // All members have the same state, which includes the ledger.
     expect(new Set(await cluster.convergedHashes(ids.length)).size).toBe(1);
   });
 

@@ -6,12 +6,15 @@ import { LocalCluster, until } from './index.js';
 const MASK = '[synod:secret]';
 const OF_FILE = 'value-of-the-file';
 const MARKED = 'value-that-is-marked';
-/** Prints both values, and then in capitals, which shows that it has them. */
+/**
+ * Prints both secrets, then prints them in capitals. The capitals aren't masked, which proves that the job received the
+ * values.
+ */
 const SCRIPT = 'echo $A $B; echo $A $B | tr a-z A-Z';
 const PRINTED = `${MASK} ${MASK}\n${`${OF_FILE} ${MARKED}`.toUpperCase()}\n`;
 const exec = { command: 'sh', args: ['-c', SCRIPT], secrets: { A: 'db' }, env: { B: MARKED }, secretEnv: ['B'] };
 const JSON_BODY = { headers: { 'content-type': 'application/json' } };
-/** On a busy machine no attempt is to be lost. */
+/** A long lease, so that no attempt is lost on a busy machine. */
 const patient = { lostAfterMs: 600_000 };
 
 describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
@@ -61,7 +64,7 @@ describe('secrets (1 coordinator, 1 agent with secrets, 1 without)', () => {
 
   it('a backup without a passphrase is made while only finished jobs and deleted schedules had secret values', async () => {
     await cluster.client.schedules.set('gone', { everyMs: 3_600_000, job: { exec } }, { paused: true });
-    // A try that was too slow may have deleted it.
+    // `notFound` is fine: a request that timed out and was retried may already have deleted the schedule.
     await cluster.client.schedules
       .delete('gone')
       .catch((error: unknown) => expect(error).toMatchObject({ code: 'notFound' }));

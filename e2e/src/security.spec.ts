@@ -97,12 +97,13 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       });
     const before = await expiry();
     expect(before.every((it) => it > Date.now())).toBe(true);
-    /** All processes read the files at once. */
+    /** Makes all processes reload their TLS files now. */
     const read = () => {
       for (const pid of running.pids().values()) process.kill(pid, 'SIGHUP');
       refreshTlsFiles();
     };
-    // First everybody trusts both authorities, then all get certificates of the new one, then nobody trusts the old one.
+    // Rotate in three steps: trust both certificate authorities, switch to certificates of the new one, then stop
+    // trusting the old one.
     const both = readFileSync(join(first, 'ca.pem'), 'utf8') + readFileSync(join(second, 'ca.pem'), 'utf8');
     writeFileSync(join(inUse, 'ca.pem'), both);
     read();
@@ -119,7 +120,8 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     await until('the agent to read its files too', () => logsSay(running, 'new TLS files are in use', 2) || undefined);
     copyFileSync(join(second, 'ca.pem'), join(inUse, 'ca.pem'));
     read();
-    // Of one, all connections are new: to and from the other members, of the agent and of clients.
+    // Restart c1, so that all its connections with other members, the agent and clients are opened with the new
+    // certificates.
     await running.process('c1').end('SIGTERM');
     await running.startCoordinator('c1');
     await running.allWell();

@@ -7,7 +7,7 @@ import { guardPidOf, limitOpenFiles, LocalCluster, mountMissing, SmallDisk, Stea
 import { outageMs } from './harness/outage.js';
 
 const DISK_MIB = 64;
-/** How long the worker can't run jobs, each time. */
+/** How long the worker stays unable to run jobs in each test. */
 const SICK_MS = outageMs(2);
 const LOAD_INTERVAL_MS = 100;
 
@@ -52,12 +52,15 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     return jobs;
   }
 
-  /** Makes the worker sick and cures it. Resolves, with the reason that the worker gave, when it takes work again. */
+  /**
+   * Applies a fault that makes the worker unhealthy, then removes it. Returns the reason that the worker reported, once
+   * it accepts work again.
+   */
   async function fallIll(begin: () => void, end: () => void): Promise<string> {
     begin();
     const reason = await until('the worker to say that it is sick', () => scheduling('draining'));
     await pause(SICK_MS);
-    // No job waits for the cure: all of them end while the worker is still sick.
+    // No job waits for the worker to recover: all of them finish while it is still unhealthy.
     await endedJobs();
     end();
     await until('the worker to take work again', () => scheduling('active'));
@@ -107,7 +110,7 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     const firstEnd = async () => (await cluster.client.get(jobId)).attempts[0]?.finishedAtMs;
     await until('its end', firstEnd).finally(() => limitFiles(1_000));
     const { attempts } = await cluster.client.wait(jobId);
-    // In between, the worker may have given it back without starting it.
+    // Duplicate states are ignored, because the worker may have returned the job without starting it in between.
     expect([...new Set(attempts.map(({ state }) => state))]).toEqual(states);
     await until('the worker to take work again', () => scheduling('active'));
   });

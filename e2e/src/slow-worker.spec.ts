@@ -1,6 +1,6 @@
 import { LocalCluster, untilPasses, WorkerPair } from './index.js';
 
-/** Shares are counted over attempts, not over time. Fewer attempts than this say nothing. */
+/** A worker's share of the work is measured over this many recent attempts. A smaller sample would be too noisy. */
 const RECENT_ATTEMPTS = 60;
 /** A share has to hold for this many further attempts. */
 const STEADY_ATTEMPTS = 120;
@@ -26,7 +26,7 @@ describe('cluster (3 coordinators) with two equal workers', () => {
 
     pair.setSlowdown(4);
     await pair.untilShareBetween(0, 0.3, RECENT_ATTEMPTS);
-    // A machine that stalls makes both workers slow, which spoils one count.
+    // Retry, because a stall of the whole machine slows both workers and spoils that measurement.
     await untilPasses('a share that stays low', async () => {
       expect(await pair.nextShare(STEADY_ATTEMPTS)).toBeLessThan(0.3);
     });

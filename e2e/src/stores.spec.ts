@@ -5,7 +5,7 @@ import { NOTHING_AMISS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(5);
-/** This many jobs must run while the stores are away. `npm run bench -- outages` measures their rate. */
+/** This many jobs must run while the stores are unreachable. `npm run bench -- outages` measures their rate. */
 const JOBS_IN_OUTAGE = 125;
 
 const names = ['redis-server', 'memcached', 'zookeeper'] as const;

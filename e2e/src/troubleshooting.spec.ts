@@ -7,7 +7,10 @@ const DISK_MIB = 512;
 const noMount = mountMissing();
 if (noMount !== undefined) process.stderr.write(`skipped: a full disk of the page on troubles: ${noMount}\n`);
 
-/** Each trouble is made for real; then the page's command is typed, and has to say what the page shows. */
+/**
+ * Causes each problem of the troubleshooting page for real, runs the page's command, and compares the output with the
+ * page.
+ */
 describe('the page on troubles (3 coordinators, 2 agents)', () => {
   let cluster: LocalCluster;
   let disk: SmallDisk | undefined;
@@ -74,11 +77,11 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     'A disk is full': async () => {
       if (disk === undefined) return {};
       disk.leaveFree(1_000_000);
-      // A write that meets the full disk before it is seen ends c3.
+      // c3 may be unreachable instead: it exits if a write hits the full disk before the disk monitor notices.
       return verdict(/^disk of c3 is full|^c3 can't be reached/);
     },
     'No leader': async () => {
-      // While it can say goodbye.
+      // Stop the agent first, while there is still a leader to record its shutdown.
       await cluster.process('w2').end('SIGTERM');
       const others = ['c2', 'c3'].map((id) => cluster.process(id)).filter(({ isRunning }) => isRunning);
       await Promise.all(others.map((process) => process.end('SIGKILL')));

@@ -15,7 +15,10 @@ if (isMissing) process.stderr.write(`the upgrade from an earlier version was not
 else if (built.status !== 0) throw new Error(`the earlier version can't be built: ${built.stderr}`);
 const earlier = built.stdout.trim();
 
-/** What runs is left to the next agent, which may be slow to start beside other tests. */
+/**
+ * With these flags, a stopping agent leaves its jobs running for its successor, which may be slow to start on a busy
+ * machine.
+ */
 const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
 
 (isMissing ? describe.skip : describe)('an upgrade of a cluster (3 coordinators, 2 agents) under load', () => {
@@ -49,7 +52,8 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await until('the earlier version to lead', async () => {
       return (await inviteAt(first)).includes('leads, and runs an earlier version') || undefined;
     });
-    // It must have been well for a moment; and on a busy machine the lead may go to another one at any time.
+    // Retry: the new leader must first have been healthy for a moment, and on a busy machine leadership can move at any
+    // time.
     await until('the new version to lead', async () => {
       await cluster.client.transferLeadership(first);
       return (await inviteAt(first)).includes(`the cluster is at ${String(EARLIER.featureLevel)}`) || undefined;
@@ -71,7 +75,7 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await restartAgent('w2', earlier);
     expect(errorsInLogs()).toEqual([]);
 
-    // No way back any more, and trying it does no harm.
+    // A downgrade is no longer possible, and attempting one does no harm.
     await expect(restart(last, earlier)).rejects.toThrow(
       /feature level \d+, and this program supports 4: run a newer version/,
     );
@@ -89,7 +93,7 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     expect(await load.finish(3)).toMatchObject(NOTHING_AMISS);
   });
 
-  /** They end when there is a file `done`. Resolves when they run, on both agents. */
+  /** Starts jobs that finish when the file `done` exists. Resolves when they are running on both agents. */
   async function startLongJobs(done: string): Promise<readonly string[]> {
     const exec = { command: 'sh', args: ['-c', `while [ ! -e ${done} ]; do sleep 0.5; done; echo whole`] };
     const spec = { exec, lostAfterMs: HANG_LIMIT_MS };
@@ -102,7 +106,7 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     return jobIds;
   }
 
-  /** Stops a coordinator and starts a program of these apps on its directory. Resolves when it has caught up. */
+  /** Restarts a coordinator on its data directory with the build in `apps`. Resolves when it has caught up. */
   async function restart(id: string, apps: string | undefined): Promise<void> {
     expect(await cluster.process(id).end('SIGTERM')).toEqual({ code: 0, signal: null });
     cluster.apps = apps;
@@ -118,7 +122,7 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await cluster.startAgent(id, KEEP);
   }
 
-  /** Why this coordinator lets nobody join. */
+  /** Runs `cluster invite` at this coordinator and returns stderr, which explains a refusal. */
   async function inviteAt(id: string): Promise<string> {
     return (await cluster.cli(['cluster', 'invite'], { env: { SYNOD_ADDRESS: cluster.addressOf(id) } })).stderr;
   }
@@ -142,12 +146,15 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
   }
 });
 
-/** State and output of the one attempt; more attempts show. */
+/** Returns a job's state and the output of each attempt, so that an unexpected second attempt changes the result. */
 function summary({ state, attempts }: Job): string {
   return [state, ...attempts.map(({ stdoutTail }) => Buffer.from(stdoutTail).toString().trim())].join(' ');
 }
 
-/** State hashes begin with a version: those of one version must be equal. */
+/**
+ * Returns the state hashes that conflict. Each hash starts with a version, and only hashes of the same version must be
+ * equal.
+ */
 function differentStates(hashes: readonly string[]): string[] {
   const distinct = [...new Set(hashes)];
   const versionOf = (hash: string) => hash.split(':')[0];

@@ -22,7 +22,7 @@ describe('cluster (1 coordinator) with two agents of one id', () => {
     expect(await older.endsByItself()).toEqual({ code: 1, signal: null });
     expect(older.stderr).toContain("another worker with the id 'w1' has registered after this one");
     expect(older.stderr).toContain('give each its own --id');
-    // What the older one ran is lost to the cluster, and runs under the newer one: it is the only worker there is.
+    // The older agent's attempt is lost, and the job runs again on the newer agent, which is the only worker.
     const job = await until('the job runs again', async () => {
       const found = await cluster.client.get(jobId);
       return found.state === 'running' && found.attempts.length === 2 ? found : undefined;

@@ -51,7 +51,7 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     await jobs.movedFrom(victim, moved);
     expect(await jobs.finish(moved)).toEqual(moved.map(() => ['lost', 'succeeded']));
     expect(jobs.server.overlaps(names)).toEqual([]);
-    // What the other one ran was left alone.
+    // The jobs on the other worker were not moved.
     const stayed = names.filter((name) => !moved.includes(name));
     expect(await jobs.at('w2', stayed)).toEqual(stayed);
     await cluster.startAgent(victim);
@@ -117,7 +117,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: an agent that is 
       await cluster.stop();
     });
 
-    /** From all but the file server: an attempt that lived on could still write. */
+    /** Cuts a host off from everything except the file server, so that a surviving attempt could still write. */
     const cutOff = (host: string): void =>
       isolate(
         network,

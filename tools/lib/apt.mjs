@@ -1,4 +1,5 @@
-// Debian packages without installing them: unpacked into a folder, with lists and caches of its own, so that the system stays as it is.
+// Downloads and unpacks Debian packages without installing them. apt gets its own lists and caches, so the system is
+// unchanged.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,8 +7,8 @@ import { join } from 'node:path';
 const TIMEOUT_MS = 120_000;
 
 /**
- * `apt-get` with its state in the folder `work`; the lists of packages are fetched first. `options` are those of apt's configuration, such as
- * other sources than the system's.
+ * Updates the package lists, and returns a function that runs `apt-get` with its state in the folder `work`. `options`
+ * are apt configuration settings, for example to use other sources than the system's.
  */
 export function aptIn(work, options = []) {
   for (const folder of ['lists/partial', 'cache/archives/partial']) mkdirSync(join(work, folder), { recursive: true });
@@ -29,7 +30,7 @@ export function aptIn(work, options = []) {
   return apt;
 }
 
-/** Unpacks all packages of a folder into `tree`. */
+/** Unpacks every .deb file in `folder` into `tree`. */
 export function unpackAll(folder, tree) {
   for (const file of readdirSync(folder).filter((name) => name.endsWith('.deb')))
     execFileSync('dpkg', ['-x', join(folder, file), tree], { stdio: ['ignore', 'pipe', 'pipe'] });

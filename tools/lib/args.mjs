@@ -1,6 +1,6 @@
-// Reading the command lines of the npm scripts.
+// Command-line parsing for the npm scripts.
 
-/** The value of `--name VALUE` or `--name=VALUE` in `args`, the last one given; undefined without it. */
+/** Returns the value of the last `--name VALUE` or `--name=VALUE` in `args`, or undefined if there is none. */
 export function optionValue(args, name) {
   let value;
   args.forEach((arg, index) => {

@@ -1,4 +1,5 @@
-// What a bundle needs beside its JavaScript: native packages, and the .proto files that gRPC's own packages read at run time.
+// Copies the files that a bundle needs besides JavaScript: native packages, and the .proto files that gRPC's packages
+// read at run time.
 import { cpSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, sep } from 'node:path';
@@ -7,16 +8,22 @@ import { readJson } from './workspace.mjs';
 /** Packages that stay out of the bundle, because they load a native library from their own folder. */
 export const NATIVE_PACKAGES = ['lmdb'];
 
-/** Needed to build a native package, not to run it. */
+/** Dependencies that are needed to build a native package, but not to run it. */
 const BUILD_ONLY = new Set(['node-addon-api', 'node-gyp', 'prebuildify-ci']);
 
-/** The folder that Node would load `name` from, for a file in `from`; undefined when it is not installed (an optional package). */
+/**
+ * The folder that Node would load the package `name` from, for a file in `from`. Undefined for an optional package that
+ * isn't installed.
+ */
 function packageFolder(name, from) {
   const lookups = createRequire(join(from, 'package.json')).resolve.paths(name) ?? [];
   return lookups.map((lookup) => join(lookup, name)).find((folder) => existsSync(join(folder, 'package.json')));
 }
 
-/** Copies `name` and all that it needs at run time into `modules` (a node_modules folder), without what is only of use to its authors. */
+/**
+ * Copies a package and its runtime dependencies into the node_modules folder `modules`, without sources, tests and
+ * docs.
+ */
 export function copyPackage(name, from, modules, seen = new Set()) {
   const folder = packageFolder(name, from);
   if (folder === undefined || seen.has(folder)) return;
@@ -30,7 +37,7 @@ export function copyPackage(name, from, modules, seen = new Set()) {
     filter: (path) => isRuntimeFile(relative(folder, path)),
   });
   for (const dependency of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })) {
-    // msgpackr runs without its native helper; everything else that is installed comes along.
+    // msgpackr works without its native helper, so skip that. Every other installed dependency is copied.
     if (BUILD_ONLY.has(dependency) || dependency === 'msgpackr-extract') continue;
     copyPackage(dependency, folder, modules, seen);
   }
@@ -60,7 +67,10 @@ function isRuntimeFile(path) {
   );
 }
 
-/** esbuild plugin: gRPC's packages find their .proto files relative to themselves; point them to copies beside the bundle. */
+/**
+ * An esbuild plugin. gRPC's packages load .proto files relative to their own location, so it redirects them to copies
+ * next to the bundle.
+ */
 export function protoAssets(outdir) {
   return {
     name: 'proto-assets',
@@ -71,7 +81,8 @@ export function protoAssets(outdir) {
           const code = readFileSync(path, 'utf8');
           if (!code.includes('__dirname')) return undefined;
           const [root] = path.split(/[\\/]build[\\/]src[\\/]/);
-          // Both say __dirname + '../../proto', from build/src or build/src/implementations.
+          // Both packages load their protos from `__dirname + '../../proto'`, starting in build/src or
+          // build/src/implementations.
           const proto = join(dirname(path), '../../proto');
           if (!existsSync(proto)) throw new Error(`${path}: its .proto files are not where they were`);
           const place = join('proto-assets', basename(root));
@@ -85,8 +96,9 @@ export function protoAssets(outdir) {
 }
 
 /**
- * Copies files of npm packages that a program serves as they are: `synod.assets` in its package.json names, for each folder beside the
- * bundle, a package and files in it. `from`: the folder of the project. The folders of the packages are added to `seen`.
+ * Copies files from npm packages that a program serves unchanged. `assets` is `synod.assets` from its package.json,
+ * which maps each output folder to a package and files in it. `from` is the project's folder. The packages' folders are
+ * added to `seen`.
  */
 export function copyAssets(assets, from, outdir, seen) {
   for (const [place, { package: name, files }] of Object.entries(assets)) {

@@ -1,21 +1,25 @@
-// A program starts a third sooner when V8 finds it compiled. Node 20 has no compile cache of its own, so the build leaves one beside the bundle.
+// A program starts a third faster from V8's compiled code. Node 20 has no built-in compile cache, so the build writes
+// one next to the bundle.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
-/** Of the files that only the Node that built them can use. Packages leave them out. */
+/** The suffix of code cache files. They work only with the Node version that built them, so packages leave them out. */
 export const CODE_CACHE_SUFFIX = '.v8cache';
 
 const BEFORE = '(function (exports, require, module, __filename, __dirname) {';
 const AFTER = '\n})';
 
-/** Moves the bundle `X.cjs` to `X.bundle.cjs`, and puts a starter in its place that runs it with its cache. */
+/**
+ * Moves the bundle `X.cjs` to `X.bundle.cjs`, and replaces it with a launcher that runs the bundle from its code cache.
+ */
 export function addCodeCache(entry) {
   const bundle = entry.replace(/\.cjs$/, '.bundle.cjs');
   const source = asAscii(readFileSync(entry, 'utf8'));
   writeFileSync(bundle, source);
-  // All functions, not only those at the top. V8 takes a cache only under the flags that it was saved with.
+  // Compile all functions eagerly. Restore the flag before saving, because V8 accepts a cache only under the flags it
+  // was saved with.
   setFlagsFromString('--no-lazy');
   const script = new Script(BEFORE + source + AFTER, { filename: bundle });
   setFlagsFromString('--lazy');
@@ -23,7 +27,10 @@ export function addCodeCache(entry) {
   writeFileSync(entry, starterOf(basename(bundle)));
 }
 
-/** With one character beyond Latin-1, V8 keeps the whole source at two bytes a character. esbuild leaves some in comments and regular expressions. */
+/**
+ * Escapes the non-ASCII characters that esbuild leaves in comments and regular expressions. A single character beyond
+ * Latin-1 makes V8 store the whole source at two bytes per character.
+ */
 function asAscii(source) {
   const raw = /(\\|String\.raw`[^`]*)[\u0080-\uffff]/.exec(source);
   if (raw !== null) throw new Error(`the last character of ${raw[0]} can't be escaped there: write it another way`);

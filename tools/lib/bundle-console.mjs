@@ -1,4 +1,4 @@
-// The console as a coordinator serves it: index.html and assets/NAME-HASH.ext, each with a compressed copy beside it.
+// Builds the console's files for a coordinator to serve: index.html and assets/NAME-HASH.ext, each with a gzipped copy.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -6,10 +6,13 @@ import { build } from 'esbuild';
 import { ROOT } from './workspace.mjs';
 
 const PROJECT = join(ROOT, 'apps/console');
-/** By the names that index.html has for them in double braces. No lazy chunks: a coordinator that has died serves none. */
+/**
+ * The entry points, keyed by their `{{placeholder}}` in index.html. There are no lazy chunks, because the coordinator
+ * that served the page may be dead by then.
+ */
 const ENTRIES = { main: 'main.tsx', stream: 'live/shared-worker.ts', style: 'styles/index.css', icon: 'icon.svg' };
 
-/** Builds it into `outdir`, and returns the `inputs` of esbuild's metafile. */
+/** Builds the console into `outdir`, and returns the `inputs` of esbuild's metafile. */
 export async function bundleConsole(outdir) {
   const { outputFiles, metafile } = await build({
     entryPoints: Object.entries(ENTRIES).map(([out, file]) => ({ out, in: join(PROJECT, 'src', file) })),

@@ -1,6 +1,9 @@
-// docs/reference/cli.md: the help of every command, as `synod COMMAND --help` prints it on a terminal of 100 columns.
+// Generates the CLI reference page: the help of every command, as `synod COMMAND --help` prints it at 100 columns.
 
-/** `buildCommands` of the command line, and what its commands throw when they have printed their help. */
+/**
+ * Returns the page's Markdown. `buildCommands` builds the CLI, whose commands throw `InformationRequested` with their
+ * help text.
+ */
 export async function cliPage({ buildCommands, InformationRequested }) {
   const io = {
     stdout: { columns: 100, write: () => true },
@@ -14,7 +17,7 @@ export async function cliPage({ buildCommands, InformationRequested }) {
     const { root } = buildCommands(io);
     for (const command of commandsBelow(root)) {
       const { helpWidth, sortSubcommands } = command.configureHelp();
-      // Those of all commands stand once, under `synod`.
+      // The global options are listed only once, under `synod`.
       command.configureHelp({ helpWidth, sortSubcommands, showGlobalOptions: false });
     }
     try {
@@ -41,7 +44,7 @@ line](../../apps/cli/README.md).
 ${sections.join('\n')}`;
 }
 
-/** In the order of the help; a command with commands comes before them. */
+/** Returns a command and all its descendants in help order, each parent before its subcommands. */
 function commandsBelow(command) {
   return [command, ...command.commands.flatMap((child) => commandsBelow(child))];
 }

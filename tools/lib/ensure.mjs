@@ -1,4 +1,5 @@
-// What every npm script begins with: a Node that works, the packages of the lock file, the apps built. Node built-ins only.
+// Setup for every npm script: checks the Node version, installs packages and builds apps. It may import only Node
+// built-ins.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +7,7 @@ import { ROOT, readJson } from './workspace.mjs';
 
 const MIN_NODE_20 = [20, 19];
 
-/** Ends the process with a clear message unless this is Node 20 (from 20.19) or 24 and later. */
+/** Exits with a clear message unless this is Node 20 (20.19 or later), or Node 22 or later. */
 export function requireNode(version = process.versions.node) {
   const [major, minor] = version.split('.').map(Number);
   const fine = major >= 22 || (major === MIN_NODE_20[0] && minor >= MIN_NODE_20[1]);
@@ -14,13 +15,13 @@ export function requireNode(version = process.versions.node) {
   fail(`Synod needs Node 20 (20.19 or later) or a later one; this is Node ${version}.`);
 }
 
-/** Prints a message for people and ends the process. */
+/** Prints an error message and exits. */
 export function fail(message, status = 1) {
   process.stderr.write(`synod: ${message}\n`);
   process.exit(status);
 }
 
-/** True when node_modules holds what the lock file says, by npm's own record of what it installed. */
+/** Whether node_modules matches the lock file, according to npm's own record of what it installed. */
 function isInstalled() {
   const { packages } = readJson(join(ROOT, 'package-lock.json'));
   const record = join(ROOT, 'node_modules/.package-lock.json');
@@ -34,7 +35,7 @@ function isInstalled() {
   });
 }
 
-/** Installs the lock file's packages when they are missing or others are there. */
+/** Runs `npm ci` unless the installed packages already match the lock file. */
 export function install() {
   if (isInstalled()) return;
   process.stderr.write('synod: installing packages (npm ci) …\n');
@@ -83,7 +84,7 @@ export function run(program, args, { quiet = false, stdout = !quiet, env = {}, c
   });
 }
 
-/** Everything at once: the Node version, packages, and the named projects built (nx does nothing for what is up to date). */
+/** Checks the Node version, installs packages and builds the named projects. nx skips projects that are up to date. */
 export async function ensure({ builds = [] } = {}) {
   requireNode();
   install();

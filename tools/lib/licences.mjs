@@ -1,4 +1,4 @@
-// The licences of what a bundle holds of others, as their authors published them.
+// Collects the licence texts of the third-party code in a bundle, exactly as their authors published them.
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, readJson } from './workspace.mjs';
@@ -10,20 +10,23 @@ const LICENCE = /^(licen[cs]e|notice|copying|copyright)([.-][\w.-]+)?$/i;
 const HEAD = 'This package holds code of others:\n\n';
 const RULE = `\n\n${'='.repeat(100)}\n\n`;
 
-/** Folders of what a package has built into its native library. */
+/** For each package, the folders of third-party code that is compiled into its native library. */
 const BUILT_IN = { lmdb: ['dependencies/lmdb/libraries/liblmdb', 'dependencies/lz4/lib'] };
-/** What a package brings along without its licence. */
+/** Attributions for third-party code that a package ships without a licence file. */
 const NOTES = {
   '@fastify/swagger-ui': ['docs-assets is Swagger UI, Copyright SmartBear Software, under Apache-2.0: see LICENSE.'],
 };
 
-/** Text of all licences and notices of the npm packages in a bundle, from esbuild's metafile. `beside`: folders of those that are copied. */
+/**
+ * Returns the licences and notices of all npm packages in a bundle, from esbuild's metafile. `beside` lists the folders
+ * of packages that are copied instead of bundled.
+ */
 export function licencesOf({ inputs }, beside = []) {
   const bundled = Object.keys(inputs).flatMap((path) => INSIDE.exec(path)?.[1] ?? []);
   return textOf([...new Set([...bundled.map((folder) => join(ROOT, folder)), ...beside])].map(partOf));
 }
 
-/** Several such texts as one, with each package once. */
+/** Merges several results of `licencesOf` into one text that lists each package once. */
 export function joinLicences(texts) {
   return textOf(texts.flatMap((text) => text.slice(HEAD.length, -1).split(RULE)));
 }

@@ -1,7 +1,12 @@
-/** npm passes SIGINT and SIGTERM on, and can't pass SIGKILL on: a script that npm started looks whether npm is still there. */
+/**
+ * How often to check that npm is still running. npm forwards SIGINT and SIGTERM to a script, but can't forward SIGKILL.
+ */
 const LOOK_MS = 500;
 
-/** Calls back once when npm was killed. A closing terminal ends npm too, by SIGHUP; that reaches this process as well and ends nothing. */
+/**
+ * Calls `onKilled` once if the parent npm is killed. A closing terminal doesn't count: its SIGHUP ends npm, but this
+ * process ignores it.
+ */
 export function whenNpmIsKilled(onKilled) {
   const npm = process.ppid;
   if (process.env.npm_lifecycle_event === undefined) return;
@@ -10,7 +15,7 @@ export function whenNpmIsKilled(onKilled) {
   const timer = setInterval(() => {
     if (process.ppid === npm) return;
     clearInterval(timer);
-    // A signal that came at the same time is heard first.
+    // Defer the check, so that a SIGHUP that arrived at the same time is handled first.
     setImmediate(() => hungUp || onKilled());
   }, LOOK_MS);
   timer.unref();

@@ -1,13 +1,13 @@
-// Runs a built program with this process's arguments and streams, and ends as it ends.
+// Runs a built program with this process's arguments and standard streams, and exits with its status.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { ensure } from './ensure.mjs';
 
-/** `main` is the program's file, `builds` the projects that have to be built for it. */
+/** Builds the projects in `builds`, then runs the program file `main`. */
 export async function runMain(main, { builds }) {
   await ensure({ builds });
   const child = spawn(process.execPath, [main, ...process.argv.slice(2)], { stdio: 'inherit' });
-  // A terminal sends Ctrl-C to both, and once more does no harm; a signal sent to this process alone is passed on.
+  // Forward signals to the child. A terminal's Ctrl-C then reaches it twice, which is harmless.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
   process.exitCode = await new Promise((resolve) => {
     child.on('error', () => resolve(1));

@@ -1,14 +1,15 @@
-// The workspace as its package.json files describe it. Node built-ins only: this runs before anything is installed.
+// Reads the workspace's layout from its package.json files. It may import only Node built-ins, because it runs before
+// `npm ci`.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const ROOT = join(dirname(fileURLToPath(import.meta.url)), '../..');
 
-/** Code that Synod may import but does not own is not ours to scan; spec files are told apart by their names. */
+/** Whether a path is a spec file or a spec's support file. */
 export const isTestFile = (path) => /\.(spec|spec-support)\.ts$/.test(path);
 
-/** All projects, sorted by folder: `{ root, name, manifest }`, `root` relative to the repository. */
+/** Returns `{ root, name, manifest }` for every project, sorted by folder. `root` is relative to the repository. */
 export function projects() {
   const { workspaces } = readJson(join(ROOT, 'package.json'));
   const roots = workspaces.flatMap((glob) =>

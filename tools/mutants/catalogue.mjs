@@ -1,4 +1,5 @@
-// All mutants, in order of pitfalls, and the controls first: when the harness kills by accident, nothing else counts.
+// All mutants, sorted by pitfall. The controls come first: if a harmless change gets killed, no other result can be
+// trusted.
 import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';

@@ -1,9 +1,12 @@
-// A mutant's edits, applied to the text of files. Nothing is written: what a mutant looks like exists in memory and in a temporary folder.
+// Applies a mutant's edits to source text in memory. The working tree is never changed.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 
-/** The source is no longer what the mutant was made for: an error of the run, as a mutant that is not applied proves nothing. */
+/**
+ * An edit's `find` text (its anchor) doesn't occur exactly once in the source. This fails the run, because an unapplied
+ * mutant proves nothing.
+ */
 export class AnchorError extends Error {
   name = 'AnchorError';
 
@@ -16,7 +19,10 @@ export class AnchorError extends Error {
   }
 }
 
-/** `text` with the one occurrence of `find` replaced. White space in `find` stands for any white space, so that re-wrapped code still matches. */
+/**
+ * Replaces the single occurrence of `find` in `text`. Whitespace in `find` matches any whitespace, so that reformatted
+ * code still matches.
+ */
 export function applyEdit(text, { file, find, replace }) {
   const pattern = find
     .trim()
@@ -30,7 +36,10 @@ export function applyEdit(text, { file, find, replace }) {
   return mutated;
 }
 
-/** Absolute path and mutated text of every file that `mutant` changes, as an object. Throws an `AnchorError`. */
+/**
+ * Returns an object that maps the absolute path of each file that `mutant` changes to its mutated text. May throw an
+ * `AnchorError`.
+ */
 export function mutatedFiles(mutant, root, read = (path) => readFileSync(path, 'utf8')) {
   const files = {};
   for (const edit of mutant.edits) {
@@ -40,7 +49,9 @@ export function mutatedFiles(mutant, root, read = (path) => readFileSync(path, '
   return files;
 }
 
-/** What keeps mutants from being applied, in sentences: anchors that are gone, and results that are no TypeScript. */
+/**
+ * Returns a message for each mutant whose anchors don't match, or whose result isn't syntactically valid TypeScript.
+ */
 export async function checkAnchors(mutants, root) {
   const problems = [];
   for (const mutant of mutants) {

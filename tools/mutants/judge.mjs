@@ -1,4 +1,5 @@
-// One mutant's trial: it must be quiet, and then it must die.
+// Tests one mutant. It must be quiet, which means passing the fault-free checks, and then a seed or a test must kill
+// it.
 import { join } from 'node:path';
 import { ROOT } from '../lib/workspace.mjs';
 import { mutatedFiles } from './edits.mjs';
@@ -6,12 +7,12 @@ import { placeName } from './places.mjs';
 import { bundleSimulation, runSeeds } from './simulation.mjs';
 import { runTests, testsAt } from './unit.mjs';
 
-/** Fault-free runs that a mutant has to pass before it counts as quiet. */
+/** The number of fault-free seeds that a mutant must pass to count as quiet. */
 const QUIET_SEEDS = 3;
 
 /**
- * A source, with or without a mutant, and what was run of it: its bundles, and the results of its tests, are made once. Of a project all
- * spec files that the mutant's places name run together.
+ * One variant of the source, mutated or original. It caches its simulator bundles and test results. All spec files that
+ * a mutant names in one project run together.
  */
 class Subject {
   #files;
@@ -31,7 +32,7 @@ class Subject {
     return this.#bundles.get(world);
   }
 
-  /** All tests of these spec files of a project. */
+  /** Runs these spec files of a project, or returns the cached results. */
   tests(project, specs) {
     const key = [project, ...specs].join(' ');
     if (!this.#results.has(key)) {
@@ -42,7 +43,7 @@ class Subject {
   }
 }
 
-/** Judges mutants; everything that it writes is under `folder`. */
+/** Runs mutants against their tests and simulations. It writes only under `folder`. */
 export class Court {
   #folder;
   #cache;
@@ -57,8 +58,9 @@ export class Court {
   }
 
   /**
-   * The verdict on one mutant: `killed` (with its killer), `survived`, or `loud`: what has no faults noticed it already. A control must
-   * survive all its places. Throws when it can't be told: an anchor is gone, or the original fails where the mutant died.
+   * Tests one mutant. Its `verdict` is `killed` (with the `killer`), `survived`, or `loud` if a fault-free check
+   * already caught it. A control must survive everywhere. Throws if there is no valid result: an anchor is missing, or
+   * the original source fails in the same way.
    */
   async judge(mutant) {
     const startedMs = performance.now();
@@ -89,7 +91,7 @@ export class Court {
     return { verdict: 'survived', seeds };
   }
 
-  /** Those failures that the original does not have too: what kills both says nothing about the mutant. */
+  /** Returns the failures that the original source doesn't share. A shared failure says nothing about the mutant. */
   async #confirmed(mutant, place, failures) {
     const { seed } = failures[0];
     const original = await run(place, { mutant, subject: this.#original, first: seed, last: seed });
@@ -102,7 +104,7 @@ export class Court {
   }
 }
 
-/** Runs one place: `count` seeds or tests, and the `failures` among them. */
+/** Runs the seeds or tests of one place (see places.mjs). Returns their `count` and their `failures`. */
 async function run(place, { mutant, subject, first, last }) {
   if (place.kind !== 'tests') {
     const { world } = place;

@@ -1,24 +1,34 @@
-// The shape of a mutant, and its defaults.
+// Constructors for mutants and controls, with their defaults.
 import { FAULT_FREE_SIMULATOR, SIMULATOR, tests } from './places.mjs';
 
-/** One change of the source: `find` has to be in `file` once; white space in it stands for any white space. */
+/** One change to the source. `find` must occur exactly once in `file`. Whitespace in `find` matches any whitespace. */
 export function edit(file, find, replace) {
   return { file, find, replace };
 }
 
 export const consensus = (file) => `libs/consensus/src/${file}`;
 
-/** All but those of random schedules, which take as long as all others: the simulator is better at that. */
+/**
+ * The consensus core's tests without the property tests, which would double the time and find less than the simulator.
+ */
 const CORE_TESTS = tests('libs/consensus', '(?<!properties)\\.spec\\.ts');
 
 const CORE_PLACES = Object.freeze([SIMULATOR, CORE_TESTS]);
-/** For what is to be seen while the faults last: the simulator asks for progress only after they have been repaired. */
+/**
+ * Tries the unit tests first. Use it for liveness bugs that show only during a fault, because the simulator checks
+ * progress only after faults are repaired.
+ */
 export const CORE_TESTS_FIRST = Object.freeze([CORE_TESTS, SIMULATOR]);
 
 /**
- * - `id`: its name, which begins with its pitfall. `title`: what is wrong. `quietBecause`: why nothing notices it without faults.
- * - `edits`: the change. `dies`: where, in the order of trying; the first is where it ought to. `quiet`: what must not notice it.
- * - `smoke`: dies within a few seeds; one of those that `npm run test:full` runs.
+ * Defines a mutant.
+ * - `id`: its name, which starts with its pitfall's number.
+ * - `title`: the bug that it introduces.
+ * - `quietBecause`: why nothing notices the bug unless there are faults.
+ * - `edits`: the changes to the source.
+ * - `dies`: the simulations and tests that may kill it, in the order tried. The first is expected to.
+ * - `quiet`: the fault-free checks that must not notice it.
+ * - `smoke`: whether `npm run test:full` runs it. Such a mutant must die within a few seeds.
  */
 export function mutant({
   id,
@@ -43,7 +53,10 @@ export function mutant({
   });
 }
 
-/** A change that changes nothing: it must survive all places that it is given, or the harness kills by accident. */
+/**
+ * Defines a control: an edit that doesn't change behaviour. It must survive everywhere, or the harness reports false
+ * kills.
+ */
 export function control({
   id,
   title,

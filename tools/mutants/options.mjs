@@ -19,7 +19,7 @@ simulator, a test, a scenario. The working tree is never touched.
 Status 0 when every mutant was quiet and died, and every control survived; 1 when not; 2 when the arguments are wrong.
 `;
 
-/** Throws an `Error` whose message says what is wrong. */
+/** Parses the arguments. Throws an `Error` that explains any invalid one. */
 export function parseOptions(argv) {
   const { values } = parseArgs({
     args: argv,
@@ -52,7 +52,7 @@ function integer(name, text, min, max) {
   return value;
 }
 
-/** The mutants that the options name. Throws when a name is nobody's. */
+/** Returns the mutants that the options select. Throws if a name matches no mutant and no pitfall. */
 export function selected(mutants, { only, smoke }) {
   if (smoke) return mutants.filter((mutant) => mutant.smoke);
   if (only === undefined) return mutants;

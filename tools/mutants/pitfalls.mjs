@@ -1,4 +1,4 @@
-/** What goes wrong in systems like this one, by the names that comments and tests use. Each has mutants. */
+/** Typical bugs in distributed schedulers, keyed by the ids that comments and tests cite. Each pitfall has mutants. */
 export const PITFALLS = Object.freeze({
   P1: 'a promise or an accept is told before its flush',
   P2: 'a promise is lost, or a ballot used again after a restart',

@@ -1,28 +1,29 @@
-// Where a mutant may die, and what must not notice it.
+// A "place" is a simulation or a set of tests that is run against a mutant, either to kill it or to show that it is
+// quiet.
 
 /**
- * The simulator's seeds, in order, until one fails: the consensus core alone, or the scheduler with its agents and guards, whose
- * seeds take ten times as long, so that it gets a tenth of them (`share`).
+ * Simulations, whose seeds run in order until one fails. `share` is a world's fraction of the seed budget. A seed of
+ * the scheduler, with its agents and guards, takes ten times as long as one of the consensus core, so it gets a tenth.
  */
 export const SIMULATOR = Object.freeze({ kind: 'simulator', world: 'consensus', share: 1 });
 export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', share: 0.1 });
 export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', share: 0.05 });
 
-/** The same without faults: nothing is injected, links and clocks are perfect, and it is seen from outside. */
+/** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */
 export const FAULT_FREE_SIMULATOR = Object.freeze({ kind: 'faultFreeSimulator', world: 'consensus', share: 1 });
 export const FAULT_FREE_SCHEDULER = Object.freeze({ kind: 'faultFreeSimulator', world: 'scheduler', share: 0.3 });
 
-/** Spec files of a project (patterns of their paths below src/), all of them without a pattern. */
+/** Selects a project's spec files by patterns for their paths under src/. Without a pattern it selects all. */
 export function tests(project, ...files) {
   return Object.freeze({ kind: 'tests', project, files: files.length > 0 ? files : [''] });
 }
 
-/** Those tests of spec files whose full names match `names`. */
+/** Like `tests`, but selects only the tests whose full names match `names`. */
 export function testsNamed(project, names, ...files) {
   return Object.freeze({ ...tests(project, ...files), names });
 }
 
-/** What a killer is called in reports: text scenarios are tests of their own kind. */
+/** The label in reports for the place that killed a mutant. Text scenarios are listed separately from unit tests. */
 export function placeName(place, failure) {
   if (place.kind !== 'tests') return place.world === 'consensus' ? 'simulator' : `simulator (${place.world})`;
   return /scenarios\.spec\.ts$/.test(failure?.file ?? '') ? 'scenario' : 'unit';

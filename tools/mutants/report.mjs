@@ -1,10 +1,13 @@
-// What a run of the mutants showed: for people, for docs/, and as data.
+// Reports the results of a mutation run as text, as a Markdown table and as JSON.
 import { PITFALLS } from './pitfalls.mjs';
 
-/** Those of the issue: at least so many have to die in the simulator when the whole set runs. */
+/** When the whole catalogue runs, the simulator must kill at least this many mutants. */
 export const LEAST_SIMULATOR_KILLS = 15;
 
-/** Adds everything up. `trials` are `{ mutant, verdict, killer?, seeds?, seconds }` or `{ mutant, verdict: 'error', message, seconds }`. */
+/**
+ * Summarises a run. Each entry of `trials` is `{ mutant, verdict, killer?, seeds?, seconds }` or `{ mutant, verdict:
+ * 'error', message, seconds }`.
+ */
 export function summarise(trials, { whole, seeds }) {
   const controls = trials.filter(({ mutant }) => mutant.control);
   const mutants = trials.filter(({ mutant }) => !mutant.control);
@@ -50,12 +53,12 @@ function controlComplaint({ verdict, killer, message }) {
   return `changes nothing, and yet died by ${killerText(killer)}: the harness kills by accident`;
 }
 
-/** `simulator seed 3: I4`, or `unit libs/x/src/y.spec.ts: name`. */
+/** Describes what killed a mutant, such as `simulator seed 3: I4` or `unit libs/x/src/y.spec.ts: name`. */
 export function killerText({ place, seed, invariant, file, name }) {
   return seed === undefined ? `${place} ${file}: ${name}` : `${place} seed ${seed}: ${invariant}`;
 }
 
-/** One line as a trial ends. */
+/** The progress line that is printed when a mutant has been tested. */
 export function trialLine({ mutant, verdict, killer, seeds, message, seconds }) {
   const about =
     killer === undefined
@@ -64,7 +67,7 @@ export function trialLine({ mutant, verdict, killer, seeds, message, seconds }) 
   return `${mutant.pitfall.padEnd(7)} ${mutant.id.padEnd(36)} ${verdict.padEnd(8)} ${seconds.toFixed(1).padStart(6)} s  ${about}\n`;
 }
 
-/** The end of a run's output. */
+/** The summary that is printed at the end of a run. */
 export function summaryText(summary) {
   const places = Object.entries(summary.killedBy).map(([place, count]) => `${count} by ${place}`);
   const lines = [
@@ -81,7 +84,7 @@ export function summaryText(summary) {
   return `${lines.join('\n')}\n`;
 }
 
-/** The table of docs/internals/mutants.md: a row for each pitfall, with its mutants and what killed them. */
+/** A Markdown table with a row for each pitfall, listing its mutants and what killed them. */
 export function markdownTable(summary) {
   const mutants = summary.trials.filter(({ control }) => !control);
   const rows = [...new Set(mutants.map(({ pitfall }) => pitfall))].map((pitfall) => {
@@ -97,7 +100,7 @@ export function markdownTable(summary) {
 
 export const MARKS = ['<!-- mutants:begin -->', '<!-- mutants:end -->'];
 
-/** `text` with the table between its marks; only the table when there are none. */
+/** Replaces the table between the markers in `text`. If `text` has no markers, returns only the table with markers. */
 export function withTable(text, table) {
   const [begin, end] = MARKS.map((mark) => text.indexOf(mark));
   if (begin === -1 || end < begin) return `${MARKS[0]}\n\n${table}\n${MARKS[1]}\n`;

@@ -1,4 +1,4 @@
-// The simulator with a mutant in it.
+// Builds and runs the simulator with a mutant applied.
 import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,10 +7,13 @@ import { build } from 'esbuild';
 import { NATIVE_PACKAGES } from '../lib/bundle-assets.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 
-/** A seed takes a fraction of a second; one that takes so long runs for ever. */
+/** A seed normally takes a fraction of a second. One that exceeds this timeout is assumed to loop forever. */
 const SEED_TIMEOUT_MS = 120_000;
 
-/** Bundles the driver of a world with `files` (absolute path to text) in the place of what is on the disk; gives the bundle's path. */
+/**
+ * Bundles a world's driver, and returns the bundle's path. `files` maps absolute paths to text that replaces the file
+ * on disk.
+ */
 export async function bundleSimulation(world, files, folder) {
   mkdirSync(folder, { recursive: true });
   const outfile = join(folder, `${world}.cjs`);
@@ -33,7 +36,7 @@ export async function bundleSimulation(world, files, folder) {
   return outfile;
 }
 
-/** esbuild plugin: these files have another text than on the disk. */
+/** An esbuild plugin that loads the text in `files` instead of the files on disk. */
 function replaceFiles(files, loaded) {
   return {
     name: 'mutant',
@@ -49,8 +52,9 @@ function replaceFiles(files, loaded) {
 }
 
 /**
- * Runs seeds `first` to `last` of a bundle until one fails: `{ seeds, failure }`, where `seeds` is how many ran and `failure` is undefined or
- * `{ seed, invariant, detail }`. A run that never ends, or ends the process, has failed too.
+ * Runs seeds `first` to `last` of a bundle until one fails. Resolves with `{ seeds, failure }`, where `seeds` is how
+ * many ran and `failure` is undefined or `{ seed, invariant, detail }`. A seed that hangs or crashes the process also
+ * counts as failed.
  */
 export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs = SEED_TIMEOUT_MS }) {
   return new Promise((resolve, reject) => {
@@ -92,7 +96,7 @@ export function runSeeds(bundle, { first, last, faultFree = false, seedTimeoutMs
   });
 }
 
-/** Assertions of the core itself come as errors with a stack: their first line names the invariant. */
+/** Extracts the invariant's name. The core's own assertions arrive as stack traces whose first line names it. */
 function named({ invariant, detail }) {
   const [headline = ''] = detail.split('\n');
   const match = /^(?:InvariantViolation|Error|TypeError|RangeError): (.*)$/.exec(headline);
@@ -100,7 +104,7 @@ function named({ invariant, detail }) {
   return { invariant: invariant === 'InvariantViolation' ? match[1] : headline, detail: headline };
 }
 
-/** Node prints the line of source first, then the error with its stack, and its own version last. */
+/** Extracts the error message from the stderr of a crashed Node process, which starts with the line of source. */
 function reasonOf(text) {
   const lines = text.split('\n').map((line) => line.trim());
   return lines.find((line) => /^\w*Error\b/.test(line)) ?? lines.find((line) => line !== '') ?? 'no message';

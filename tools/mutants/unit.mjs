@@ -1,16 +1,16 @@
-// A project's tests with a mutant in the code under test.
+// Runs a project's tests with a mutant applied to the code under test.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { ROOT, readJson } from '../lib/workspace.mjs';
 
-/** One test; a project's whole run has ten times as long. */
+/** The timeout of one test. A project's whole run may take ten times as long. */
 const TEST_TIMEOUT_MS = 60_000;
 
 /**
- * Runs spec files of one project with `files` (absolute path to text) in the place of what is on the disk. `specs` are patterns of
- * their paths below the project's src/. Gives every test that ran, by file and name: `{ file, name, passed, detail }`. A file that does
- * not load is a test of that name that failed.
+ * Runs spec files of one project. `files` maps absolute paths to text that replaces the file on disk, and `specs` are
+ * patterns for paths under the project's src/. Returns `{ file, name, passed, detail }` for every test that ran. A file
+ * that fails to load is reported as a failed test named "the file loads".
  */
 export async function runTests(files, { project, specs }, { folder, cache }) {
   mkdirSync(folder, { recursive: true });
@@ -67,7 +67,7 @@ function testsOf({ testResults }) {
     .sort((left, right) => (left.file < right.file ? -1 : left.file > right.file ? 1 : 0));
 }
 
-/** Those of `tests` that belong to a place (see places.mjs). */
+/** Filters test results to those that a place selects (see places.mjs). */
 export function testsAt(tests, { project, files, names = '' }) {
   const spec = new RegExp(`^${project}/src/.*(?:${files.join('|')})`);
   const name = new RegExp(names);

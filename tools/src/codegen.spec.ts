@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const ROOT = join(__dirname, '../..');
 
-/** Path and contents of every file of a folder. */
+/** Maps the path of every TypeScript file under a folder to its contents. */
 function contents(folder: string): ReadonlyMap<string, string> {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
   return new Map(paths.sort().map((path) => [path, readFileSync(join(folder, path), 'utf8')]));

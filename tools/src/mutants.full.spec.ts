@@ -6,7 +6,10 @@ import { join } from 'node:path';
 const ROOT = join(__dirname, '../..');
 const MUTANTS = join(ROOT, 'tools/mutants');
 
-/** The body of an async function with the exports of a module of tools/mutants/ in scope as `it`, in a process of its own: its result as JSON. */
+/**
+ * Runs `body` as an async function in a child process, with the exports of a tools/mutants/ module available as `it`.
+ * Returns its result through JSON.
+ */
 function evaluate<T>(module: string, body: string): T {
   const url = JSON.stringify(`file://${join(MUTANTS, module)}`);
   const code = `const it = await import(${url});
@@ -79,7 +82,9 @@ describe('a trial', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-mutants-test-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** Verdicts of mutants that are made here, as `mutant.mjs` expects them. */
+  /**
+   * Tests mutants and returns their results. `mutants` is source code for an array of them, built with `mutant.mjs`.
+   */
   const judge = (mutants: string): readonly { id: string; verdict: string; killer?: Record<string, unknown> }[] =>
     evaluate(
       'judge.mjs',

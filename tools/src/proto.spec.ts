@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const ROOT = join(__dirname, '../..');
 
-/** The schema after a change to one of its files. */
+/** A temporary copy of the protos with one change applied. */
 class ChangedSchema {
   private readonly folder = mkdtempSync(join(tmpdir(), 'synod-proto-'));
 
@@ -17,7 +17,7 @@ class ChangedSchema {
     writeFileSync(path, text.replace(from, to));
   }
 
-  /** What buf says, run here as `npm test` runs it in the repository. */
+  /** Runs buf on the copy, as `npm test` does on the repository, and then deletes the copy. */
   buf(...args: readonly string[]): { readonly status: number | null; readonly said: string } {
     const buf = join(ROOT, 'node_modules/@bufbuild/buf/bin/buf');
     const { status, stdout, stderr } = spawnSync(process.execPath, [buf, ...args], {

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 
 const RESULTS_MODULE = `file://${join(__dirname, '../test/results.mjs')}`;
 
-/** The lines of the summary for one stage, then the value of `ok`. Jest can't load the ES module, so a child does. */
+/**
+ * Returns the summary's lines for one stage, followed by the value of `ok`. It runs in a child process, because jest
+ * can't load the ES module.
+ */
 function summarize(testResults: readonly unknown[], stageSucceeded: boolean): string[] {
   const code = `
     const { Results } = await import(${JSON.stringify(RESULTS_MODULE)});

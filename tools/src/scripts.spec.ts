@@ -5,7 +5,10 @@ import { join } from 'node:path';
 
 const TOOLS = join(__dirname, '..');
 
-/** Evaluates `expression` with the exports of a module of tools/ in scope as `it`, in a process of its own: its status, and its result as JSON. */
+/**
+ * Evaluates `expression` in a child process, with the exports of a tools/ module available as `it`. Returns the exit
+ * status, stderr and the result.
+ */
 function evaluate(module: string, expression: string): { status: number | null; stderr: string; result: unknown } {
   const url = JSON.stringify(`file://${join(TOOLS, module)}`);
   const code = `const it = await import(${url}); process.stdout.write(JSON.stringify(${expression}) ?? 'null');`;

@@ -7,7 +7,7 @@ import { imagesWritten, submitSeparate } from './separate-jobs.js';
 import { measurePlanning } from './planning.js';
 
 export interface BacklogOptions {
-  /** Separate jobs that wait. */
+  /** The number of distinct jobs in the backlog. */
   readonly backlogJobs: number;
 }
 
@@ -17,14 +17,14 @@ const WORKERS = 200;
 const MANY_WORKERS = 2_000;
 const MANY_QUEUES = 1_000;
 const ROUNDS = 50;
-/** Until what the submission left is collected. */
+/** How long to wait for the garbage from the submissions to be collected before measuring memory. */
 const SETTLE_MS = 20_000;
 const HANDLER_CAPACITY = 4_000;
-/** Ends that are counted at each size of the backlog. */
+/** How many jobs are run to measure the throughput at each backlog size. */
 const ENDED_JOBS = 20_000;
 const LIMIT_MS = 600_000;
 
-/** What a backlog costs: memory of real coordinators, and the time of the planner as it grows. */
+/** Measures the cost of a backlog: the memory of real coordinators, and the planner's time as the backlog grows. */
 export async function measureBacklog({ backlogJobs }: BacklogOptions): Promise<Row[]> {
   return [...(await planningRows(backlogJobs)), ...(await clusterRows(backlogJobs))];
 }
@@ -68,7 +68,7 @@ async function clusterRows(backlogJobs: number): Promise<Row[]> {
   }
 }
 
-/** How many jobs of a handler end in a second, from the first submission to the last end. */
+/** Runs `count` no-op jobs and returns the jobs per second, from the first submission to the last completion. */
 async function endRate(cluster: LocalCluster, count: number): Promise<number> {
   const handlers = await startHandlers(cluster.addresses, HANDLER_CAPACITY);
   const submitter = cluster.client.submitter({ maxBatchJobs: 100, maxInFlightBatches: 64, maxPendingJobs: count });
@@ -93,7 +93,7 @@ async function endRate(cluster: LocalCluster, count: number): Promise<number> {
   }
 }
 
-/** Of the leader's planner, from its own metrics: how many passes there were, and how many held the process for longer than they may. */
+/** Reads from the leader's metrics how many planner passes ran, and how many of them took longer than 10 ms. */
 async function passRows(cluster: LocalCluster): Promise<Row[]> {
   const metrics = await (await fetch(`${cluster.httpOf(await cluster.leader())}/metrics`)).text();
   const read = (name: string): number =>
@@ -111,7 +111,7 @@ async function passRows(cluster: LocalCluster): Promise<Row[]> {
   ];
 }
 
-/** Of the leader, and of the follower that has most. */
+/** Reports the memory of the leader and of the follower that uses the most. */
 function memoryRows(what: string, cluster: LocalCluster, leader: string): Row[] {
   const followers = cluster.coordinatorIds().filter((id) => id !== leader);
   const of = (role: string, memory: Memory): Row[] => {

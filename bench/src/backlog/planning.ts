@@ -14,22 +14,25 @@ export interface PlanningOptions {
 }
 
 export interface PlanningFigures {
-  /** Of one planned job, in microseconds, the median over rounds. */
+  /** The planning time per job in microseconds, as the median over all rounds. */
   readonly perJobUs: number;
-  /** The longest time that a pass holds the event loop, as the coordinator cuts it. */
+  /** The longest time that one planner pass blocked the event loop, with the coordinator's limits on a pass. */
   readonly longestSliceMs: number;
-  /** The same without the collections of garbage that fell into a slice. */
+  /** Like `longestSliceMs`, but excluding garbage collection pauses. */
   readonly longestOwnSliceMs: number;
 }
 
-/** As the coordinator has them: `apps/coordinator/src/leader/planner-loop.ts`. */
+/** These two limits mirror the coordinator's `planner-loop.ts`. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 const MAX_PASS_MS = 2;
 const JOBS_PER_COMMAND = 1_000;
 const WARM_UP_ROUNDS = 20;
 const START_MS = 1_800_000_000_000;
 
-/** The planner over a real state machine, in this process: each round plans a thousand, which end, and as many come. */
+/**
+ * Times the planner on a real state machine in this process. Each round plans 1,000 jobs, finishes them and submits as
+ * many new ones.
+ */
 export async function measurePlanning({ backlog, queues, workers, rounds }: PlanningOptions): Promise<PlanningFigures> {
   const group = new Group();
   const capacity = Math.ceil((2 * MAX_ASSIGNMENTS_PER_PASS) / workers);
@@ -69,7 +72,7 @@ export async function measurePlanning({ backlog, queues, workers, rounds }: Plan
     group.finishAll(workers);
     submit(planned);
   }
-  // What was collected is told in the next turn of the event loop.
+  // The observer receives garbage collection entries only on a later turn of the event loop.
   await nextTurn();
   await nextTurn();
   observer.disconnect();
@@ -87,7 +90,7 @@ export async function measurePlanning({ backlog, queues, workers, rounds }: Plan
   };
 }
 
-/** Shares no text with another but what all have. */
+/** A job with its own arguments and label, so that jobs can't all share the same strings in memory. */
 function separateJob(number: number, queues: number): JobSpec {
   return {
     task: {
@@ -112,7 +115,7 @@ function separateJob(number: number, queues: number): JobSpec {
   };
 }
 
-/** A group's state machine, and what would come out of its log. */
+/** A group's state machine, with helpers that apply commands as if they came from its log. */
 class Group {
   readonly machine: CheckedJobsStateMachine = createJobsStateMachine();
   private sequence = 0;

@@ -2,11 +2,17 @@ import { untilWithin } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 
 const BATCH_JOBS = 1_000;
-/** What little goes on without load is written a second later. */
+/**
+ * The lag that still counts as checkpointed. Even an idle cluster adds a few slots, which are checkpointed a second
+ * later.
+ */
 const MAX_CHECKPOINT_LAG_SLOTS = 20;
 const LIMIT_MS = 600_000;
 
-/** What is applied is in every member's image: until then each writes the backlog down, behind what is measured. */
+/**
+ * Waits until every member has checkpointed what it has applied, so that checkpoint writes don't disturb the
+ * measurement.
+ */
 export async function imagesWritten(cluster: LocalCluster): Promise<void> {
   await untilWithin(
     'all images to be written',
@@ -19,7 +25,7 @@ export async function imagesWritten(cluster: LocalCluster): Promise<void> {
   );
 }
 
-/** Each has a command line and a label of its own. Nobody runs commands here: they wait. */
+/** Submits jobs that each have their own command line and label. They stay ready, because the cluster has no agents. */
 export async function submitSeparate(cluster: LocalCluster, count: number): Promise<void> {
   const submitter = cluster.client.submitter({ maxBatchJobs: BATCH_JOBS, maxInFlightBatches: 4 });
   const answers: Promise<unknown>[] = [];

@@ -12,19 +12,22 @@ import type { Browser } from 'playwright-core';
 const HANDLER_CAPACITY = 4_000;
 const BATCH = 100;
 const MAX_UNENDED = 10_000;
-/** Four events each. */
+/** The number of jobs whose events are recorded for the flood. Each job produces four events. */
 const RECORDED_JOBS = 2_500;
 
 export interface ConsoleOptions {
-  /** In the cluster when the first page is opened, and of each run for the CPU figure. */
+  /** The number of jobs in the cluster when the first page is opened, and in each run of the CPU measurement. */
   readonly jobs?: number | undefined;
-  /** Of the CPU figure. */
+  /** The number of rounds of the CPU measurement. */
   readonly rounds?: number | undefined;
   /** Size of the large log. */
   readonly logMib?: number | undefined;
 }
 
-/** The console in Chromium: its first page, a flood of events, what it costs the cluster, and a large log. */
+/**
+ * Measures the console in Chromium: its first page load, a flood of events, its CPU cost to the cluster, and a large
+ * log.
+ */
 export async function measureConsole({ jobs = 100_000, rounds = 5, logMib = 1_024 }: ConsoleOptions = {}): Promise<
   Row[]
 > {

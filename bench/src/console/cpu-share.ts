@@ -4,10 +4,10 @@ import { cpuSeconds } from '../process-costs.js';
 import { median } from '../report.js';
 import type { Figure } from './figure.js';
 
-/** One for each console, all in sight, each in a browser profile with a stream of its own. */
+/** The page that each of the five consoles shows. Each is visible and has its own browser profile and event stream. */
 const PAGES = ['/', '/', '/', '/jobs', '/queues'];
 
-/** CPU seconds of the coordinators for the same work, with and without five consoles in turn. */
+/** Compares the coordinators' CPU time for the same work with and without five open consoles. */
 export async function measureCpu(
   browser: Browser,
   cluster: LocalCluster,

@@ -2,7 +2,7 @@ import { median, type Row } from '../report.js';
 
 export type Figure = Omit<Row, 'scenario'>;
 
-/** Median and worst of waits that may take a second at the most. */
+/** Reports the median and the worst of these wait times. The worst must not exceed one second. */
 export function waits(metric: string, valuesMs: readonly number[], note: string): Figure[] {
   return [
     { metric: `${metric}, median of ${valuesMs.length}`, value: median(valuesMs), unit: 'ms', note },
@@ -10,7 +10,7 @@ export function waits(metric: string, valuesMs: readonly number[], note: string)
   ];
 }
 
-/** A script for a page: resolves with the page's time after the first frame in which the condition held. */
+/** Returns a page script that resolves with `performance.now()` after the first frame in which `condition` is true. */
 export function whenPainted(condition: string): string {
   return `new Promise((resolve, reject) => {
     setTimeout(() => reject(new Error('not shown within a minute')), 60_000);

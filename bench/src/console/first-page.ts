@@ -6,7 +6,7 @@ const LOADS = 5;
 const IS_SHOWN = `document.querySelector('.verdict') && document.querySelectorAll('tbody tr').length === 20`;
 const BYTES = `performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)`;
 
-/** From the start of the navigation, each time with an empty cache. */
+/** Measures the time from the start of navigation until the overview is shown, each time with an empty cache. */
 export async function measureFirstPage(browser: Browser, base: string, note: string): Promise<Figure[]> {
   const timesMs: number[] = [];
   const bytes: number[] = [];

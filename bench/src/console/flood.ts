@@ -7,14 +7,17 @@ import type { Recording } from './recording.js';
 const WATCHED_MS = 15_000;
 const OBSERVE = `window.long = [];
   new PerformanceObserver((list) => long.push(...list.getEntries())).observe({ type: 'longtask' })`;
-/** Ends with a long task of its own: an observer that sees nothing at all must not pass. */
+/**
+ * A page script that counts long tasks. It then runs a long task itself, so that a broken observer gives NaN instead of
+ * 0.
+ */
 const COUNT = `new Promise((resolve) => setTimeout(() => {
   const before = long.length;
   for (const end = performance.now() + 60; performance.now() < end; );
   setTimeout(() => resolve(long.length > before ? before : NaN), 500);
 }))`;
 
-/** Tasks over 50 ms on the page's thread, once it is loaded, while 10,000 events a second arrive. */
+/** Counts tasks over 50 ms on the loaded page's main thread while 10,000 events a second arrive. */
 export async function measureFlood(browser: Browser, recording: Recording): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const isShared of [true, false]) {

@@ -4,10 +4,13 @@ import { waits, whenPainted, type Figure } from './figure.js';
 
 const LINE_BYTES = 128;
 const NUMBER_DIGITS = 9;
-/** Of the slider, in thousandths. */
+/** The slider positions to jump to, in thousandths of the log. */
 const PLACES = [500, 0, 999, 123, 877, 1, 640, 333, 750, 1_000];
 
-/** From moving the slider until the line that lies there is painted. Each line has its number. */
+/**
+ * Measures the time from moving the log's slider until the line at that position is painted. Lines are numbered for
+ * this.
+ */
 export async function measureLargeLog(browser: Browser, mib: number): Promise<Figure[]> {
   const cluster = await LocalCluster.start({
     coordinators: 3,

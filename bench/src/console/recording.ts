@@ -7,7 +7,9 @@ import type { Browser } from 'playwright-core';
 const EVENTS_PER_MS = 10;
 const WRITE_EVERY_MS = 10;
 
-/** The overview and a stream of single events as a coordinator gave them, served again without one. */
+/**
+ * Records a coordinator's responses for the overview page and its event stream, and replays them without a coordinator.
+ */
 export class Recording {
   sentEvents = 0;
   listsServed = 0;
@@ -64,14 +66,14 @@ export class Recording {
     if (url.startsWith('/v1/events')) return this.replay(response);
     const found = this.answers.get(keyOf(url));
     if (found === undefined) return void response.writeHead(404).end();
-    // Other ids in each list, so that all rows are drawn anew, as under such a load.
+    // Change the job ids in every list, so that the page redraws all rows, as it would under real load.
     const text = url.startsWith('/v1/jobs?')
       ? found.text.replaceAll('"jobId":"j', `$&${(this.listsServed += 1)}`)
       : found.text;
     response.writeHead(200, { 'content-type': found.type }).end(text);
   }
 
-  /** A reader that doesn't keep up gets fewer, which `sentEvents` shows. */
+  /** Replays the events in a loop. A reader that can't keep up gets fewer events, which shows in `sentEvents`. */
   private replay(response: ServerResponse): void {
     response.writeHead(200, { 'content-type': 'text/event-stream' });
     let lastMs = Date.now();

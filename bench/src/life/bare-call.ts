@@ -3,7 +3,7 @@ import { Program } from '../programs.js';
 
 const asIs = (bytes: Buffer): Buffer => bytes;
 
-/** A unary call without protobuf, for a server and a client that do nothing with it. */
+/** A unary gRPC method that passes raw bytes, without protobuf encoding. */
 export const BARE_CALL = {
   path: '/bench.Bare/Call',
   requestStream: false,
@@ -14,10 +14,10 @@ export const BARE_CALL = {
   responseDeserialize: asIs,
 } as const;
 
-/** About as long as the submission of one small job. */
+/** A request of about the same size as the submission of one small job. */
 const REQUEST = Buffer.alloc(100, 1);
 
-/** What gRPC costs by itself: a server that does nothing, in a process of its own. */
+/** Calls a no-op server in a separate process, to measure the cost of gRPC alone. */
 export class BareCalls {
   private constructor(
     private readonly server: Program,

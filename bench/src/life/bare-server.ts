@@ -2,7 +2,7 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js';
 import { BARE_CALL } from './bare-call.js';
 
-/** A process of its own that answers each call with the same bytes: `node bare-server.cjs`. Prints its address. */
+/** This program answers every call with these bytes. Run it as `node bare-server.cjs`; it prints its address. */
 const ANSWER = Buffer.alloc(32, 1);
 
 const server = new Server();

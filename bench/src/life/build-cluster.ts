@@ -10,30 +10,30 @@ import type { Program } from '../programs.js';
 export const COORDINATORS = 3;
 const HANDLER_CAPACITY = 4_000;
 const QUIET_SAMPLE_MS = 200;
-/** Of one core, all coordinators together. */
+/** The cluster counts as idle when all coordinators together use at most this fraction of one core. */
 const QUIET_LOAD = 0.2;
 const MAX_QUIET_WAIT_MS = 5_000;
 
 export interface Build {
   readonly name: string;
-  /** A built checkout of Synod. */
+  /** The path of a built checkout of Synod. */
   readonly checkout: string;
-  /** With TLS and tokens. */
+  /** Whether the cluster uses TLS and tokens. */
   readonly secured?: boolean;
-  /** The URL of a Redis that gets its finished jobs. */
+  /** The URL of a Redis task store for finished jobs. */
   readonly taskStore?: string;
 }
 
 export const THIS_BUILD: Build = { name: 'this build', checkout: ROOT };
 
-/** The builds to measure: this one alone, or behind the one that it is compared with. */
+/** The builds to measure: the checkout given by `--beside`, if any, and then this build. */
 export function buildsBeside(beside: string | undefined): readonly Build[] {
   return beside === undefined ? [THIS_BUILD] : [{ name: basename(resolve(beside)), checkout: beside }, THIS_BUILD];
 }
 
 /**
- * Three coordinators of one build, a process with handlers at one follower, and a client at the other: in the same places for each build,
- * since it makes a difference whether a request comes to the leader.
+ * Three coordinators of one build, with a handler process connected to one follower and a client to the other. The
+ * layout is the same for every build, because requests to the leader perform differently.
  */
 export class BuildCluster {
   private constructor(
@@ -75,12 +75,15 @@ export class BuildCluster {
     return Object.fromEntries([...this.cluster.pids()].map(([id, pid]) => [id, ownMemoryMib(pid)]));
   }
 
-  /** What the coordinators have used so far, all together. */
+  /** The total CPU seconds that the coordinators have used so far. */
   coordinatorSeconds(): number {
     return [...this.cluster.pids().values()].reduce((sum, pid) => sum + cpuSeconds(pid), 0);
   }
 
-  /** Waits until the coordinators have done what they put off, so that it counts for who caused it and disturbs nobody else. */
+  /**
+   * Waits until the coordinators finish their deferred work, so that it is charged to this round and doesn't disturb
+   * the next.
+   */
   async quiet(): Promise<void> {
     const giveUpAt = performance.now() + MAX_QUIET_WAIT_MS;
     while (performance.now() < giveUpAt) {

@@ -12,8 +12,8 @@ const ACKNOWLEDGED = 'acknowledged p50';
 const ENDED = 'ended p50';
 
 /**
- * Time from the call of `submit` to its answer, and to the job's end, with nothing else going on; beside a call of gRPC that does nothing,
- * which no answer can be faster than.
+ * Measures the time from calling `submit` to its response, and to the job's completion, on an idle cluster. A no-op
+ * gRPC call is measured too, as the lower bound.
  */
 export async function measureLatency(builds: readonly BuildCluster[], rounds: number): Promise<Row[]> {
   const scenario = 'one job on an idle cluster';
@@ -23,7 +23,7 @@ export async function measureLatency(builds: readonly BuildCluster[], rounds: nu
       { name: 'bare gRPC call', measure: () => bareCalls(bare) },
       ...builds.map(({ name, client }) => ({ name, measure: () => singleJobs(client) })),
     ];
-    // Code that ran a few times only is slower.
+    // Warm up the JIT compiler with one unmeasured round.
     for (const { measure } of contenders) await measure();
     const results = await takeTurns(scenario, contenders, rounds, ({ measure }) => measure());
     return [ACKNOWLEDGED, ENDED].flatMap((metric) => comparedRows(scenario, metric, 'ms', results));
@@ -45,7 +45,9 @@ async function singleJobs(client: SynodClient): Promise<Figures> {
   return { [ACKNOWLEDGED]: median(answered), [ENDED]: median(ended) };
 }
 
-/** One call is all there is: its answer is also its end. */
+/**
+ * Times no-op gRPC calls. Their latency is reported for both metrics, since such a call completes with its response.
+ */
 async function bareCalls(bare: BareCalls): Promise<Figures> {
   const tookMs: number[] = [];
   for (let index = 0; index < CALLS_PER_ROUND; index++) {

@@ -9,9 +9,9 @@ import { runJobs } from './run-jobs.js';
 
 export interface LifeOptions {
   readonly rounds: number;
-  /** Of a round; default 10,000. */
+  /** The number of jobs per round. Default: 10,000. */
   readonly jobs: number | undefined;
-  /** Jobs that each cluster has finished before anything is measured. */
+  /** The number of jobs that each cluster runs before measuring starts. */
   readonly warmUp: number;
   /** Another built checkout of Synod, measured in the same run. */
   readonly beside: string | undefined;
@@ -24,9 +24,10 @@ const CPU = "coordinators' CPU for each job";
 const IDLE_CPU = 'CPU of a coordinator';
 
 /**
- * The whole life of jobs: submitted, assigned, run by a no-op handler in another process, reported, final; on three coordinators
- * that flush before they answer. A round counts from the first submission to the last end, as the event stream tells it. With another
- * build beside this one, each has a cluster of its own, and one idles while the other is measured.
+ * Measures the whole life of jobs: submitted, assigned, run by a no-op handler in another process, reported and
+ * finished. The three coordinators flush before they respond. A round lasts from the first submission until the event
+ * stream reports the last completion. When two builds are compared, each has its own cluster, which idles while the
+ * other is measured.
  */
 export async function measureLife(
   { rounds, jobs = 10_000, warmUp, beside }: LifeOptions,
@@ -42,7 +43,7 @@ export async function measureLife(
     const rows: Row[] = [];
     for (const batch of [100, 10, 1]) {
       const scenario = batch === 1 ? 'life, one by one on a stream' : `life, batches of ${String(batch)}`;
-      // One by one, a quarter of the jobs make a round of about the same length.
+      // Single submissions are slower, so a quarter of the jobs makes a round of about the same length.
       const ofRound = batch === 1 ? Math.ceil(jobs / 4) : jobs;
       const results = await takeTurns(scenario, builds, rounds, (build) => measureRound(build, ofRound, batch));
       rows.push(...comparedRows(scenario, RATE, '1/s', results), ...comparedRows(scenario, CPU, 'us', results));
@@ -53,7 +54,7 @@ export async function measureLife(
   }
 }
 
-/** What TLS and tokens cost. */
+/** Measures the cost of TLS and tokens. */
 export function measureSecured(options: LifeOptions): Promise<Row[]> {
   return measureLife(options, [
     { ...THIS_BUILD, name: 'open' },
@@ -61,7 +62,7 @@ export function measureSecured(options: LifeOptions): Promise<Row[]> {
   ]);
 }
 
-/** What it costs to bring each finished job to a Redis on the same machine. */
+/** Measures the cost of writing each finished job to a Redis on the same machine. */
 export async function measureWithRedis(options: LifeOptions): Promise<Row[]> {
   const redis = await RealServer.start(redisKind());
   try {
@@ -82,7 +83,7 @@ async function measureRound(build: BuildCluster, jobs: number, batch: number): P
   return { [RATE]: jobs / seconds, [CPU]: ((build.coordinatorSeconds() - usedBefore) * 1e6) / jobs };
 }
 
-/** What a coordinator uses while nothing is to be done, the mean of the three; all clusters at the same time. */
+/** Measures the mean CPU use of an idle coordinator, for all clusters at the same time. */
 async function measureIdle(builds: readonly BuildCluster[]): Promise<Row[]> {
   const since = performance.now();
   const usedBefore = builds.map((build) => build.coordinatorSeconds());

@@ -6,13 +6,13 @@ const MAX_BATCHES_IN_FLIGHT = 64;
 const MARKER_WAIT_MS = 500;
 
 export interface RunOptions {
-  /** Jobs that are submitted and have not ended, at the most; default: all. */
+  /** The most jobs that may be submitted but unfinished at any time. Default: no limit. */
   readonly maxUnended?: number;
-  /** Told how many have ended, at each one. */
+  /** Called after each job finishes, with the number finished so far. */
   readonly onEnded?: (count: number) => void;
 }
 
-/** Takes jobs through their whole life, and returns the seconds from the first submission to the last end. */
+/** Runs jobs to completion, and returns the seconds from the first submission to the last completion. */
 export async function runJobs(
   client: SynodClient,
   jobs: number,
@@ -40,7 +40,7 @@ export async function runJobs(
   return seconds;
 }
 
-/** Counts ended jobs as the event stream tells of them. */
+/** Counts finished jobs by following the event stream. */
 class EndCounter {
   private readonly watching = new AbortController();
   private stands = false;
@@ -55,7 +55,10 @@ class EndCounter {
     void this.follow();
   }
 
-  /** Sends markers until one shows up, then forgets them: the watch stands, and nothing older is to come. */
+  /**
+   * Runs marker jobs until one appears in the event stream, then resets the count. The watch is then established, and
+   * no older event will follow.
+   */
   async standing(): Promise<void> {
     for (;;) {
       const { jobId } = await this.client.submit(JOB);

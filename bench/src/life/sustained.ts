@@ -6,7 +6,7 @@ import type { Build } from './build-cluster.js';
 import { runJobs } from './run-jobs.js';
 
 export interface SustainedOptions {
-  /** All of them, at most as many as a burst at a time; default a million. */
+  /** The total number of jobs. At most one burst's worth is unfinished at a time. Default: 1,000,000. */
   readonly jobs: number | undefined;
   readonly warmUp: number;
   readonly beside: string | undefined;
@@ -18,8 +18,9 @@ const PARTS = 10;
 const RATE = 'jobs';
 
 /**
- * Whether a cluster keeps its speed and its memory when work doesn't end: the rate of each tenth of many jobs beside that of a burst, and what
- * each coordinator holds at the end of each. Another build has the machine to itself before this one.
+ * Checks that throughput and memory stay stable under continuous load. Reports the rate of each tenth of the jobs
+ * against a short burst, and each coordinator's memory after each tenth. A compared build runs first, with the machine
+ * to itself.
  */
 export async function measureSustained({ jobs = 1_000_000, warmUp, beside }: SustainedOptions): Promise<Row[]> {
   const rows: Row[] = [];

@@ -15,7 +15,7 @@ interface Etcd3 {
   close(): void;
 }
 
-/** Members of etcd, and its usual client at a follower. */
+/** An etcd cluster, with the usual etcd client connected to a follower. */
 export class EtcdCluster {
   private written = 0;
 
@@ -40,7 +40,7 @@ export class EtcdCluster {
     return new EtcdCluster(members, follower);
   }
 
-  /** Resolves when a majority has it on disk. */
+  /** Writes a new key. Resolves when a majority of members has it on disk. */
   async write(value: Buffer): Promise<void> {
     this.written += 1;
     await this.client

@@ -7,28 +7,29 @@ import { EtcdCluster } from './etcd-cluster.js';
 
 export interface LogOptions {
   readonly rounds: number;
-  /** Writes of a round; default 10,000. */
+  /** The number of writes per round. Default: 10,000. */
   readonly jobs: number | undefined;
 }
 
 interface ReplicatedLog {
   readonly name: string;
-  /** Resolves when a majority has it on disk. */
+  /** Resolves when a majority of members has the value on disk. */
   readonly write: (value: Buffer) => Promise<unknown>;
-  /** What all members have used so far. */
+  /** The total CPU seconds that the members have used so far. */
   readonly memberSeconds: () => number;
 }
 
 const VALUE = Buffer.alloc(256, 'x');
 const AT_ONCE = [1, 64, 512];
-/** One after the other takes many times as long. */
+/** Sequential writes are many times slower, so their rounds use only this fraction of the writes. */
 const SHARE_OF_SINGLES = 1 / 10;
 const RATE = 'writes';
 const CPU = "members' CPU for each write";
 
 /**
- * What it costs to have something on the disks of a majority: a call of the usual client for each write, at a follower, of three members on
- * this machine. With Synod it is the submission of a job that no worker takes; with etcd it is a put.
+ * Compares the cost of a replicated, durable write in Synod and etcd. Each write is one call of the usual client to a
+ * follower of a local three-member cluster. For Synod a write is the submission of a job that no worker takes, and for
+ * etcd it is a put.
  */
 export async function measureLog({ rounds, jobs = 10_000 }: LogOptions): Promise<Row[]> {
   const etcd = await EtcdCluster.start(COORDINATORS);

@@ -39,7 +39,7 @@ const TASK = 'noop';
 const CONNECTIONS = 10;
 const CONCURRENCY = 100;
 const LOOK_EVERY_MS = 5;
-/** A job that has ended is deleted. */
+/** Checks for unfinished jobs. graphile-worker deletes a job's row when the job finishes. */
 const SOME_LEFT = 'select exists (select from graphile_worker._private_jobs) as left';
 
 export const graphileWorker: JobLibrary = {
@@ -60,7 +60,7 @@ export const graphileWorker: JobLibrary = {
     };
   },
 
-  /** Jobs are fetched, and their ends written, many at once. */
+  /** Runs a worker that fetches jobs and records their completion in batches. */
   async serve(place, onEnded) {
     const library = loadPackage<GraphileWorker>('graphile-worker', place.packages);
     const worker = {

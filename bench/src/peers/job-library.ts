@@ -1,22 +1,25 @@
-/** Where the server of a library listens, and the folder in which its npm package is. */
+/** The address of a library's server, and the folder where its npm package is installed. */
 export interface Place {
   /** `host:port` */
   readonly address: string;
   readonly packages: string;
 }
 
-/** The side that submits. */
+/** The submitting side of a job library. */
 export interface JobSource {
-  /** Resolves when so many jobs, added by one call, are confirmed. */
+  /** Adds this many jobs in one call, and resolves when the server has confirmed them. */
   add(jobs: number): Promise<unknown>;
-  /** Resolves when the server has noted the end of all jobs; only where handlers tell of an end before that. */
+  /**
+   * Resolves when the server has recorded all jobs as finished. Only needed if the worker reports completions earlier
+   * than that.
+   */
   readonly settled?: () => Promise<void>;
   close(): Promise<unknown>;
 }
 
-/** A library for jobs, used in the quickest way that it offers: in batches, with as much at once as does it good. */
+/** A job queue library, used in its fastest configuration: with batches, and with as much concurrency as helps. */
 export interface JobLibrary {
   submit(place: Place): Promise<JobSource>;
-  /** Runs jobs that do nothing, until the process ends. `onEnded` is told of each number of jobs that have ended. */
+  /** Runs no-op jobs until the process exits. `onEnded` is called with the number of jobs that have just finished. */
   serve(place: Place, onEnded: (jobs: number) => void): Promise<void>;
 }

@@ -6,7 +6,7 @@ import type { LibraryName } from './libraries.js';
 
 const MAX_BATCHES_IN_FLIGHT = 64;
 
-/** Another library at work: this process submits, one of its own runs the jobs. */
+/** A benchmark run of another job library. This process submits the jobs, and a child process runs them. */
 export class LibraryRun {
   private added = 0;
   private ended = 0;
@@ -23,12 +23,12 @@ export class LibraryRun {
   }
 
   static async start(library: LibraryName, place: Place): Promise<LibraryRun> {
-    // First, as it may have to make the tables.
+    // Start the submitter first, because it may have to create the tables.
     const source = await LIBRARIES[library].submit(place);
     return new LibraryRun(source, await Program.start('peer-worker', [library, place.address, place.packages]));
   }
 
-  /** Seconds from the first submission to the last end; `batch` jobs are added by one call. */
+  /** Runs jobs, added `batch` per call, and returns the seconds from the first submission to the last completion. */
   async runJobs(jobs: number, batch: number): Promise<number> {
     const before = performance.now();
     this.added += jobs;

@@ -2,8 +2,8 @@ import { LIBRARIES } from './libraries.js';
 import type { LibraryName } from './libraries.js';
 
 /**
- * A process of its own that runs the jobs of another library: `node peer-worker.cjs LIBRARY ADDRESS PACKAGES`. Prints 0 when it is ready, and
- * then how many jobs have ended so far, whenever there are more.
+ * A worker process for another job library. Usage: `node peer-worker.cjs LIBRARY ADDRESS PACKAGES`. It prints 0 when it
+ * is ready, and then the total of finished jobs whenever that grows.
  */
 async function main(): Promise<void> {
   const [library = '', address = '', packages = ''] = process.argv.slice(2);

@@ -8,16 +8,16 @@ import { installPeers, PeerServer } from './servers.js';
 
 export interface PeersOptions {
   readonly rounds: number;
-  /** Of a round; default 10,000. */
+  /** The number of jobs per round. Default: 10,000. */
   readonly jobs: number | undefined;
   readonly warmUp: number;
 }
 
 interface Contender {
   readonly name: string;
-  /** What it leaves out of what Synod does. */
+  /** The guarantees of Synod that this contender doesn't provide. It is shown as a note in the report. */
   readonly lacks: string;
-  /** Seconds from the first submission to the last end. */
+  /** Runs jobs, and returns the seconds from the first submission to the last completion. */
   readonly runJobs: (jobs: number, batch: number) => Promise<number>;
 }
 
@@ -26,8 +26,8 @@ const WARM_UP_BATCH = 100;
 const ONE_SERVER = 'one copy: its disk is all there is';
 
 /**
- * The same life of the same jobs, submitted by this process and run by another one that does nothing with them, for Synod and for libraries that keep
- * their jobs in Redis or Postgres.
+ * Compares Synod's throughput with job libraries backed by Redis or Postgres. For each, this process submits the same
+ * no-op jobs and another process runs them.
  */
 export async function measurePeers({ rounds, jobs = 10_000, warmUp }: PeersOptions): Promise<Row[]> {
   const { servers, packages } = installPeers('redis', 'postgres');

@@ -31,7 +31,7 @@ export const pgBoss: JobLibrary = {
     };
   },
 
-  /** Its own workers wait half a second between two fetches: to fetch and to complete by hand is quicker. */
+  /** Fetches and completes jobs directly, because pg-boss's own workers wait half a second between fetches. */
   async serve(place, onEnded) {
     const boss = await started(place);
     for (let fetcher = 0; fetcher < FETCHERS; fetcher++) void fetchForEver(boss, onEnded);

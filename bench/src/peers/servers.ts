@@ -11,11 +11,11 @@ type ServerName = 'redis' | 'postgres' | 'etcd';
 
 interface ServerProgram {
   readonly path: string;
-  /** Folder of libraries that the system lacks; empty when it has all. */
+  /** A folder of shared libraries that the system lacks, or empty if none are needed. */
   readonly libraries: string;
 }
 
-/** What others have made, as `tools/peers.mjs` finds or fetches it. */
+/** The third-party servers and npm packages that `tools/peers.mjs` found or downloaded. */
 export interface Installed<N extends ServerName = ServerName> {
   readonly servers: Readonly<Record<N, ServerProgram>>;
   /** Folder of the npm packages. */
@@ -32,11 +32,11 @@ export function installPeers<N extends ServerName>(...names: readonly N[]): Inst
 }
 
 const HOST = '127.0.0.1';
-/** Debian's `nobody`: Postgres refuses to be run by root. */
+/** The id of Debian's user `nobody`. Postgres refuses to run as root. */
 const NOBODY = 65_534;
 const START_LIMIT_MS = 30_000;
 
-/** A server of others on loopback, with its data in a directory of its own that goes when it stops. */
+/** A third-party server on loopback. Its data is in a temporary directory that is removed when the server stops. */
 export class PeerServer {
   private constructor(
     private readonly child: ChildProcess,
@@ -45,7 +45,7 @@ export class PeerServer {
     private readonly removeDirectory: () => void,
   ) {}
 
-  /** `appendfsync`: when Redis flushes what it was told. */
+  /** Starts Redis. `appendfsync` sets how often it flushes its append-only file. */
   static redis({ path, libraries }: ServerProgram, appendfsync: 'always' | 'everysec'): Promise<PeerServer> {
     return PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
       path,
@@ -64,7 +64,10 @@ export class PeerServer {
     ]);
   }
 
-  /** User `bench`, database `postgres`, no password; it flushes before it confirms, as it does by default. */
+  /**
+   * Starts Postgres with user `bench`, database `postgres` and no password. It flushes before each commit returns, as
+   * by default.
+   */
   static postgres({ path, libraries }: ServerProgram): Promise<PeerServer> {
     const initdb = join(dirname(realpathSync(path)), 'initdb');
     return PeerServer.start(libraries, 'SIGINT', (directory, port, options) => {
@@ -78,7 +81,7 @@ export class PeerServer {
     });
   }
 
-  /** The members of one cluster. */
+  /** Starts an etcd cluster and returns its members. */
   static async etcd({ path, libraries }: ServerProgram, members: number): Promise<PeerServer[]> {
     const peerUrls = (await freePorts(members)).map((port) => `http://${HOST}:${String(port)}`);
     const cluster = peerUrls.map((url, index) => `m${String(index)}=${url}`).join(',');
@@ -107,7 +110,7 @@ export class PeerServer {
     );
   }
 
-  /** Resolves when it listens. */
+  /** Starts a server and resolves when it accepts connections. */
   private static async start(
     libraries: string,
     endSignal: NodeJS.Signals,

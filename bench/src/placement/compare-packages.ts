@@ -5,23 +5,23 @@ import type { WeightedNode } from '@synod/hashing';
 import { KEY_KINDS, keysOf, lookupRate, loopOver, nodesOf } from './measure-ring.js';
 import type { KeyKind, LookUpAll } from './measure-ring.js';
 
-/** Lookups a second of one library with keys of one kind, beside those of Synod's ring in the same rounds. */
+/** One library's lookup rate for one kind of key, compared with Synod's ring in the same rounds. */
 export interface PackageFigures {
   readonly name: string;
   readonly keys: KeyKind;
   readonly lookupsPerSecond: number;
-  /** Synod's ring over this, each in its best pass. */
+  /** The lookup rate of Synod's ring divided by this library's, each from its best pass. */
   readonly ringIsFasterBy: number;
 }
 
-/** How the ring is called among them. */
+/** The name of Synod's ring in the results. */
 export const OWN_RING = "Synod's ring";
 
 const WORKERS = 1_000;
-/** The ring's default. */
+/** The default number of virtual nodes in Synod's ring. */
 const VIRTUAL_NODES = 128;
 const KEYS = 20_000;
-/** Turns are short, so that what else runs on the machine meets all of them alike. */
+/** Each library's turn is short, so that other load on the machine affects all libraries equally. */
 const TURN_MS = 60;
 const TURNS_OF_ROUND = 5;
 
@@ -30,7 +30,9 @@ interface Library {
   readonly lookUpAll: LookUpAll;
 }
 
-/** The packages of npm that do the same, with as many workers and points, in turn with Synod's ring. */
+/**
+ * Compares Synod's ring with npm's consistent hashing packages, using the same numbers of workers and virtual nodes.
+ */
 export function comparePackages(rounds: number): PackageFigures[] {
   const nodes = nodesOf(WORKERS);
   const libraries = [ownRing(nodes), hashring(nodes), consistentHash(nodes)];
@@ -59,7 +61,8 @@ function ownRing(nodes: readonly WeightedNode[]): Library {
 }
 
 function hashring(nodes: readonly WeightedNode[]): Library {
-  // As many points for each node as Synod's ring has; its cache of answers holds one, or only that would be measured (0 makes it throw).
+  // Use as many virtual nodes as Synod's ring. The lookup cache holds one entry, so that we don't just measure the
+  // cache. A size of 0 would throw.
   const settings = { 'max cache size': 1, 'vnode count': VIRTUAL_NODES, replicas: 1 };
   const weights = Object.fromEntries(nodes.map(({ nodeId }) => [nodeId, { weight: 1, vnodes: VIRTUAL_NODES }]));
   const ring = new HashRing(weights, 'md5', settings);

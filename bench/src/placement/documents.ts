@@ -12,7 +12,7 @@ export interface PlacementFigures {
   readonly policies: readonly PolicyFigures[];
 }
 
-/** Writes the plots into `placement/`, and the tables between their marks in `placement.md`. */
+/** Writes the plots into `placement/`, and updates the generated tables in the placement page. */
 export function writeDocuments(directory: string, figures: PlacementFigures): void {
   const plots = join(directory, 'placement');
   mkdirSync(plots, { recursive: true });
@@ -23,7 +23,7 @@ export function writeDocuments(directory: string, figures: PlacementFigures): vo
   writeFileSync(path, text);
 }
 
-/** The text with what lies between the marks of this name replaced. */
+/** Returns `text` with the content between the markers of the named table replaced by `table`. */
 export function withTable(text: string, name: string, table: string): string {
   const begin = `<!-- table ${name}: generated -->`;
   const end = `<!-- end of table ${name} -->`;
@@ -102,7 +102,7 @@ function millions(perSecond: number): string {
 }
 
 function ms(value: number): string {
-  // What is left of adding and taking away is no time.
+  // Treat floating-point rounding residue as zero.
   if (value < 1e-6) return '0 ms';
   return value >= 100 ? `${Math.round(value)} ms` : `${Number(value.toPrecision(2))} ms`;
 }

@@ -6,16 +6,22 @@ import type { WeightedNode } from '@synod/hashing';
 import { SeededRandom } from '@synod/testkit';
 import { median } from '../report.js';
 
-/** What the ring does with this many workers. Times and rates are those of the best turn, as what else runs on the machine can only take away. */
+/**
+ * The ring's performance with a given number of workers. Times and rates are from the best round, because other load on
+ * the machine can only worsen them.
+ */
 export interface RingFigures {
   readonly workers: number;
   readonly lookupsPerSecond: number;
   readonly buildMs: number;
-  /** Until the next lookup after one worker was added, and removed again. */
+  /** The time to add a worker and do the next lookup. `removeMs` is the same for removing it. */
   readonly addMs: number;
   readonly removeMs: number;
   readonly memoryBytes: number;
-  /** Relative standard deviation of the parts of all keys that workers have, and the largest part over the mean. */
+  /**
+   * The relative standard deviation of the workers' shares of the key space. `worst` is the largest share over the
+   * mean.
+   */
   readonly deviation: number;
   readonly worst: number;
 }
@@ -51,17 +57,18 @@ function nodeIdOf(at: number): string {
   return `worker-${String(at).padStart(6, '0')}`;
 }
 
-/** What keys look like: ids of eight hexadecimal digits, or `customer-` and a number. */
+/** The format of the keys: ids of eight hexadecimal digits, or `customer-` and a number. */
 export type KeyKind = 'ids' | 'numbered names';
 export const KEY_KINDS: readonly KeyKind[] = ['ids', 'numbered names'];
 
 /**
- * Keys as requests bring them: in no order, and flat in memory. Numbered keys one after the other would let a weak hash walk the ring
- * in order, which every cache likes; and texts that were just put together are trees, on which all hashes are slow alike.
+ * Returns keys as they would arrive in requests: shuffled, and as flat strings. Sequential keys would let a weak hash
+ * walk the ring in order, which flatters CPU caches. Freshly concatenated strings are ropes in V8, which slow all
+ * hashes equally.
  */
 export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[] {
   const random = new SeededRandom(7);
-  // An odd factor makes each id once.
+  // Multiplying by an odd constant is a bijection on 32 bits, so the ids are unique.
   const id = (at: number): string => (Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(16).padStart(8, '0');
   const textOf = (at: number): string => (kind === 'ids' ? id(at) : `customer-${at}`);
   const keys = Array.from({ length: count }, (_, at) => Buffer.from(textOf(at)).toString('latin1'));
@@ -75,14 +82,20 @@ export function keysOf(count: number, kind: KeyKind = 'numbered names'): string[
 /** Looks up each key once. */
 export type LookUpAll = (keys: readonly string[]) => unknown;
 
-/** Compiled anew for each library: in a loop that all share, V8 could inline none of them, and whoever came first would shape it for the others. */
+/**
+ * Compiles a separate lookup loop for each library. In a shared loop V8 could inline none of them, and would optimize
+ * for whichever ran first.
+ */
 export function loopOver(placement: { readonly owner: (key: string) => unknown }): LookUpAll {
   const source = 'let owner; for (const key of keys) owner = placement.owner(key); return owner;';
   const loop = compileFunction(source, ['placement', 'keys']) as (...parameters: readonly unknown[]) => unknown;
   return (keys) => loop(placement, keys);
 }
 
-/** Lookups a second in the fastest pass over all keys, of those that fit into the time: what else the machine does may interrupt the others. */
+/**
+ * Repeats passes over all keys for `measureMs`, and returns the lookups per second of the fastest. Other load may have
+ * interrupted the slower passes.
+ */
 export function lookupRate(lookUpAll: LookUpAll, keys: readonly string[], measureMs = MEASURE_MS): number {
   let fastestMs = Infinity;
   let leftMs = measureMs;
@@ -104,12 +117,12 @@ function repeat<Result>(rounds: number, turn: () => Result): Result[] {
   return Array.from({ length: rounds }, turn);
 }
 
-/** Medians of one turn: until the next lookup after one worker joined, and left again. */
+/** The median times to add a worker and to remove it, each including the next lookup. */
 function updateTimes(ring: Ring, workers: number): { readonly addMs: number; readonly removeMs: number } {
   const joining = nodeIdOf(workers);
   const adds: number[] = [];
   const removes: number[] = [];
-  // The first ones warm it up.
+  // Repeat often enough that the first, cold updates don't affect the median.
   for (let update = 0; update < 20; update += 1) {
     adds.push(timeMs(() => (ring.set(joining), ring.owner('after'))));
     removes.push(timeMs(() => (ring.remove(joining), ring.owner('after'))));
@@ -123,7 +136,9 @@ function usedRing(nodes: readonly WeightedNode[]): Ring {
   return ring;
 }
 
-/** Of one: small ones many at a time, or what else the process does would be larger. */
+/**
+ * The memory of one ring. Small rings are built many times over, so that other allocations don't swamp the measurement.
+ */
 function bytesOf(nodes: readonly WeightedNode[]): number {
   const copies = nodes.length < 1_000 ? 50 : 2;
   usedRing(nodes);
@@ -134,7 +149,7 @@ function bytesOf(nodes: readonly WeightedNode[]): number {
 
 let collect: (() => void) | undefined;
 
-/** Heap and typed arrays after a collection. */
+/** The bytes used by the heap and typed arrays after a garbage collection. */
 function usedBytes(): number {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');

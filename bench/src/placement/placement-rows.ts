@@ -11,13 +11,13 @@ const SIZES = [10, 100, 1_000, 10_000];
 
 export interface PlacementBenchOptions {
   readonly rounds: number;
-  /** Directory with placement.md, whose tables and plots are written anew; undefined: none. */
+  /** The directory of the placement page, whose tables and plots are regenerated. If undefined, nothing is written. */
   readonly docs: string | undefined;
 }
 
 /**
- * The ring of libs/hashing by number of workers and beside the packages of npm that do the same, and the policies of the planner on a
- * simulated workload. One process, no cluster. Sets the exit status to 1 when a promise about the ring isn't kept.
+ * Measures the ring of libs/hashing at several sizes and against similar npm packages, and the planner's policies on a
+ * simulated workload. It needs no cluster. Sets the exit status to 1 if the ring misses a performance target.
  */
 export function measurePlacement({ rounds, docs }: PlacementBenchOptions): Row[] {
   const packages = comparePackages(rounds);
@@ -33,7 +33,10 @@ export function measurePlacement({ rounds, docs }: PlacementBenchOptions): Row[]
 
 const MIN_LOOKUPS_PER_SECOND = 2e6;
 const MAX_UPDATE_MS = 1;
-/** With ids as keys. The longer a key, the more of each lookup is reading its characters, which costs all libraries alike. */
+/**
+ * The required speedup over other libraries, for id keys. With longer keys, reading the characters dominates, and that
+ * costs all libraries the same.
+ */
 const MIN_TIMES_FASTER = 5;
 
 function brokenPromises(packages: readonly PackageFigures[], rings: readonly RingFigures[]): string[] {

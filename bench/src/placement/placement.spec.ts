@@ -11,12 +11,12 @@ describe('a simulated host', () => {
     host.start(1, 100, 0);
     host.start(2, 100, 0);
     expect(host.nextDoneMs).toBe(100);
-    // Half done; then four share two processors.
+    // Attempts 1 and 2 are half done. From now on four attempts share two processors.
     host.start(3, 100, 50);
     host.start(4, 100, 50);
     expect(host.nextDoneMs).toBe(150);
     expect([host.finish(150), host.finish(150)].sort((left, right) => left - right)).toEqual([1, 2]);
-    // The others have got half of what they need, and have a processor each from now on.
+    // Attempts 3 and 4 are half done, and now have a processor each.
     expect(host.nextDoneMs).toBe(200);
     host.finish(200);
     host.finish(200);
@@ -57,7 +57,7 @@ describe('the simulated workload', () => {
     expect(of('consistentHash').warm).toBeGreaterThan(of('leastLoaded').warm);
     expect(of('boundedHash (1.25)').warm).toBeGreaterThan(of('leastLoaded').warm);
     expect(of('boundedHash (1.25)').worstUtilisation).toBeLessThanOrEqual(of('consistentHash').worstUtilisation);
-    // Each ran all jobs to their end.
+    // Every policy ran all jobs to completion.
     expect(new Set([...figures.values()].map(({ jobs }) => jobs)).size).toBe(1);
     for (const { svg } of policyPlots([...figures.values()]))
       expect(svg).toMatch(/^<svg [\s\S]*leastLoaded[\s\S]*<\/svg>\n$/);

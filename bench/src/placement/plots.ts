@@ -1,17 +1,17 @@
 import { init } from 'echarts';
 import type { PolicyFigures } from './workload/measure-policies.js';
 
-/** A picture with the name of its file. */
+/** An SVG chart and its file name. */
 export interface Plot {
   readonly fileName: string;
   readonly svg: string;
 }
 
-/** A logarithmic axis has no zero. */
+/** The smallest value plotted on a logarithmic axis, which can't show zero. */
 const LOG_FLOOR = 1;
 const WIDTH = 760;
 const HEIGHT = 420;
-/** Okabe and Ito: told apart also by those who don't see all colours. */
+/** The Okabe-Ito palette, which colour-blind readers can tell apart. */
 const COLOURS = ['#0072B2', '#E69F00', '#009E73', '#CC79A7', '#D55E00', '#56B4E9', '#000000'];
 const TEXT = { fontFamily: 'sans-serif', color: '#222' };
 
@@ -70,7 +70,7 @@ function frame(title: string): Record<string, unknown> {
     color: COLOURS,
     textStyle: TEXT,
     title: { text: title, left: 'center', top: 8, textStyle: { ...TEXT, fontSize: 15, fontWeight: 'normal' } },
-    // Widths of texts are guessed without a screen, and too small.
+    // Without a browser, ECharts underestimates text widths, so the legend needs a wide gap.
     legend: { top: 34, itemGap: 26, textStyle: TEXT },
     grid: { left: 92, right: 24, top: 84, bottom: 64 },
   };
@@ -84,7 +84,7 @@ function render(option: Record<string, unknown>): string {
   const chart = init(null, null, { renderer: 'svg', ssr: true, width: WIDTH, height: HEIGHT });
   chart.setOption(option);
   const svg = chart.renderToSVGString();
-  // It keeps a timer otherwise, and the process alive.
+  // Otherwise the chart's timer would keep the process alive.
   chart.dispose();
   return `${svg}\n`;
 }

@@ -18,9 +18,9 @@ const VICTIM = 'w1';
 const JOBS = 6;
 const SHORTEST_LEASE_MS = 3_000;
 const DEFAULT_LEASE_MS = 10_000;
-/** When its lease has lapsed, a job is promised to run elsewhere within this time. */
+/** Synod promises that a job runs on another worker within this time after its lease expires. */
 const MOVE_MS = 2_000;
-/** The loss of the leader at the same moment may add this much. */
+/** The extra time allowed if the leader is lost at the same moment as the worker. */
 const ELECTION_MS = 2_000;
 const KILLED_AGENT_MS = 5_000;
 const FOLLOWER_HANGS_MS = 5_000;
@@ -34,7 +34,7 @@ interface Loss {
   readonly repair: (leaderId: string) => unknown;
 }
 
-/** The time from the loss of a worker until its jobs run elsewhere, for each way to lose it. */
+/** Measures the time from losing a worker until its jobs run elsewhere, for each kind of failure. */
 export async function measureLostWorkers(): Promise<Row[]> {
   const rows = await withCluster(undefined, async (cluster, jobs) => [
     ...(await measureLosses(cluster, jobs, signalLosses(cluster))),
@@ -80,7 +80,7 @@ function signalLosses(cluster: LocalCluster): Loss[] {
 }
 
 function networkLosses(network: NamespaceNetwork): Loss[] {
-  // The agent still reaches the file server, so an attempt that lived on would show.
+  // The agent still reaches the file server, so a surviving attempt would be detected.
   const allButFiles = network.hosts.filter((host) => host !== 'files');
   const cutOffAgent = (): void => isolate(network, VICTIM, allButFiles);
   const repair = (): void => network.healAll();
@@ -129,7 +129,7 @@ async function measureLosses(cluster: LocalCluster, jobs: FencedJobs, losses: re
   return rows;
 }
 
-/** Agents must find another coordinator before even the shortest lease lapses. */
+/** Freezes each follower in turn. Agents must switch to another coordinator before even the shortest lease expires. */
 async function measureHangingFollowers(cluster: LocalCluster): Promise<Row> {
   const gate = new Gate(cluster.directory);
   const spec = { exec: gate.task, lostAfterMs: SHORTEST_LEASE_MS };

@@ -13,7 +13,10 @@ const SICK_MS = 10_000;
 const BACK_WITHIN_MS = 10_000;
 const LONGEST_WAIT_MS = 5_000;
 
-/** One of three workers has a full disk, then can open no files: how soon it is back, and how long the jobs that it gave back wait. */
+/**
+ * Fills the disk of one of three workers, and later stops it from opening files. Measures how soon it recovers, and how
+ * long the jobs that it returned have to wait.
+ */
 export async function measureSickWorker(): Promise<Row[]> {
   const missing = mountMissing();
   if (missing !== undefined) {
@@ -52,7 +55,7 @@ export async function measureSickWorker(): Promise<Row[]> {
   }
 }
 
-/** Lets the worker be sick for a while, cures it, and returns the time until it takes work again. */
+/** Leaves the worker unhealthy for a while, removes the fault, and returns the time until it accepts work again. */
 async function timeToReturnMs(cluster: LocalCluster, cure: () => void): Promise<number> {
   const untilScheduling = (wanted: string): Promise<true> =>
     until(
@@ -66,7 +69,7 @@ async function timeToReturnMs(cluster: LocalCluster, cure: () => void): Promise<
   return to - from;
 }
 
-/** From the job's submission to the start of its last attempt. */
+/** The time from a job's submission to the start of its last attempt. */
 function waitMs({ submittedAtMs, attempts }: Job): number {
   return (attempts.at(-1)?.startedAtMs ?? 0) - submittedAtMs;
 }

@@ -3,14 +3,16 @@ import { timed } from '../report.js';
 import type { Row } from '../report.js';
 import { promisedTime } from './promised-time.js';
 
-/** Three seconds of the load. No change of a share can be seen sooner. */
+/**
+ * A worker's share is measured over this many attempts, or three seconds of load. A change can't be detected sooner.
+ */
 const RECENT_ATTEMPTS = 60;
 const STEADY_ATTEMPTS = 120;
 /** docs/using/placement.md promises these two times. */
 const FALLS_WITHIN_MS = 10_000;
 const RETURNS_WITHIN_MS = 30_000;
 
-/** One of two equal workers is slowed fourfold and recovers: how soon its share of the jobs follows. */
+/** Slows one of two equal workers fourfold and then restores it. Measures how soon its share of the jobs adapts. */
 export async function measureSlowWorker(): Promise<Row[]> {
   const scenario = 'worker slowed fourfold';
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });

@@ -12,7 +12,7 @@ export interface TlsFiles {
   readonly tlsCaFile: string;
 }
 
-/** Makes certificates for processes on loopback, in a folder of its own. */
+/** A test certificate authority. It issues certificates for 127.0.0.1 and writes them to a temporary folder. */
 export class Authority {
   private readonly folder = mkdtempSync(join(tmpdir(), 'synod-authority-'));
 

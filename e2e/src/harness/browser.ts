@@ -4,7 +4,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { ROOT } from './processes.js';
 
-/** Chromium is to talk to the cluster and to nobody else. */
+/** Command-line flags that keep Chromium from contacting anything but the cluster. */
 const FLAGS = [
   '--disable-gpu',
   '--disable-quic',
@@ -24,7 +24,7 @@ function findChromium() {
   return { path: stdout.trim(), missing: status === 0 ? undefined : stderr.trim() };
 }
 
-/** Why there is no Chromium; undefined when there is one. */
+/** Returns the reason why Chromium is unavailable, or undefined if it is available. */
 export function chromiumMissing(): string | undefined {
   return (found ??= findChromium()).missing;
 }
@@ -32,14 +32,14 @@ export function chromiumMissing(): string | undefined {
 export async function launchChromium(): Promise<Browser> {
   const { path, missing } = (found ??= findChromium());
   if (missing !== undefined) throw new Error(missing);
-  // Takes long to load, and most users of the harness need no browser.
+  // Playwright is imported lazily: it is slow to load, and most users of the harness need no browser.
   const { chromium } = await import('playwright-core');
   return chromium.launch({ executablePath: path, args: FLAGS, timeout: HANG_LIMIT_MS });
 }
 
 /** One person's browser: tabs that share cookies and a SharedWorker. */
 export class Visitor {
-  /** Uncaught errors, and what the content policy refused. */
+  /** Uncaught errors and Content Security Policy violations in any tab. */
   readonly faults: string[] = [];
 
   private constructor(readonly context: BrowserContext) {
@@ -56,7 +56,7 @@ export class Visitor {
     );
   }
 
-  /** A new tab that is live. With a token it signs in first. */
+  /** Opens a tab, signs in if a token is given, and waits until the console shows live data. */
   async open(url: string, token?: string): Promise<Page> {
     const page = await this.context.newPage();
     await page.goto(url);
@@ -69,23 +69,23 @@ export class Visitor {
   }
 }
 
-/** Buttons by their names, one after the other. */
+/** Clicks the buttons with these names, in order. */
 export async function press(within: Page | Locator, ...names: readonly string[]): Promise<void> {
   for (const name of names) await within.getByRole('button', { name, exact: true }).click();
 }
 
-/** Presses a button of the open dialog, and waits until that has closed. */
+/** Clicks a button of the open dialog, and waits until the dialog has closed. */
 export async function confirm(page: Page, name: string): Promise<void> {
   await press(page.getByRole('dialog'), name);
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
-/** Links by their names, one after the other. */
+/** Clicks the links with these names, in order. */
 export async function follow(within: Page | Locator, ...names: readonly (string | RegExp)[]): Promise<void> {
   for (const name of names) await within.getByRole('link', { name, exact: true }).first().click();
 }
 
-/** Fields by their labels. */
+/** Fills in form fields. `values` maps each field's label to its text. */
 export async function fill(within: Page | Locator, values: Readonly<Record<string, string>>): Promise<void> {
   for (const [label, value] of Object.entries(values)) await within.getByLabel(label, { exact: true }).fill(value);
 }

@@ -5,13 +5,16 @@ import type { TlsFiles } from './authority.js';
 import { LocalCluster } from './cluster.js';
 import { METHODS, RawCaller } from './raw-caller.js';
 
-/** In the job and the schedule of the queue `blue`: who isn't let in never reads it. */
+/**
+ * A marker in the job and the schedule of the queue `blue`. It must never appear in a response to an unauthorized
+ * caller.
+ */
 export const CONFIDENTIAL = 'confidential-7f3a';
 
-/** A method of gRPC or a route of HTTP, with a request that makes sense. */
+/** A gRPC method or an HTTP route, with a valid request for it. */
 export interface Entrance {
   readonly name: string;
-  /** `gRPC`, or the method of HTTP. */
+  /** `gRPC`, or the HTTP method. */
   readonly verb: string;
   readonly path: string;
   readonly body: Buffer | undefined;
@@ -22,7 +25,10 @@ interface Operation {
   readonly requestBody?: { readonly content: Record<string, { readonly example: unknown }> };
 }
 
-/** One coordinator with TLS and tokens, and all its entrances as its own schemas list them. */
+/**
+ * Starts one coordinator that requires TLS and tokens, and lists all its endpoints from the protos and the OpenAPI
+ * document.
+ */
 export async function closedCluster() {
   const authority = await Authority.create();
   await authority.issue('coordinator', 'c1');
@@ -55,7 +61,7 @@ export async function closedCluster() {
     ann,
     callerWith,
     entrances: entrancesOf(paths, jobId),
-    /** Lines of the coordinator's file. */
+    /** Returns the entries of the coordinator's `refusals.log`. */
     refusals: () =>
       (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []).map(
         (line) => JSON.parse(line) as { method: string; reason: string },
@@ -79,7 +85,7 @@ function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: st
   };
   const job = { queue: 'blue', exec: { command: 'true' } };
   const node = { nodeId: 'c9', workerId: 'w9', incarnation: 1 };
-  // One object serves all methods, as each takes the fields that it has.
+  // One request object serves all methods, because each serializer ignores fields that its message doesn't have.
   const fields = {
     ...ids,
     ...node,
@@ -120,7 +126,7 @@ function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: st
 }
 
 export function knock(caller: RawCaller, { verb, path, body }: Entrance, token = '') {
-  // The mark by which coordinators pass calls on must open nothing to others.
+  // Coordinators set `synod-relayed` on calls that they forward. The header must grant no access to other callers.
   return verb === 'gRPC'
     ? caller.grpc(path, body ?? Buffer.of(), token, { 'synod-relayed': '1' })
     : caller.http(verb, path, token, body);

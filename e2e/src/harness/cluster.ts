@@ -13,44 +13,47 @@ import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
 export interface ClusterOptions {
   readonly coordinators: number;
-  /** Further ones that are not there at first: `joinCoordinator` starts them. */
+  /** The number of extra coordinators that are started later, by `joinCoordinator`. */
   readonly joining?: number;
   readonly agents: number;
-  /** Attempts at the same time of each agent. */
+  /** How many attempts each agent runs at a time. Default: 8. */
   readonly capacity?: number;
-  /** Further flags of every coordinator. */
+  /** Extra flags for every coordinator. */
   readonly coordinatorArgs?: readonly string[];
-  /** Flags by which agents find the coordinators; default: their addresses. */
+  /** The flags that agents use to find the coordinators. Default: `--coordinators` with all their addresses. */
   readonly agentArgs?: readonly string[];
-  /** Further flags of a process, by its id. */
+  /** Returns extra flags for the process with this id. */
   readonly argsOf?: (id: string) => readonly string[];
-  /** Of the clients of the test. */
+  /** Security settings for the test's clients. */
   readonly security?: ClientSecurity;
-  /** The coordinators' flags make them demand tokens: the clients of the test get an admin's. */
+  /** Set this if the coordinators' flags require tokens. The test's clients then use an admin token. */
   readonly needsTokens?: boolean;
-  /** A command in front of each coordinator, such as a tracer. */
+  /** Returns a command prefix for a coordinator, such as `strace` and its flags. */
   readonly coordinatorWrapper?: (id: string, directory: string) => readonly string[];
-  /** Where the processes run; default: loopback. The cluster closes it. */
+  /** The network that the processes run on. Default: loopback. Stopping the cluster closes the network. */
   readonly network?: ClusterNetwork;
-  /** Folder of the built apps of the first start, such as those of another version; default: this repository's. */
+  /** The folder of built apps to start with, such as an older version's. Default: this repository's build. */
   readonly apps?: string;
 }
 
-/** Any free port: the one that goes with that of gRPC may be taken. */
+/** HTTP listens on any free port, because the default port, derived from the gRPC port, may be in use. */
 const HTTP_LISTEN = '127.0.0.1:0';
-/** A member under load is at the end of the log, when it is no further behind. */
+/** Under load, a member counts as caught up if it lags by fewer slots than this. */
 const MAX_LAG_SLOTS = 200;
-/** A coordinator that hasn't answered by then is left out. It may wait for a member that hangs, and for a processor. */
+/**
+ * Timeout for asking a coordinator who leads. It is long because the coordinator may wait for a hung member or for CPU
+ * time.
+ */
 const ASK_DEADLINE_MS = 10_000;
 
-/** A cluster of real processes in a directory of its own, by default on free ports of loopback. */
+/** A cluster of real processes in a temporary directory, by default on free loopback ports. */
 export class LocalCluster {
   readonly processes = new Map<string, AppProcess>();
   readonly addresses: readonly string[];
   client: SynodClient;
-  /** What its clients show; empty: none. */
+  /** The access token that the cluster's clients send, or empty for none. */
   token = '';
-  /** Folder of the built apps that the next process is started from; undefined: this repository's. */
+  /** The folder of built apps that the next process starts from. Undefined means this repository's build. */
   apps: string | undefined;
   private readonly ownClients = new Map<string, SynodClient>();
   private readonly httpAddresses = new Map<string, string>();
@@ -68,7 +71,7 @@ export class LocalCluster {
     this.forget = whenThisEnds(() => this.removeDirectory());
   }
 
-  /** Everything up to the first start of a process. */
+  /** Sets up the directory and the network, but starts no process. */
   static async create(options: ClusterOptions): Promise<LocalCluster> {
     const directory = createWorkDirectory('synod-e2e-');
     mkdirSync(join(directory, 'logs'));
@@ -81,14 +84,14 @@ export class LocalCluster {
     try {
       await cluster.startAll();
     } catch (error) {
-      // Whoever asked has no cluster to stop, and what is left open would keep the test run from ending.
+      // The caller gets no cluster to stop, and open handles would keep the test run from exiting.
       await cluster.stop();
       throw error;
     }
     return cluster;
   }
 
-  /** Resolves when a leader serves all that the members support, and all agents are there. */
+  /** Starts all processes. Resolves when the leader is at its highest feature level and all agents are online. */
   async startAll(): Promise<void> {
     await Promise.all(this.coordinatorIds().map((id) => this.startCoordinator(id)));
     if (this.options.needsTokens) this.useToken((await this.client.access.bootstrapToken(this.dataOf('c1'))).token);
@@ -108,7 +111,7 @@ export class LocalCluster {
     this.client = new SynodClient({ addresses: this.addresses, ...this.secured });
   }
 
-  /** Those of the first start. */
+  /** The ids of the initial coordinators, without those that join later. */
   coordinatorIds(): string[] {
     return this.network.coordinatorIds.slice(0, this.options.coordinators);
   }
@@ -117,12 +120,12 @@ export class LocalCluster {
     return Array.from({ length: this.options.agents }, (_value, index) => `w${String(index + 1)}`);
   }
 
-  /** At which this process reaches it. */
+  /** The address at which the test process reaches a coordinator. */
   addressOf(coordinatorId: string): string {
     return this.network.clientAddress(coordinatorId);
   }
 
-  /** Of a coordinator's HTTP server, as `http://host:port`; another one after each start. */
+  /** The URL of a coordinator's HTTP server, as `http://host:port`. The port changes with each restart. */
   httpOf(coordinatorId: string): string {
     return `http://${this.httpAddresses.get(coordinatorId) ?? ''}`;
   }
@@ -137,7 +140,10 @@ export class LocalCluster {
     return this.startMember(id, ['--initial-members', members.join(','), ...extra]);
   }
 
-  /** Starts a coordinator that joins, in place of another if one is named; resolves when it is up, which may be before it has its vote. */
+  /**
+   * Starts a coordinator that joins the cluster, optionally replacing a member. Resolves when it is ready, which may be
+   * before it is a voter.
+   */
   async joinCoordinator(id: string, replaces?: string): Promise<AppProcess> {
     const { token } = await this.client.inviteMember();
     const { members } = await this.status();
@@ -150,7 +156,7 @@ export class LocalCluster {
     ]);
   }
 
-  /** Starts a coordinator that comes into its group as `how` says; one that is in a group needs nothing. */
+  /** Starts a coordinator with flags that say how it becomes a member. An existing member needs no such flags. */
   async startMember(id: string, how: readonly string[] = []): Promise<AppProcess> {
     const { listen, args } = this.network.place(id);
     return this.launch('coordinator', id, [
@@ -168,7 +174,7 @@ export class LocalCluster {
     ]);
   }
 
-  /** Waits until exactly these have a vote. */
+  /** Waits until the cluster has exactly these members and all of them are voters. */
   async voters(...ids: readonly string[]): Promise<void> {
     await until(`the members ${ids.join()}`, async () => {
       const { members } = await this.status();
@@ -177,7 +183,7 @@ export class LocalCluster {
     });
   }
 
-  /** `data`: its directory, when it is not the one of an earlier agent with this id. */
+  /** Starts an agent. Pass `data` to use another data directory than earlier agents with this id did. */
   async startAgent(id: string, extra: readonly string[] = [], data = this.dataOf(id)): Promise<AppProcess> {
     return this.launch('worker-agent', id, [
       '--id',
@@ -192,14 +198,14 @@ export class LocalCluster {
     ]);
   }
 
-  /** The process with this id; it may have ended. */
+  /** Returns the process with this id, which may have exited. */
   process(id: string): AppProcess {
     const found = this.processes.get(id);
     if (found === undefined) throw new Error(`no process ${id}`);
     return found;
   }
 
-  /** Pids of the processes that run, by id. */
+  /** The pids of the running processes, by process id such as `c1`. */
   pids(): ReadonlyMap<string, number> {
     return new Map([...this.processes].filter(([, it]) => it.isRunning).map(([id, it]) => [id, it.pid]));
   }
@@ -209,14 +215,17 @@ export class LocalCluster {
   }
 
   /**
-   * Waits for a leader, and names the one that most coordinators name. Each of those given is asked by itself, by default all: one
-   * that is cut off or stopped says what it knew, or nothing.
+   * Waits for a leader, and returns the one that most of the `asked` coordinators report. Each is asked separately,
+   * because a partitioned or paused coordinator gives a stale answer or none.
    */
   async leader(asked: readonly string[] = this.coordinatorIds()): Promise<string> {
     return until('a leader', () => this.mostNamed(asked));
   }
 
-  /** Once more than half name the same one, the others are not waited for: one of them may hang. */
+  /**
+   * Returns the leader that most coordinators report. It resolves as soon as a majority agrees, because the rest may
+   * hang.
+   */
   private mostNamed(asked: readonly string[]): Promise<string | undefined> {
     return new Promise((resolve) => {
       const votes = new Map<string, number>();
@@ -244,7 +253,7 @@ export class LocalCluster {
     }
   }
 
-  /** Waits until every member runs, serves and stands near the end of the log. */
+  /** Waits until there is a leader and every member is healthy and caught up with the log. */
   async allWell(limitMs = HANG_LIMIT_MS): Promise<void> {
     await untilWithin(
       'all members well',
@@ -278,7 +287,7 @@ export class LocalCluster {
     });
   }
 
-  /** The command line against this cluster. */
+  /** Runs the `synod` CLI against this cluster. */
   cli(
     args: readonly string[],
     options: { readonly stdin?: string; readonly env?: NodeJS.ProcessEnv } = {},
@@ -289,7 +298,7 @@ export class LocalCluster {
     });
   }
 
-  /** Its directory, with data and logs, outlives `stop`, and it is said where: for who wants to know what went wrong. */
+  /** Keeps the cluster's data and logs after `stop` for debugging, and prints their path. */
   keepDirectory(): void {
     this.kept = true;
     process.stderr.write(`the logs and data of this cluster are kept in ${this.directory}\n`);

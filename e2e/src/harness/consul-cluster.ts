@@ -15,7 +15,7 @@ interface Ports {
   readonly dns: number;
 }
 
-/** One Consul process, on ports that it keeps through its restarts. */
+/** One Consul process. It keeps its ports across restarts. */
 export class ConsulNode {
   private child: ChildProcess | undefined;
 
@@ -61,7 +61,7 @@ export class ConsulNode {
     this.child.stdout?.pipe(createWriteStream(join(this.directory, `${this.name}.log`), { flags: 'a' }));
   }
 
-  /** By SIGKILL. */
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(): Promise<void> {
     const { child } = this;
     if (child === undefined || !this.isRunning) return;
@@ -78,7 +78,7 @@ export class ConsulNode {
     this.child?.kill('SIGCONT');
   }
 
-  /** Forgets all that it keeps on its disk; it must not run. */
+  /** Deletes the node's data directory. The node must be stopped. */
   wipe(): void {
     rmSync(this.data, { recursive: true, force: true });
   }
@@ -96,15 +96,15 @@ export class ConsulNode {
 }
 
 export interface ConsulClusterOptions {
-  /** Default: 3. */
+  /** The number of Consul servers. Default: 3. */
   readonly servers?: number;
-  /** Further settings of every process, in Consul's own language. */
+  /** Extra HCL configuration for every Consul process. */
   readonly settings?: string;
-  /** With which this process asks. */
+  /** The ACL token that the test process sends to Consul. */
   readonly token?: string;
 }
 
-/** Servers that elect a leader, and client agents, as on the hosts of a real installation. */
+/** A Consul cluster with servers and client agents, laid out as in a real installation. */
 export class ConsulCluster {
   private constructor(
     readonly servers: readonly ConsulNode[],
@@ -127,7 +127,7 @@ export class ConsulCluster {
       return { http, server, serf, dns };
     });
     const joining = ports.slice(0, servers).flatMap(({ serf }) => ['-retry-join', `127.0.0.1:${String(serf)}`]);
-    // The pace of elections and of probes that Consul's guide recommends for production.
+    // `raft_multiplier = 1` gives the election timing that Consul's guide recommends for production.
     const pace = [
       '-hcl',
       `performance { raft_multiplier = 1 }\n${settings}`,
@@ -157,7 +157,7 @@ export class ConsulCluster {
     return [...this.servers, ...this.clients];
   }
 
-  /** Every process that runs knows a leader, and all of them are in the catalog. */
+  /** Waits until every running Consul node knows a leader and all of them are in the catalog. */
   async ready(): Promise<void> {
     await until('a leader of Consul', async () => {
       const running = this.nodes.filter(({ isRunning }) => isRunning);
@@ -177,7 +177,7 @@ export class ConsulCluster {
     });
   }
 
-  /** Resolves when another one leads. */
+  /** Waits until a server other than the given one is the leader. */
   async newLeader(than: ConsulNode): Promise<ConsulNode> {
     return until('another leader of Consul', async () => {
       const leader = await this.leader();

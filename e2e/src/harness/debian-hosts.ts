@@ -15,7 +15,7 @@ const REAPER_MARKERS = Object.keys(process.env)
 const ENV = ['env', '-i', 'HOME=/run/home', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin', ...REAPER_MARKERS];
 const LOG_TAIL_CHARS = 3_000;
 
-/** Why such hosts can't be had here; undefined when they can. */
+/** Returns the reason why this machine can't run simulated Debian hosts, or undefined if it can. */
 export function debianHostsMissing(consul: string): string | undefined {
   const noNamespaces = namespacesMissing();
   if (noNamespaces !== undefined) return noNamespaces;
@@ -29,11 +29,11 @@ function bootCommand(name: string, consul: string): string[] {
 }
 
 /**
- * Hosts on which packages can be installed: each has a name, an address, users and system folders of its own, and Node and Consul. The scripts in
- * `debian-host` stand for systemd and ssh.
+ * Simulated hosts on which Debian packages can be installed. Each has its own name, address, users and system folders,
+ * plus Node and Consul. The scripts in `debian-host` stand in for systemd and ssh.
  */
 export class DebianHosts {
-  /** `/run/shared` on each host. */
+  /** The directory that every host sees as `/run/shared`. */
   readonly shared = createWorkDirectory('synod-e2e-debian-');
   private readonly pids = new Map<string, string>();
   private readonly forget = whenThisEnds(() => this.remove());
@@ -62,17 +62,19 @@ export class DebianHosts {
     return this.network.ipOf(this.placeOf(name));
   }
 
-  /** At which this process reaches the coordinator of a host. */
+  /** The address at which the test process reaches a host's coordinator. */
   addressOf(name: string): string {
     return this.network.clientAddress(this.placeOf(name));
   }
 
-  /** At which this process finds a file of a host. */
+  /** Translates a path on a host to a path that the test process can open. */
   pathOf(name: string, path: string): string {
     return `/proc/${this.pids.get(name) ?? ''}/root${path}`;
   }
 
-  /** Runs commands as root, in its home, and gives their stdout. Rejects at the first that fails. */
+  /**
+   * Runs a script as root in root's home directory, and returns its stdout. Rejects at the first command that fails.
+   */
   async run(name: string, script: string): Promise<string> {
     const enter = ['--target', this.pids.get(name) ?? '', '--mount', '--uts', '--net'];
     const shell = ['bash', '--norc', '-e', '-o', 'pipefail', '-c', `cd\n${script}`];
@@ -82,7 +84,7 @@ export class DebianHosts {
     throw new Error(`status ${String(status)} on ${name}:\n${script}\n${stdout}${stderr}\n${log}`);
   }
 
-  /** What its services have said. */
+  /** Returns the output of a host's services. */
   logOf(name: string): string {
     return readFileSync(join(this.shared, `${name}.log`), 'utf8');
   }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { endWithThis, whenThisEnds } from './leftovers.js';
 
-/** A small file system of its own in memory, that can be made full. Needs the right to mount. */
+/** A small in-memory file system that a test can fill up. It needs permission to mount. */
 export class SmallDisk {
   private readonly forget: () => void;
 
@@ -24,7 +24,7 @@ export class SmallDisk {
     return bsize * bfree;
   }
 
-  /** Fills the disk, or empties it, until so much is free, as far as what fills it goes. */
+  /** Grows or shrinks a filler file so that `bytes` are free, or as close to that as the filler allows. */
   leaveFree(bytes: number): void {
     const filler = join(this.directory, 'filler');
     const present = existsSync(filler) ? statSync(filler).size : 0;
@@ -33,7 +33,7 @@ export class SmallDisk {
     try {
       writeFileSync(filler, Buffer.alloc(wanted - present, 1), { flag: 'a' });
     } catch (error) {
-      // Whoever else writes here took the last of it.
+      // ENOSPC is fine: another process took the remaining space.
       if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
     }
   }
@@ -43,12 +43,12 @@ export class SmallDisk {
     try {
       execFileSync('umount', ['--lazy', this.directory], { stdio: 'pipe' });
     } catch {
-      // Not mounted any more.
+      // The disk is already unmounted.
     }
   }
 }
 
-/** Why a file system can't be mounted here; undefined when it can. */
+/** Returns the reason why this machine can't mount a file system, or undefined if it can. */
 export function mountMissing(): string | undefined {
   const directory = mkdtempSync(join(tmpdir(), 'synod-mount-'));
   try {
@@ -62,16 +62,16 @@ export function mountMissing(): string | undefined {
   }
 }
 
-/** What becomes of a process's flushes. */
+/** The fault to inject into a process's flushes: an I/O error or a delay. */
 export type FlushFaultKind = { readonly fails: 'EIO' } | { readonly delayMs: number };
 
 const FLUSHES = 'fdatasync,fsync';
 
-/** A tracer that makes all flushes of a running process fail, or late. Needs strace. */
+/** Uses strace to fail or delay every flush (fsync, fdatasync) of a running process. */
 export class FlushFault {
   private constructor(private readonly tracer: ChildProcess) {}
 
-  /** Resolves when the tracer has all threads of the process. */
+  /** Resolves when strace has attached to all threads of the process. */
   static async inject(pid: number, kind: FlushFaultKind): Promise<FlushFault> {
     const what = 'fails' in kind ? `error=${kind.fails}` : `delay_enter=${String(kind.delayMs * 1000)}`;
     const args = [
@@ -101,17 +101,17 @@ export class FlushFault {
     return new FlushFault(tracer);
   }
 
-  /** Flushes are what they were, those under way included. Also when the process has ended meanwhile. */
+  /** Ends the fault, also for flushes in progress. It is safe to call after the process has exited. */
   async end(): Promise<void> {
     if (this.tracer.exitCode !== null || this.tracer.signalCode !== null) return;
     const ended = new Promise((resolve) => this.tracer.once('exit', resolve));
-    // A tracer in the middle of a delay hears of no other signal; its end sets the traced threads free.
+    // During an injected delay, strace reacts to no signal but SIGKILL. Its exit releases the traced threads.
     this.tracer.kill('SIGKILL');
     await ended;
   }
 }
 
-/** Why flushes can't be tampered with; undefined when they can. */
+/** Returns the reason why flush faults can't be injected on this machine, or undefined if they can. */
 export function straceMissing(): string | undefined {
   try {
     execFileSync('strace', ['-V'], { stdio: 'ignore' });

@@ -2,27 +2,27 @@ import { HANG_LIMIT_MS, SseParser } from '@synod/testkit';
 import type { ReceivedEvent } from '@synod/testkit';
 import { until } from './until.js';
 
-/** How one stream ended: by its server, or by a broken connection. */
+/** How a stream ended: `closed` after the awaited event, or `broken` if the reader has to reconnect. */
 type Ended = 'closed' | 'broken';
 
 /**
- * Server-sent events as a browser follows them: when its coordinator is lost, it comes back at the next one, with the id of the last event
- * that it got.
+ * Reads server-sent events as a browser does. When a coordinator fails, it reconnects to the next one and sends the id
+ * of the last event received.
  */
 export class ResumingEvents {
   private readonly parser = new SseParser();
   private readonly abort = new AbortController();
   readonly received: ReceivedEvent[] = [];
-  /** Streams that were opened, and where. */
+  /** The base URL of each stream that was opened, in order. */
   readonly servers: string[] = [];
 
   constructor(
-    /** As `http://host:port`; asked in this order, again and again. */
+    /** The coordinators' URLs, as `http://host:port`. They are tried round-robin. */
     private readonly bases: readonly string[],
     private readonly path: string,
   ) {}
 
-  /** Reads until `isOver` says so of an event; resolves with all that came. */
+  /** Reads until `isOver` returns true for an event, then returns all events received. */
   async follow(isOver: (event: ReceivedEvent) => boolean): Promise<readonly ReceivedEvent[]> {
     const timer = setTimeout(() => {
       this.abort.abort();
@@ -38,7 +38,7 @@ export class ResumingEvents {
     }
   }
 
-  /** Resolves when so many events have come. */
+  /** Waits until at least `count` events have arrived. */
   async atLeast(count: number): Promise<void> {
     await until(`${String(count)} events`, () => (this.received.length >= count ? true : undefined));
   }

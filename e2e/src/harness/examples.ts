@@ -6,12 +6,12 @@ import type { LocalCluster } from './cluster.js';
 
 const EXAMPLES = join(__dirname, '..', '..', '..', 'examples');
 
-/** Lengthens the 10 s in which an example's job may end in order, so that a busy machine doesn't cut the job short. */
+/** Extends an example's 10 s `killGrace`, so that a busy machine doesn't get the job killed while it shuts down. */
 export function withEndlessGrace(text: string): string {
   return text.replaceAll('killGrace: 10s', `killGrace: ${String(HANG_LIMIT_MS)}ms`);
 }
 
-/** The job files of `examples/` on a cluster, with $OUT as a directory of this test and $URL as a server of it. */
+/** Runs the job files of `examples/` on a cluster. $OUT becomes a test directory, and $URL a test server. */
 export class Examples {
   readonly out: string;
 
@@ -23,7 +23,7 @@ export class Examples {
     mkdirSync(this.out);
   }
 
-  /** The example as a file of this test. `alter` may change its text first. */
+  /** Copies an example into the test's directory and returns its path. `alter` may change the text first. */
   file(name: string, alter = (text: string): string => text): string {
     const path = join(this.cluster.directory, name);
     const text = alter(readFileSync(join(EXAMPLES, name), 'utf8'));
@@ -31,14 +31,14 @@ export class Examples {
     return path;
   }
 
-  /** Submits an example, and returns the ids. */
+  /** Submits an example and returns the job ids. */
   async submit(name: string, alter?: (text: string) => string): Promise<readonly string[]> {
     const submitted = await this.cluster.cli(['submit', this.file(name, alter), '--output', 'json']);
     if (submitted.status !== 0) throw new Error(`${name} was refused: ${submitted.stderr}`);
     return (JSON.parse(submitted.stdout) as { jobIds: string[] }).jobIds;
   }
 
-  /** What jobs have written to a file of $OUT. */
+  /** Returns the lines that jobs have written to a file in $OUT. */
   lines(name: string): readonly string[] {
     const path = join(this.out, name);
     return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
@@ -48,7 +48,7 @@ export class Examples {
     return this.cluster.client.get(jobId);
   }
 
-  /** Final states, once all have ended. */
+  /** Waits for the jobs to finish and returns their final states. */
   ended(jobIds: readonly (string | undefined)[]): Promise<string[]> {
     const wait = async (jobId = ''): Promise<string> =>
       (await this.cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS })).state;

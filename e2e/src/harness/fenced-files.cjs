@@ -1,7 +1,9 @@
-// A small file server whose files are fenced: each remembers the highest fencing token that has written it and refuses lower ones.
-// `node fenced-files.cjs HOST PORT JOURNAL`; port 0 takes a free one. Prints `PORT` when it listens.
-// PUT /NAME with the headers synod-fencing-token and synod-attempt replaces a file: 204, or 412 for a token below the highest.
-// GET /NAME gives it. Each write that comes is a line of the journal: name, attempt, token, accepted or refused, time in ms.
+// A small file server with fencing: each file remembers the highest fencing token that wrote it and refuses lower ones.
+// Usage: `node fenced-files.cjs HOST PORT JOURNAL`. Port 0 picks a free port. The server prints its port once it
+// listens.
+// PUT /NAME, with the headers synod-fencing-token and synod-attempt, replaces a file: 204, or 412 for a stale token.
+// GET /NAME returns the file.
+// Each write adds a line to the journal: name, attempt, token, "accepted" or "refused", and the time in ms.
 'use strict';
 const { appendFileSync } = require('node:fs');
 const { createServer } = require('node:http');

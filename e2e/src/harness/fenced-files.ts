@@ -8,27 +8,27 @@ import { endWithThis } from './leftovers.js';
 import { ROOT } from './processes.js';
 import { until } from './until.js';
 
-/** A write that came to the file server, in the order in which they came. */
+/** A write request that the file server received. */
 export interface FencedWrite {
   readonly name: string;
   readonly attempt: number;
   readonly token: bigint;
   readonly accepted: boolean;
-  /** Wall clock of the server. */
+  /** When the write arrived, by the server's wall clock. */
   readonly atMs: number;
 }
 
 export interface FencedFilesOptions {
   readonly journal: string;
   readonly host?: string;
-  /** A command in front of the server that takes it to its host. */
+  /** A command prefix that runs the server on its simulated host. */
   readonly wrapper?: readonly string[];
 }
 
-/** Writes without end. */
+/** The write count that makes a writer run forever. */
 export const FOR_EVER = 0;
 
-/** A file server in a process of its own that remembers the highest fencing token of each file and refuses lower ones. */
+/** A file server, in a separate process, that remembers each file's highest fencing token and refuses lower ones. */
 export class FencedFiles {
   private constructor(
     private readonly child: ChildProcess,
@@ -37,7 +37,7 @@ export class FencedFiles {
     private readonly journal: string,
   ) {}
 
-  /** Resolves when it listens. */
+  /** Starts the server and resolves when it is listening. */
   static async start({ journal, host = '127.0.0.1', wrapper = [] }: FencedFilesOptions): Promise<FencedFiles> {
     const [command = '', ...rest] = [...wrapper, process.execPath, script('fenced-files.cjs'), host, '0', journal];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -49,7 +49,10 @@ export class FencedFiles {
     return new FencedFiles(child, host, port, journal);
   }
 
-  /** A task that writes this file every 50 ms: so often in the first attempt, and in later ones. */
+  /**
+   * A task that writes a file every 50 ms: `writes` times in the first attempt, and `laterWrites` times in each later
+   * attempt.
+   */
   writer(name: string, writes: number, laterWrites: number): ExecTaskSpec {
     const args = [script('fenced-writer.cjs'), this.host, this.port, name, String(writes), String(laterWrites)];
     return { command: process.execPath, args };
@@ -60,7 +63,7 @@ export class FencedFiles {
     return { ...this.writer(name, FOR_EVER, FOR_EVER), env: { GATE_FILE: gate.path } };
   }
 
-  /** One write with this token from here; the status that it is answered with. */
+  /** Sends one write with this fencing token from the test process, and returns the HTTP status. */
   async write(name: string, token: string | undefined): Promise<number> {
     const headers: Record<string, string> = token === undefined ? {} : { 'synod-fencing-token': token };
     const response = await fetch(`http://${this.host}:${this.port}/${name}`, { method: 'PUT', body: 'x', headers });
@@ -71,7 +74,7 @@ export class FencedFiles {
   writes(name?: string): FencedWrite[] {
     if (!existsSync(this.journal)) return [];
     const lines = readFileSync(this.journal, 'utf8').split('\n');
-    // The last one may be half written.
+    // Skip the last line, which may be half written.
     return lines
       .slice(0, -1)
       .map((line) => {
@@ -87,7 +90,7 @@ export class FencedFiles {
       .filter((write) => name === undefined || write.name === name);
   }
 
-  /** Waits for the first write of an attempt of this number or a later one. */
+  /** Waits for the first write by attempt number `attempt` or a later attempt. */
   firstWrite(name: string, attempt: number): Promise<FencedWrite> {
     return until(`a write of attempt ${String(attempt)} of ${name}`, () =>
       this.writes(name).find((write) => write.attempt >= attempt),
@@ -95,8 +98,8 @@ export class FencedFiles {
   }
 
   /**
-   * Of these files, the ones that an attempt wrote, or tried to write, after the first write of a later attempt: two held the job
-   * at the same time.
+   * Returns the files among `names` that an attempt wrote, or tried to write, after a later attempt's first write. Such
+   * a write means that two attempts of the job ran at the same time.
    */
   overlaps(names: readonly string[]): string[] {
     const highest = new Map<string, bigint>();
@@ -116,7 +119,7 @@ export class FencedFiles {
   }
 }
 
-/** Works from the source and from a bundle. */
+/** The path of a harness script. It is correct whether this module runs from source or from a bundle. */
 function script(name: string): string {
   return join(ROOT, 'e2e', 'src', 'harness', name);
 }

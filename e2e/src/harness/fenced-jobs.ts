@@ -5,15 +5,17 @@ import { Gate } from './gate.js';
 import { statesWithLossesMerged } from './jobs.js';
 import { until } from './until.js';
 
-/** A new attempt writes this often before it may end, so that an old attempt that lived on would write in between. */
+/** How many writes to await from a new attempt, so that a surviving old attempt would have time to write in between. */
 const WRITES_AFTER_MOVE = 10;
 
-/** `count` names that begin with `prefix`. */
+/** Returns `count` names: `prefix` followed by 1, 2, 3 and so on. */
 export function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_value, index) => `${prefix}${String(index + 1)}`);
 }
 
-/** Jobs that each write one fenced file until they are told to finish. A job is known by the name of its file. */
+/**
+ * Jobs that each keep writing one fenced file until the test lets them finish. A job is identified by its file's name.
+ */
 export class FencedJobs {
   private readonly jobs = new Map<string, { readonly jobId: string; readonly gate: Gate }>();
 
@@ -36,13 +38,13 @@ export class FencedJobs {
     return (await this.job(name)).attempts.at(-1)?.workerId ?? '';
   }
 
-  /** Those of the jobs whose latest attempt is at this worker. */
+  /** Returns the names of the jobs whose latest attempt is on this worker. */
   async at(workerId: string, names: readonly string[]): Promise<string[]> {
     const workerIds = await Promise.all(names.map((name) => this.workerOf(name)));
     return names.filter((_name, index) => workerIds[index] === workerId);
   }
 
-  /** Waits until each job runs at another worker than this one. Returns the first write of each new attempt. */
+  /** Waits until each job has moved from this worker to another. Returns the first write of each new attempt. */
   async movedFrom(workerId: string, names: readonly string[]): Promise<FencedWrite[]> {
     const firstWrites: FencedWrite[] = [];
     for (const name of names) {
@@ -64,7 +66,7 @@ export class FencedJobs {
     return jobs.map(statesWithLossesMerged);
   }
 
-  /** Ends all jobs, and waits until both workers of the cluster take work, so that the next jobs are spread over both. */
+  /** Cancels all jobs, and waits until both workers accept work, so that the next jobs are spread over both. */
   async clear(): Promise<void> {
     const { client } = this.cluster;
     for (const { jobId } of this.jobs.values()) {

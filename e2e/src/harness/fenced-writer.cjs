@@ -1,7 +1,7 @@
-// What a job runs that writes a fenced file, again and again: `node fenced-writer.cjs HOST PORT NAME WRITES [LATER_WRITES]`.
-// After so many writes it ends with status 0; LATER_WRITES counts for every attempt but the first. 0: never. A refused write
-// doesn't end it: whether it lives on is for others to decide. If GATE_FILE is set, the writer also ends with status 0 once that
-// file exists.
+// A job's command that writes a fenced file repeatedly: `node fenced-writer.cjs HOST PORT NAME WRITES [LATER_WRITES]`.
+// It exits with status 0 after WRITES writes in the first attempt, or LATER_WRITES in later attempts. 0 means no limit.
+// If GATE_FILE is set, it also exits with status 0 once that file exists.
+// A refused write doesn't stop it, because the tests check that Synod stops a stale attempt.
 'use strict';
 const { existsSync } = require('node:fs');
 const { request } = require('node:http');

@@ -2,42 +2,46 @@ import { SynodClient, SynodClientError } from '@synod/client';
 import type { Job, UnavailableNotice } from '@synod/client';
 
 export interface FreshReadsOptions {
-  /** Each is read from by a client that knows no other. */
+  /** The coordinators to read from. Each gets a separate client that knows only that address. */
   readonly addresses: readonly string[];
-  /** Ids of acknowledged jobs, in the order of the acknowledgements; it grows. */
+  /** Returns the ids of the jobs acknowledged so far, in order of acknowledgement. */
   readonly acknowledged: () => ArrayLike<string>;
   readonly intervalMs: number;
-  /** What else a read that begins now must show of this job: a check that says what is wrong, or nothing. */
+  /** Called when a read starts. It may return an extra check of the job, which returns a problem or undefined. */
   readonly expected?: (jobId: string) => ((job: Job) => string | undefined) | undefined;
 }
 
-/** Reads of one coordinator under way, at most: one that hangs answers none of them. */
+/** The most reads in flight per coordinator. A hung coordinator would otherwise accumulate them without limit. */
 const MAX_UNDER_WAY = 64;
 const READ_DEADLINE_MS = 10_000;
-/** A try that fails sooner has found no connection; a later one has waited for an answer. */
+/** A read that fails faster than this failed to connect. A slower failure was waiting for a response. */
 const NO_CONNECTION_MS = 500;
-/** A coordinator that stops takes no new reads, but answers those that it has: it is gone only after this silence. */
+/**
+ * A coordinator counts as down only after this much silence, because during shutdown it still answers the reads it has
+ * accepted.
+ */
 const GONE_AFTER_MS = 1_000;
-/** At the end, answers are awaited for so long: a coordinator that is gone gives none. */
+/** How long `stop` waits for outstanding reads. A coordinator that is down never answers them. */
 const LAST_ANSWERS_MS = 2_000;
-/** Every other read is of a job that was acknowledged just now, the others are of one among so many. */
+/** Every second read is of the newest acknowledged job. The others pick at random among this many recent jobs. */
 const RECENT = 500;
 
 /**
- * Reads at every coordinator, all the time: a read that began after a job was acknowledged must find it, and never an older state
- * of it than a read that had ended before showed. What fails or hangs shows nothing old, so it is only counted.
+ * Checks for stale reads by reading continuously from every coordinator. A read that starts after a job was
+ * acknowledged must find the job, and must not show an older revision than an already completed read. Reads that fail
+ * or hang return no stale data, so they are only counted.
  */
 export class FreshReads {
-  /** What must not be: one line for each stale read. */
+  /** One description for each stale read. It must stay empty. */
   readonly stale: string[] = [];
-  /** Reads with an answer, by address. */
+  /** The number of successful reads, by coordinator address. */
   readonly answered = new Map<string, number>();
   unanswered = 0;
   private readonly clients: readonly SynodClient[];
   private readonly revisions = new Map<string, number>();
   private timers: NodeJS.Timeout[] = [];
   private readonly lastAnswerMs = new Map<string, number>();
-  /** Each read, with the controller that aborts it. */
+  /** Each read in flight, with the controller that aborts it. */
   private readonly underWay = new Map<Promise<void>, { readonly address: string; readonly giveUp: AbortController }>();
 
   constructor(private readonly options: FreshReadsOptions) {
@@ -75,13 +79,16 @@ export class FreshReads {
     for (const client of this.clients) client.close();
   }
 
-  /** Ends it at once. */
+  /** Stops at once, without waiting for outstanding reads. */
   abort(): void {
     for (const timer of this.timers) clearInterval(timer);
     for (const client of this.clients) client.close();
   }
 
-  /** Reads at a coordinator that is gone are not tried again: the next one comes in a moment, and has more to check. */
+  /**
+   * Aborts the reads of a coordinator that is down instead of retrying them. A new read follows shortly and checks
+   * newer state.
+   */
   private giveUpUnconnected({ address, said, sinceMs }: UnavailableNotice): void {
     const silentMs = performance.now() - (this.lastAnswerMs.get(address) ?? 0);
     if (said !== '' || sinceMs >= NO_CONNECTION_MS || silentMs < GONE_AFTER_MS) return;

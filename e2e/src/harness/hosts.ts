@@ -9,24 +9,24 @@ import { CLIENTS, coordinatorIdsOf } from './network.js';
 import { appMain } from './processes.js';
 import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
 
-/** A command on a host that goes on. */
+/** A command that is running on a host. */
 export interface Running {
-  /** Its exit status. */
+  /** Resolves with the command's exit status. */
   readonly ended: Promise<number | null>;
-  /** All that it has said so far. */
+  /** Returns the command's stdout and stderr so far. */
   readonly said: () => string;
 }
 
-/** What each shell knows: where the cluster is, that nobody else is on this network, and the command line. */
+/** Runs before every command. It sets the cluster's addresses, allows insecure connections and defines `synod`. */
 const PRELUDE = `export SYNOD_ADDRESS=\${SYNOD_ADDRESS-a:7401,b:7401,c:7401} SYNOD_INSECURE=true; synod() { node synod-cli-1/main.cjs "$@"; }`;
 const COORDINATOR = /coordinator(-1)?\/main\.cjs/;
 
 /**
- * Hosts that find each other by name, each with a network address and a `/var/lib` of its own. So commands of the documentation can be run on them
- * as they stand there. All share the working directory, which has the unpacked packages.
+ * Simulated hosts that resolve each other by name, each with its own IP address and `/var/lib`, so that commands from
+ * the documentation run on them unchanged. All hosts share the working directory, which holds the unpacked packages.
  */
 export class Hosts {
-  /** Where all commands are run. */
+  /** The working directory of all commands. */
   readonly directory = createWorkDirectory('synod-e2e-hosts-');
   private readonly clients: SynodClient[] = [];
   private readonly addresses = new Map<string, string>();
@@ -49,7 +49,7 @@ export class Hosts {
     return new Hosts(names, await NamespaceNetwork.open(names.length));
   }
 
-  /** At which this process reaches the coordinator of a host. */
+  /** The address at which the test process reaches a host's coordinator. */
   addressOf(name: string): string {
     return this.network.clientAddress(this.placeOf(name));
   }
@@ -60,18 +60,18 @@ export class Hosts {
     return client;
   }
 
-  /** What is `/var/lib` there. */
+  /** The directory that is mounted as `/var/lib` on this host. */
   disk(name: string): string {
     return join(this.directory, `disk-${name}`);
   }
 
-  /** From now on all find another host under this name. */
+  /** Makes `name` resolve to the host `to` on all hosts. */
   rename(name: string, to: string): void {
     this.addresses.set(name, this.network.ipOf(this.placeOf(to)));
     this.writeNames();
   }
 
-  /** Runs a command to its end, and gives what it printed. Without a host: where nothing else runs. */
+  /** Runs a command to completion and returns its output. Without `host`, it runs on the clients' host. */
   async run(command: string, host?: string): Promise<string> {
     const { ended, said } = this.spawn(command, host);
     const status = await ended;
@@ -79,7 +79,7 @@ export class Hosts {
     return said();
   }
 
-  /** Resolves when the program that this command runs is ready; rejects when it ends before. */
+  /** Starts a command and resolves when it prints its ready line. Rejects if the command exits first. */
   async start(host: string, command: string): Promise<Running> {
     const running = this.spawn(command, host);
     await new Promise<void>((resolve, reject) => {
@@ -129,19 +129,19 @@ export class Hosts {
     return { child, ended, said: () => said };
   }
 
-  /** In place: each host has this very file. */
+  /** Rewrites the hosts file in place, because every host has that same file bind-mounted as `/etc/hosts`. */
   private writeNames(): void {
     const lines = [...this.addresses].map(([name, address]) => `${address} ${name}\n`);
     writeFileSync(join(this.directory, 'names'), `127.0.0.1 localhost\n${lines.join('')}`);
   }
 
-  /** What the network calls it. */
+  /** Translates a host's name to its id in the namespace network. */
   private placeOf(name: string): string {
     return coordinatorIdsOf(this.names.length)[this.names.indexOf(name)] ?? '';
   }
 }
 
-/** Empty when the process has ended. */
+/** Returns a process's command line, or an empty string if it has exited. */
 function commandLineOf(pid: number): string {
   try {
     return readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8');

@@ -4,10 +4,10 @@ import type { Receivers } from './receivers.js';
 import { until } from './until.js';
 
 export const THREE_RECEIVERS = ['/hook', '/slack', 'ops@example.org'] as const;
-/** From a trigger until its messages are sent, about. */
+/** Roughly how long it takes from triggering a failing schedule until its notifications are sent. */
 const WAY_OF_A_FAILURE_MS = 300;
 
-/** Makes a schedule, and has it fail now. Gives the title of its messages, and the job. */
+/** Creates a schedule whose job fails, and triggers it. Returns the title of its notifications and the job's id. */
 export async function failOnce(
   { client }: LocalCluster,
   scheduleId: string,
@@ -18,8 +18,8 @@ export async function failOnce(
 }
 
 /**
- * Has a schedule fail, and kills the leader: in even rounds when a receiver has the message and has not answered, in odd ones at any moment.
- * Gives for each receiver the ids of the messages that it got.
+ * Makes a schedule fail and kills the leader. In even rounds the kill comes while the receivers hold the notification
+ * unanswered, and in odd rounds at a random moment. Returns the message ids that each receiver got.
  */
 export async function failAndKill(
   cluster: LocalCluster,

@@ -1,37 +1,37 @@
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** What this process must not leave behind, however it ends; a SIGKILL alone leaves it. */
+/** Cleanup functions that run when this process exits. They can't run after a SIGKILL. */
 const leftovers = new Set<() => void>();
 
 process.once('exit', () => {
-  // The last first: processes before the directory in which they write.
+  // Clean up in reverse order, so that processes are killed before their directory is removed.
   for (const remove of [...leftovers].reverse()) {
     try {
       remove();
     } catch {
-      // The others go all the same.
+      // One failed cleanup must not prevent the others.
     }
   }
 });
 
-/** Does this, which must not wait for anything, when the process ends. Call what it gives when that is no longer needed. */
+/** Registers a synchronous cleanup to run when this process exits. Returns a function that unregisters it. */
 export function whenThisEnds(remove: () => void): () => void {
   leftovers.add(remove);
   return () => leftovers.delete(remove);
 }
 
-/** A child that still runs when this process ends is killed. */
+/** Kills the child process if it is still running when this process exits. */
 export function endWithThis(child: ChildProcess): void {
   const forget = whenThisEnds(() => child.kill('SIGKILL'));
   child.once('exit', forget);
-  // One that could not be started never exits.
+  // A child that failed to spawn emits `error` but never `exit`.
   child.once('error', forget);
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** For programs: a signal that would end them at once lets them take away what they began. */
+/** Turns termination signals into a normal exit, so that the registered cleanups run. For standalone programs. */
 export function endInOrderOnSignals(): void {
   for (const signal of SIGNALS) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 }

@@ -7,26 +7,31 @@ import { until } from './until.js';
 
 const CLIENTS = 4;
 const SUBMIT_INTERVAL_MS = 20;
-/** Each coordinator is read from once in so many submissions, and no more often than this: reads only check, they are not the load. */
+/**
+ * Each coordinator gets at most one read per this many submissions. Reads are only a check and shouldn't add much load.
+ */
 const SUBMISSIONS_PER_READ = 1.5;
 const READ_INTERVAL_MS = 30;
-/** Of each client. Without a bound, a busy machine is given more than it can ever answer, and a test of safety would fail for its speed. */
+/**
+ * The most unanswered submissions per client. Without a limit, a busy machine would be overloaded, and a safety test
+ * would fail for being slow.
+ */
 const MAX_UNANSWERED = 8;
 const CONCURRENT_WAITS = 24;
 
-/** What a run of load came to. */
+/** The result of running a load. */
 export interface LoadOutcome {
   readonly acknowledged: number;
   /** Submissions that their client gave up on. */
   readonly failures: readonly string[];
   readonly staleReads: readonly string[];
-  /** Acknowledged jobs that did not succeed, with their state. */
+  /** Acknowledged jobs that did not succeed, each with its state. */
   readonly notSucceeded: readonly string[];
-  /** Attempts that ran more than once, and jobs that ran again without a loss. */
+  /** The ids of jobs where one attempt ran twice, or that ran again although no attempt was lost. */
   readonly ranTwice: readonly string[];
-  /** Jobs with more than one attempt. */
+  /** The ids of jobs with more than one attempt. */
   readonly reassigned: readonly string[];
-  /** One when all members are in the same state. */
+  /** The number of distinct state hashes among the members. It is 1 if they all have the same state. */
   readonly stateHashes: number;
 }
 
@@ -34,7 +39,9 @@ type Pace = Partial<Pick<SteadyLoadOptions, 'intervalMs' | 'maxUnanswered'>> & {
 
 const running = new Set<LoadUnderTest>();
 
-/** A steady, light load on a cluster, with reads at every coordinator; its handler runs in this process. */
+/**
+ * A steady, light load of jobs on a cluster, with reads at every coordinator. The jobs' handler runs in this process.
+ */
 export class LoadUnderTest {
   readonly load: SteadyLoad;
   readonly reads: FreshReads;
@@ -67,7 +74,7 @@ export class LoadUnderTest {
     });
   }
 
-  /** Ends what a test that failed has left; a load that goes on would disturb those behind it. */
+  /** Aborts any load that a failed test left running, so that it doesn't disturb later tests. */
   static abortAll(): void {
     for (const load of running) {
       load.load.abort();
@@ -77,7 +84,7 @@ export class LoadUnderTest {
     running.clear();
   }
 
-  /** A test with much else to do takes a longer interval between submissions. */
+  /** Starts the load. A test that is itself CPU-heavy should pass a longer `intervalMs`. */
   static async start(cluster: LocalCluster, pace: Pace = {}): Promise<LoadUnderTest> {
     const load = new LoadUnderTest(cluster, pace);
     running.add(load);
@@ -87,7 +94,7 @@ export class LoadUnderTest {
     return load;
   }
 
-  /** Resolves when every client has an answer to something that it sent from now on. */
+  /** Resolves when every client has had a response to a submission sent after this call. */
   async servesAgain(): Promise<void> {
     await this.load.firstAnswersSince(performance.now());
   }
@@ -98,7 +105,10 @@ export class LoadUnderTest {
     await until(`${String(count)} more jobs to run`, () => this.ranAtMs.length >= wanted || undefined);
   }
 
-  /** Ends the load, then looks at all that was acknowledged. So many members must run and be reachable by then; default: all. */
+  /**
+   * Stops the load and checks every acknowledged job. `members` coordinators, by default all, must be reachable by
+   * then.
+   */
   async finish(members = this.cluster.coordinatorIds().length): Promise<LoadOutcome> {
     await Promise.all([this.load.stop(), this.reads.stop()]);
     const jobs = await this.ends();
@@ -118,7 +128,7 @@ export class LoadUnderTest {
     return outcome;
   }
 
-  /** What went wrong under load is rare: the logs of the only time that it did must not be thrown away. */
+  /** Keeps the cluster's logs if any check failed. Failures under load are rare and hard to reproduce. */
   private keepWhatExplains({ failures, staleReads, notSucceeded, ranTwice, stateHashes }: LoadOutcome): void {
     if (failures.length + staleReads.length + notSucceeded.length + ranTwice.length === 0 && stateHashes === 1) return;
     this.cluster.keepDirectory();
@@ -144,5 +154,5 @@ export class LoadUnderTest {
   }
 }
 
-/** What every run of load must come to, whatever befell the cluster. */
+/** The outcome that every load must have, whatever faults the cluster suffered. */
 export const NOTHING_AMISS = { failures: [], staleReads: [], notSucceeded: [], ranTwice: [], stateHashes: 1 } as const;

@@ -9,16 +9,18 @@ import { CLIENTS, coordinatorIdsOf } from './network.js';
 import type { CoordinatorPlace, FaultyNetwork, Place } from './network.js';
 import { ROOT } from './processes.js';
 
-/** From the range for tests of network devices (RFC 2544). Nothing of it leaves the namespaces: they have no way out. */
+/**
+ * A subnet reserved for network tests (RFC 2544). Its traffic can't leave the namespaces, which have no outside route.
+ */
 const SUBNET = '198.18.0';
 const ROUTER = `${SUBNET}.254`;
 const COORDINATOR_PORT = 7401;
 const NAMES = 'synod-e2e';
 
 /**
- * Every coordinator and agent on a host of its own: a network namespace, joined to a router namespace by a pair of virtual
- * devices. Packets that the router drops vanish without a word, as on a real network. This process and its clients stay where
- * they are; a relay on a further host takes their connections in. Needs the right to make namespaces.
+ * Puts each coordinator and agent on a simulated host: a network namespace connected to a router namespace by a veth
+ * pair. The router drops packets silently, as a real network does. The test process and its clients stay outside, and a
+ * relay on an extra host forwards their connections. It needs permission to create namespaces.
  */
 export class NamespaceNetwork implements FaultyNetwork {
   readonly hosts: readonly string[];
@@ -53,7 +55,7 @@ export class NamespaceNetwork implements FaultyNetwork {
   }
 
   place(coordinatorId: string): CoordinatorPlace {
-    // Beyond loopback, and nobody else can get there.
+    // Listening beyond loopback requires `--insecure`, which is safe here because the network is isolated.
     return {
       listen: this.memberAddress(coordinatorId),
       wrapper: this.onHost(coordinatorId),
@@ -146,7 +148,7 @@ export class NamespaceNetwork implements FaultyNetwork {
       const serving = new Promise((resolve) => relay.once('message', resolve));
       relay.send({ host: this.ipOf(id), port: COORDINATOR_PORT }, server);
       await serving;
-      // The relay has its own descriptor of it now; here nobody must take a connection.
+      // The relay now has its own descriptor for the listening socket. This process must not accept connections on it.
       server.close();
     }
     relay.unref();
@@ -157,12 +159,12 @@ export class NamespaceNetwork implements FaultyNetwork {
     ip('-n', this.namespaceOf('router'), 'rule', verb, 'from', this.ipOf(from), 'to', this.ipOf(to), 'blackhole');
   }
 
-  /** A command in front of a program that takes it to a host of this network. */
+  /** Returns a command prefix that runs a program on a host of this network. */
   onHost(host: string): readonly string[] {
     return ['nsenter', `--net=/run/netns/${this.namespaceOf(host)}`];
   }
 
-  /** Of all processes on a host. */
+  /** The pids of all processes on a host. */
   pidsOn(host: string): number[] {
     const pids = execFileSync('ip', ['netns', 'pids', this.namespaceOf(host)], { encoding: 'utf8' });
     return pids.split('\n').filter(Boolean).map(Number);
@@ -173,7 +175,7 @@ export class NamespaceNetwork implements FaultyNetwork {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
-        // It has ended meanwhile.
+        // The process has already exited.
       }
     }
   }
@@ -182,7 +184,7 @@ export class NamespaceNetwork implements FaultyNetwork {
     return `${this.prefix}-${host}`;
   }
 
-  /** At which the other hosts reach it. */
+  /** The IP address at which the other hosts reach this host. */
   ipOf(host: string): string {
     const index = this.hosts.indexOf(host);
     if (index < 0) throw new Error(`no host ${host}`);
@@ -200,17 +202,17 @@ function removeNamespace(name: string): void {
   try {
     ip('netns', 'delete', name);
   } catch {
-    // It was not made, or is gone.
+    // The namespace was never created, or is already deleted.
   }
 }
 
-/** Namespaces of test processes that were killed before they could remove them. */
+/** Removes the namespaces left by test processes that were killed before they could clean up. */
 function removeStale(): void {
   let names: string[] = [];
   try {
     names = readdirSync('/run/netns');
   } catch {
-    // None was ever made here.
+    // The folder doesn't exist until the machine's first namespace is created.
   }
   for (const name of names) {
     const pid = new RegExp(`^${NAMES}-(\\d+)-`).exec(name)?.[1];
@@ -227,7 +229,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Why namespaces can't be had here; undefined when they can. Makes one and removes it. */
+/** Returns the reason why network namespaces are unavailable, or undefined if they work. It probes by creating one. */
 export function namespacesMissing(): string | undefined {
   const name = `${NAMES}-${String(process.pid)}-probe`;
   try {

@@ -1,10 +1,10 @@
 import { freePorts } from './ports.js';
 
-/** How a process is started on a network, beyond its identity. */
+/** The network-specific parts of a process's command line. */
 export interface Place {
-  /** A command in front of the program that takes it to its host. */
+  /** A command prefix that runs the program on its host. */
   readonly wrapper: readonly string[];
-  /** Further flags. */
+  /** Extra flags for the program. */
   readonly args: readonly string[];
 }
 
@@ -16,28 +16,28 @@ export interface CoordinatorPlace extends Place {
 export interface ClusterNetwork {
   readonly coordinatorIds: readonly string[];
   place(coordinatorId: string): CoordinatorPlace;
-  /** At which other coordinators and agents reach it. */
+  /** The address at which other coordinators and agents reach this coordinator. */
   memberAddress(coordinatorId: string): string;
-  /** At which this process reaches it. */
+  /** The address at which the test process reaches this coordinator. */
   clientAddress(coordinatorId: string): string;
   agentPlace(agentId: string): Place;
   close(): Promise<void>;
 }
 
-/** The name by which a network with faults calls whoever is no process of the cluster. */
+/** The host name that a `FaultyNetwork` uses for everything outside the cluster, such as the test's clients. */
 export const CLIENTS = 'clients';
 
 /** A network whose links can be broken, one direction at a time. Hosts are coordinators, agents and {@link CLIENTS}. */
 export interface FaultyNetwork extends ClusterNetwork {
   readonly hosts: readonly string[];
-  /** From now on nothing of what `from` sends reaches `to`; neither is told. Connections stay as they are. */
+  /** Silently blocks all traffic from `from` to `to`. Existing connections stay open. */
   cut(from: string, to: string): void;
-  /** Ends all faults between these two, in both directions. */
+  /** Removes all faults between two hosts, in both directions. */
   heal(a: string, b: string): void;
   healAll(): void;
 }
 
-/** Cuts a host from these others, in both directions. */
+/** Cuts the links between a host and each of `others`, in both directions. */
 export function isolate(network: FaultyNetwork, host: string, others: readonly string[]): void {
   for (const other of others) {
     if (other === host) continue;
@@ -50,7 +50,7 @@ export function coordinatorIdsOf(count: number): string[] {
   return Array.from({ length: count }, (_value, index) => `c${String(index + 1)}`);
 }
 
-/** All processes on loopback, on free ports. */
+/** A network without faults, where all processes listen on free loopback ports. */
 export class LoopbackNetwork implements ClusterNetwork {
   private constructor(private readonly addresses: ReadonlyMap<string, string>) {}
 

@@ -2,7 +2,8 @@
 const MAX_SECONDS = 300;
 
 /**
- * How long an outage of a test lasts: short by default, and as long as `SYNOD_E2E_OUTAGE_SECONDS` says for a run at full length (`60`).
+ * How long a test's outage lasts. The default is short. Set `SYNOD_E2E_OUTAGE_SECONDS`, for example to 60, for a
+ * full-length run.
  */
 export function outageMs(defaultSeconds: number): number {
   const given = process.env['SYNOD_E2E_OUTAGE_SECONDS'];

@@ -2,7 +2,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './processes.js';
 
-/** Pages whose blocks are run, by the spec that follows them. `snippets.spec.ts` holds every page with blocks to run against this. */
+/**
+ * The pages whose code blocks are run, keyed by the spec that runs them. `snippets.spec.ts` checks that no runnable
+ * page is missing.
+ */
 export const FOLLOWED = {
   'packages.spec.ts': [
     'docs/using/quick-start.md',
@@ -15,7 +18,7 @@ export const FOLLOWED = {
     'docs/using/queues.md',
     'docs/using/placement.md',
     'apps/cli/README.md',
-    // Last: it kills the leader.
+    // This page comes last, because it kills the leader.
     'README.md',
   ],
   'workflow-files.spec.ts': ['docs/using/workflows.md'],
@@ -24,7 +27,7 @@ export const FOLLOWED = {
   'python-clients.spec.ts': ['docs/using/clients.md'],
 } as const;
 
-/** All that users read, relative to the repository. */
+/** The paths of all user documentation, relative to the repository's root. */
 export function pages(): readonly string[] {
   const markdownIn = (folder: string) =>
     readdirSync(join(ROOT, folder))

@@ -1,14 +1,14 @@
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
-/** Below the ports that systems give to outgoing connections: those come and go. */
+/** Test ports lie below the ephemeral range, where an outgoing connection could take a port at any time. */
 const LOWEST = 12_000;
 const PORTS_OF_WORKER = 2_500;
 const RANGES = 8;
 
 /**
- * Ports that are free now, in a range of this process: jest's workers run spec files beside each other, and a port that one of them has
- * chosen must not be chosen by another before something listens on it.
+ * Returns ports that are currently free. Each jest worker has its own range, so that a parallel spec file can't pick
+ * the same port before anything listens on it.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const range = (Number(process.env['JEST_WORKER_ID'] ?? '1') - 1) % RANGES;
@@ -29,7 +29,7 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** Undefined when the port is in use. */
+/** Listens on a port. Resolves with undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -9,7 +9,7 @@ import { until } from './until.js';
 /** The repository's root, where `dist/` is. */
 export const ROOT = rootAbove(__dirname);
 
-/** Works from the source and from a bundle under `dist/`. */
+/** Searches upwards for the repository's root, so that it is found both from source and from a bundle in `dist/`. */
 function rootAbove(folder: string): string {
   if (existsSync(join(folder, 'nx.json'))) return folder;
   if (dirname(folder) === folder) throw new Error('the repository was not found above this file');
@@ -18,14 +18,14 @@ function rootAbove(folder: string): string {
 
 export type AppName = 'coordinator' | 'worker-agent' | 'registry' | 'cli';
 
-/** Entry of a built app. */
+/** The path of a built app's entry point. */
 export function appMain(app: AppName): string {
   const main = join(ROOT, 'dist', 'apps', app, 'main.cjs');
   if (!existsSync(main)) throw new Error(`${app} is not built: npx nx build ${app}`);
   return main;
 }
 
-/** A long-lived process of the product. */
+/** A long-running Synod process, such as a coordinator or an agent. */
 export class AppProcess {
   readonly exited: Promise<{ code: number | null; signal: NodeJS.Signals | null }>;
   private readonly child: ChildProcess;
@@ -36,9 +36,9 @@ export class AppProcess {
     readonly id: string,
     args: readonly string[],
     logFile: string,
-    /** A command in front of the program, such as a tracer that stays behind it. */
+    /** A command prefix, such as `strace -D`. The program itself must remain the direct child process. */
     wrapper: readonly string[] = [],
-    /** Folder of the apps; by default where they are built. A copy runs in its own folder. */
+    /** A folder with another build of the apps. The app then runs with its own folder as working directory. */
     apps?: string,
   ) {
     const main = apps === undefined ? appMain(app) : join(apps, app, 'main.cjs');
@@ -57,7 +57,7 @@ export class AppProcess {
       this.child.once('exit', (code, signal) => {
         settle({ code, signal });
       });
-      // A process that could not be started has no exit.
+      // A process that failed to spawn emits `error` but never `exit`.
       this.child.on('error', (error) => {
         this.stderrText += error.message;
         if (this.child.pid === undefined) settle({ code: null, signal: null });
@@ -73,18 +73,18 @@ export class AppProcess {
     return this.child.exitCode === null && this.child.signalCode === null;
   }
 
-  /** The end of what it said on stderr. */
+  /** The last 64 KiB of the process's stderr. */
   get stderr(): string {
     return this.stderrText;
   }
 
-  /** Resolves with the facts of the ready line; rejects when the process ends before. */
+  /** Resolves with the parsed ready line from stdout. Rejects if the process exits first. */
   async ready(): Promise<{ readonly id: string; readonly address?: string; readonly httpAddress?: string }> {
     const line = await this.lineThat((text) => text.startsWith('{"ready":true'));
     return JSON.parse(line) as { id: string; address?: string; httpAddress?: string };
   }
 
-  /** Resolves when it has printed this line on stdout. */
+  /** Resolves when the process prints this line on stdout. */
   async line(text: string): Promise<void> {
     await this.lineThat((line) => line === text);
   }
@@ -111,7 +111,9 @@ export class AppProcess {
     });
   }
 
-  /** Waits for an end that nobody asked for. If it runs on, the error has its last words. */
+  /**
+   * Waits for the process to exit without being signalled. On timeout, the error's cause holds the end of its stderr.
+   */
   async endsByItself(): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
     const hasEnded = (): true => {
       if (this.isRunning) throw new Error(this.stderr);
@@ -125,7 +127,7 @@ export class AppProcess {
     this.child.kill(signal);
   }
 
-  /** Ends it by this signal and waits for the end. */
+  /** Sends this signal and waits for the process to exit. */
   async end(signal: NodeJS.Signals): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
     this.kill(signal);
     return this.exited;
@@ -139,7 +141,7 @@ export interface Finished {
   readonly stderr: string;
 }
 
-/** Runs a command to its end. */
+/** Runs a command to completion and collects its output. */
 export function runToEnd(
   command: string,
   args: readonly string[],
@@ -165,7 +167,10 @@ export function runToEnd(
   });
 }
 
-/** Our programs call nothing outside. With further authorities to trust, Node reads all that it knows at each start. */
+/**
+ * The environment for Synod's processes. It omits NODE_EXTRA_CA_CERTS, which they don't need and which makes Node load
+ * all its CA certificates at startup.
+ */
 export function ownEnv(): NodeJS.ProcessEnv {
   return { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 }

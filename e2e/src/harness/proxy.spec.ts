@@ -3,14 +3,14 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { CLIENTS } from './network.js';
 import { ProxyNetwork } from './proxy.js';
 
-/** What a fault of the tests is worth depends on this: the proxy itself, with sockets of this process. */
+/** Tests that inject network faults rely on this proxy, so it is tested here with sockets of this process. */
 describe('proxy network', () => {
   let network: ProxyNetwork;
   let echo: Server;
   let socket: Socket;
-  /** Chances to come; 0.5 when there are none. */
+  /** The values that the proxy's `random` returns next. After these it returns 0.5. */
   let chances: number[] = [];
-  /** Called with what has arrived behind the proxy. */
+  /** Called with the text that reaches the echo server behind the proxy. */
   let arrived: (text: string) => void = () => undefined;
 
   beforeEach(async () => {

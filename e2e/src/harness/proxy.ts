@@ -7,33 +7,39 @@ import { freePorts } from './ports.js';
 
 /** How one direction of a link behaves. */
 export interface LinkConditions {
-  /** Bytes wait until the link is healed; connections stay open, as nobody hears of a packet that was dropped. */
+  /**
+   * If true, bytes are held until the link is healed. Connections stay open, as they do when packets are dropped
+   * silently.
+   */
   readonly cut: boolean;
   readonly delayMs: number;
-  /** Further delay, between none and so much by chance. */
+  /** The upper limit of a random delay that is added to `delayMs`. */
   readonly jitterMs: number;
-  /** Chance that a chunk is lost: a TCP stream then stands still until it is sent again. */
+  /** The probability that a chunk is lost, which stalls the TCP stream until the retransmission. */
   readonly lossChance: number;
 }
 
 const PERFECT: LinkConditions = { cut: false, delayMs: 0, jitterMs: 0, lossChance: 0 };
-/** Linux sends a lost segment again after 200 ms at the earliest, when nothing behind it tells of the loss. */
+/** Linux's minimum retransmission timeout, which applies when no later segment reveals the loss. */
 const RETRANSMISSION_MS = 200;
-/** A sender of so much is not read from until some of it has gone on. */
+/** When this many bytes are buffered, the proxy stops reading from the sender until some have been forwarded. */
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 
 export interface ProxyNetworkOptions {
   readonly coordinators: number;
   readonly agentIds?: readonly string[];
-  /** Pids of the processes that run now, by id: who opened a connection is found by them. */
+  /**
+   * Returns the pids of the running processes, by id. The proxy uses them to find which process opened a connection.
+   */
   readonly pids: () => ReadonlyMap<string, number>;
-  /** In [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }
 
 /**
- * All processes on loopback, each coordinator behind a proxy through which everybody reaches it. The proxy finds out who opened
- * a connection, and delays, loses or holds what goes each way. Needs no rights; delays and loss are had only here.
+ * A loopback network where all traffic to a coordinator passes through a proxy. The proxy identifies the process that
+ * opened each connection, and can delay, lose or hold data in each direction. It needs no privileges, and is the only
+ * test network that simulates delay and loss.
  */
 export class ProxyNetwork implements FaultyNetwork {
   readonly coordinatorIds: readonly string[];
@@ -153,7 +159,7 @@ class Pipe {
     });
   }
 
-  /** Passes on what is due. Undefined is the end: that, too, takes its time, and is not heard of over a link that is cut. */
+  /** Forwards the chunks that are due. An undefined chunk closes the connection, and is delayed or held like data. */
   pump(): void {
     clearTimeout(this.timer);
     for (let head = this.waiting[0]; head !== undefined; head = this.waiting[0]) {
@@ -187,7 +193,7 @@ class Pipe {
     if (lossChance > 0) {
       for (let waitMs = RETRANSMISSION_MS; this.random() < lossChance; waitMs *= 2) dueMs += waitMs;
     }
-    // A stream keeps its order: nothing is due before what came before it.
+    // TCP preserves order, so a chunk is never due before the previous chunk.
     this.waiting.push({ data, dueMs: Math.max(dueMs, this.waiting.at(-1)?.dueMs ?? 0) });
     this.waitingBytes += data?.length ?? 0;
     if (this.waitingBytes >= MAX_WAITING_BYTES) this.source.pause();
@@ -195,7 +201,7 @@ class Pipe {
   }
 }
 
-/** Which of these processes has the socket with this local port; undefined when none. */
+/** Returns the id of the process that owns the socket with this local port, or undefined if none of them does. */
 function ownerOf(port: number, pids: ReadonlyMap<string, number>): string | undefined {
   const inode = inodeOf(port);
   if (inode === undefined) return undefined;
@@ -204,7 +210,7 @@ function ownerOf(port: number, pids: ReadonlyMap<string, number>): string | unde
       const folder = `/proc/${String(pid)}/fd`;
       if (readdirSync(folder).some((fd) => linkOf(`${folder}/${fd}`) === `socket:[${inode}]`)) return id;
     } catch {
-      // It has ended.
+      // The process has exited.
     }
   }
   return undefined;
@@ -222,7 +228,7 @@ function inodeOf(port: number): string | undefined {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   for (const line of readFileSync('/proc/net/tcp', 'utf8').split('\n').slice(1)) {
     const fields = line.trim().split(/\s+/);
-    // Several sockets may have the port on other addresses; a connection of ours is from loopback, and established.
+    // Other sockets may use the same port. Ours is on 127.0.0.1 (0100007F) and in state ESTABLISHED (01).
     if (fields[1]?.endsWith(local) && fields[1].startsWith('0100007F') && fields[3] === '01') return fields[9];
   }
   return undefined;

@@ -6,7 +6,7 @@ import { toRpcError } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { TlsFiles } from './authority.js';
 
-/** Every method of a coordinator, by its name such as `getJob`. */
+/** Every gRPC method of a coordinator, keyed by its name, such as `getJob`. */
 export const METHODS = new Map(
   Object.values(services).flatMap(({ service }) =>
     Object.values(service as ServiceDefinition).map((it) => [it.originalName ?? '', it] as const),
@@ -14,15 +14,15 @@ export const METHODS = new Map(
 );
 
 export interface RawAnswer {
-  /** `OK`, a status of gRPC or HTTP, or `UNAVAILABLE` without a connection. */
+  /** `OK`, a gRPC or HTTP error status, or `UNAVAILABLE` if the connection failed. */
   readonly status: string;
   readonly reason: string;
-  /** All that was said; of a stream its first part. */
+  /** The response body or error. For a stream, only its first chunk. */
   readonly text: string;
   readonly cookie?: string | undefined;
 }
 
-/** Calls one coordinator of a test by TLS, without the checks of our own client. */
+/** Calls one test coordinator over TLS, without the validation that `SynodClient` does. */
 export class RawCaller {
   private readonly client: Client;
   private readonly agent: Agent;
@@ -40,7 +40,7 @@ export class RawCaller {
     this.agent = new Agent({ ca, key, cert, keepAlive: true });
   }
 
-  /** On the wire all kinds of calls look the same. */
+  /** Calls any gRPC method as a bidirectional stream. Unary and streaming calls look the same on the wire. */
   grpc(
     path: string,
     message: Buffer,

@@ -6,18 +6,21 @@ import { SMTPServer } from 'smtp-server';
 import { until } from './until.js';
 
 export interface Received {
-  /** The path of a request, or the address of a mail. */
+  /** The path of an HTTP request, or the recipient of an email. */
   readonly to: string;
   readonly headers: Record<string, string>;
-  /** Of a mail, with its headers. */
+  /** The request body, or the whole email including its headers. */
   readonly body: string;
   readonly atMs: number;
 }
 
-/** A mail server and a web server on loopback, which keep what they get. */
+/** A mail server and a web server on loopback that record everything they receive. */
 export class Receivers {
   readonly all: Received[] = [];
-  /** The status for a request. A mail waits for it too, and is taken whatever it is. */
+  /**
+   * Decides the HTTP status of each response. An email also waits for this function, but is accepted whatever it
+   * returns.
+   */
   answer: (received: Received) => Promise<number> | number = () => 200;
 
   private readonly web = createServer((request, response) => {
@@ -40,7 +43,7 @@ export class Receivers {
 
   static async start(): Promise<Receivers> {
     const receivers = new Receivers();
-    // Senders are killed in the middle.
+    // Tests kill senders in mid-connection, so connection errors are expected.
     receivers.mail.on('error', () => undefined);
     await Promise.all(
       [receivers.web, receivers.mail.server].map((server) => once(server.listen(0, '127.0.0.1'), 'listening')),
@@ -60,7 +63,7 @@ export class Receivers {
     return this.all.filter((received) => received.to === to && received.body.includes(part));
   }
 
-  /** Waits for the first that has this text. */
+  /** Waits for the first message to `to` whose body contains this text. */
   first(to: string, part: string): Promise<Received> {
     return until(`"${part}" at ${to}`, () => this.with(to, part)[0]);
   }

@@ -1,5 +1,5 @@
-// Takes connections of one network to another: a process of its own inside the target network. Its parent sends it listening
-// sockets of the parent's network, each with the address that connections are passed on to. It ends with its parent.
+// Forwards connections from the test process's network into a network namespace, in which this process runs.
+// The parent sends it listening sockets, each with the address to forward to. The relay exits with its parent.
 const { connect } = require('node:net');
 
 process.on('message', ({ host, port }, server) => {

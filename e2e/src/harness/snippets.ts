@@ -5,27 +5,28 @@ import { join } from 'node:path';
 import { ROOT } from './processes.js';
 
 /**
- * Fenced blocks of the documentation, as a reader would follow them: from the top, in one shell each. What is behind the language says
- * what a block is:
- * - `sh`: is run, and has to end with status 0, or that of `sh status=4`; `sh background` goes on beside the blocks that follow; `sh elsewhere` needs a host or a
- *   program that a test doesn't have, and is only checked for syntax;
- * - `sh on=a,b`: is run on each of these hosts, by `deployment.spec.ts`;
- * - `text output`: what the block before it prints on stdout, where `…` stands for anything;
- * - `LANGUAGE file=NAME`: is written to that file, for blocks that follow;
- * - `text` and `mermaid`: are only to be looked at.
+ * A fenced code block of the documentation. Tests follow a page from the top, as a reader would, with a new shell for
+ * each block. The words after the opening fence say how a block is treated:
+ * - `sh` is run and must exit with status 0, or with the status given as in `sh status=4`.
+ * - `sh background` keeps running while the later blocks run.
+ * - `sh elsewhere` needs a host or program that tests don't have, so only its syntax is checked.
+ * - `sh on=a,b` is run on each of these hosts by `deployment.spec.ts`.
+ * - `text output` is the expected stdout of the previous block. `…` matches anything.
+ * - `LANGUAGE file=NAME` is written to that file, for later blocks to use.
+ * - `text` and `mermaid` are for display only.
  */
 export interface Snippet {
   readonly language: string;
   readonly words: readonly string[];
   readonly text: string;
-  /** Of the opening fence, from 1. */
+  /** The line number of the opening fence, counted from 1. */
   readonly line: number;
-  /** The heading above it; empty when there is none. */
+  /** The nearest heading above the block, or empty if there is none. */
   readonly heading: string;
 }
 
 const LOOKED_AT = new Set(['text', 'mermaid']);
-/** What may stand behind `sh`. */
+/** The words that may follow `sh` in an opening fence. */
 const PLACE = /^(background|elsewhere|status=\d+|on=[a-z,]+)$/;
 
 const FENCE = /^```(.*)$/;
@@ -49,7 +50,7 @@ export function snippetsOf(markdown: string): Snippet[] {
   return snippets;
 }
 
-/** The one command of a page that begins so, without its comment. */
+/** Returns the page's only command that starts with `beginning`, without its trailing comment. */
 export function commandOf(page: string, beginning: string): string {
   const lines = snippetsOf(readFileSync(join(ROOT, page), 'utf8')).flatMap(({ text }) =>
     text.replaceAll(/\\\n */g, '').split('\n'),
@@ -59,12 +60,12 @@ export function commandOf(page: string, beginning: string): string {
   return (found[0] ?? '').replace(/ +# .*/, '');
 }
 
-/** Whether a snippet is run, rather than written to a file, looked at or checked for syntax. */
+/** Whether a snippet is run, rather than written to a file, only displayed or checked for syntax. */
 export function isRun({ language, words }: Snippet): boolean {
   return language === 'sh' && words[0] !== 'elsewhere';
 }
 
-/** Whether what a snippet is is said as `SnippetRun` wants it. */
+/** Whether a snippet's opening fence has one of the forms that `SnippetRun` understands. */
 export function isClassified(snippet: Snippet): boolean {
   const { language, words } = snippet;
   if (language === 'sh') return words.length === 0 || (words.length === 1 && PLACE.test(words[0] ?? ''));
@@ -76,7 +77,7 @@ export function fileOf({ words }: Snippet): string | undefined {
   return words.find((word) => word.startsWith('file='))?.slice('file='.length);
 }
 
-/** Whether `printed` is what a document says, where `…` stands for anything. */
+/** Whether `printed` matches the output shown in a document, where `…` matches anything. */
 export function isAsShown(printed: string, shown: string): boolean {
   const parts = shown.trim().split('…');
   const pattern = parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('[^]*?');
@@ -84,27 +85,30 @@ export function isAsShown(printed: string, shown: string): boolean {
 }
 
 export interface SnippetPlace {
-  /** Where files are written and commands are run. */
+  /** The directory where files are written and commands are run. */
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Put in front of each block: functions that stand for commands. */
+  /** Shell code that runs before each block, such as functions that stand in for commands. */
   readonly prelude?: string;
-  /** Words that a reader would replace, such as ID. */
+  /** Values for the placeholders that a reader would replace, such as ID. */
   readonly placeholders?: Readonly<Record<string, string>>;
 }
 
-/** Brings about what a part of a document is about, and gives the words that a reader would replace there. */
+/**
+ * Sets up the situation that a section of a document describes, and returns the values of that section's placeholders.
+ */
 export type Arrange = () => Promise<Readonly<Record<string, string>>>;
 
-/** Follows documents in one place. */
+/** Runs the code blocks of documents in one working directory. */
 export class SnippetRun {
   private readonly background = new Set<ChildProcess>();
 
   constructor(private readonly place: SnippetPlace) {}
 
   /**
-   * Runs all of a document, in order; throws at the first block that doesn't do what the document says. Returns how many were run. `arrange` is
-   * called, by heading, before the first block below it.
+   * Runs a document's blocks in order and returns how many ran. Throws at the first block that doesn't behave as
+   * documented. `arrange` maps a heading to a setup function, which is called before the first block under that
+   * heading.
    */
   async follow(document: string, arrange: Readonly<Record<string, Arrange>> = {}): Promise<number> {
     let printed = '';
@@ -142,7 +146,7 @@ export class SnippetRun {
     const child = spawn('bash', [...options, '-c', `${prelude}\n${filled}`], {
       cwd: directory,
       env,
-      // A group of its own, so that what a block leaves behind ends with it.
+      // The block gets its own process group, so that its child processes can be stopped with it.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -160,7 +164,7 @@ export class SnippetRun {
     return stdout;
   }
 
-  /** Ends what goes on in the background. */
+  /** Stops the blocks that are running in the background. */
   async close(): Promise<void> {
     await Promise.all(
       [...this.background].map(async (child) => {

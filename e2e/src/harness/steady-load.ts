@@ -1,7 +1,7 @@
 import type { ClientSecurity, JobSpec } from '@synod/client';
 import { SynodClient } from '@synod/client';
 
-/** A submission that got its answer. Times are of this process's monotonic clock, in milliseconds. */
+/** An acknowledged submission. Times are in milliseconds on this process's monotonic clock. */
 export interface Acknowledgement {
   readonly client: number;
   readonly sentAtMs: number;
@@ -11,11 +11,11 @@ export interface Acknowledgement {
 
 export interface SteadyLoadOptions {
   readonly addresses: readonly string[];
-  /** Independent clients, each with connections and retries of its own. */
+  /** The number of independent clients. Each has its own connections and retries. */
   readonly clients: number;
-  /** Time between two submissions of all clients together. */
+  /** The time between submissions, across all clients. */
   readonly intervalMs: number;
-  /** A client with this many submissions unanswered leaves out its turn; default: none does. */
+  /** A client skips its turn while it has this many unanswered submissions. Default: no limit. */
   readonly maxUnanswered?: number;
   readonly spec: JobSpec;
   readonly security?: ClientSecurity;
@@ -23,15 +23,15 @@ export interface SteadyLoadOptions {
 }
 
 /**
- * Submissions at an even pace, whatever becomes of the ones before (an open loop: a slow answer doesn't thin the load out), from
- * several clients in turn.
+ * Submits jobs at a fixed rate from several clients in turn. The load is an open loop: slow responses don't reduce the
+ * rate.
  */
 export class SteadyLoad {
-  /** In the order of the answers. */
+  /** The acknowledged submissions, in the order of their responses. */
   readonly acknowledged: Acknowledgement[] = [];
-  /** The ids alone, in the same order. */
+  /** The job ids of `acknowledged`, in the same order. */
   readonly jobIds: string[] = [];
-  /** Submissions that the client gave up on. */
+  /** The error messages of submissions that a client gave up on. */
   readonly failures: string[] = [];
   private readonly clients: readonly SynodClient[];
   private readonly underWay = new Set<Promise<void>>();
@@ -49,7 +49,7 @@ export class SteadyLoad {
   start(): void {
     const startedAtMs = performance.now();
     const before = this.sent;
-    // Timers are late by up to a millisecond or more: what is due by now goes out, so that the pace is kept.
+    // Timers can fire late, so each tick sends all submissions that are due by now, to keep the rate.
     this.timer = setInterval(
       () => {
         const due = before + Math.floor((performance.now() - startedAtMs) / this.options.intervalMs);
@@ -59,20 +59,23 @@ export class SteadyLoad {
     );
   }
 
-  /** Sends nothing more, and waits for what is under way. */
+  /** Stops submitting, and waits for the submissions in flight. */
   async stop(): Promise<void> {
     clearInterval(this.timer);
     await Promise.all(this.underWay);
     for (const client of this.clients) client.close();
   }
 
-  /** Ends it at once, whatever is under way: for who has given up. */
+  /** Stops at once, without waiting for the submissions in flight. */
   abort(): void {
     clearInterval(this.timer);
     for (const client of this.clients) client.close();
   }
 
-  /** The first answers to submissions that were *sent* after this time, one for each client: what was under way doesn't count. */
+  /**
+   * Waits for each client's first response to a submission *sent* at or after `timeMs`. Earlier submissions don't
+   * count.
+   */
   async firstAnswersSince(timeMs: number): Promise<readonly Acknowledgement[]> {
     const first = new Map<number, Acknowledgement>();
     for (let seen = this.acknowledged.length; ;) {

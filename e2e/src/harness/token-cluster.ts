@@ -3,7 +3,10 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from './cluster.js';
 
-/** A cluster that demands tokens over plain HTTP, not yet started. Its processes know each other by a key. */
+/**
+ * Creates, but doesn't start, a cluster that requires tokens and has no TLS. Its processes authenticate with a cluster
+ * key.
+ */
 export async function tokenCluster(coordinators: number, agents: number): Promise<LocalCluster> {
   const cluster = await LocalCluster.create({
     coordinators,
@@ -14,7 +17,7 @@ export async function tokenCluster(coordinators: number, agents: number): Promis
   });
   const key: string = join(cluster.directory, 'cluster.key');
   writeFileSync(key, randomBytes(32).toString('hex'), { mode: 0o600 });
-  // Jobs, which may run as another user, wait for files in it.
+  // Jobs may run as another user, and need to reach files in this directory.
   chmodSync(cluster.directory, 0o711);
   return cluster;
 }

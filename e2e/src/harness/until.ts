@@ -1,20 +1,20 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 
-/** A look that took long met a busy machine, and made it busier: the pause after it is longer. */
+/** The pause between polls. A slow poll indicates a busy machine, so the pause grows with the poll's duration. */
 const PAUSE_MS = { least: 50, most: 300, perMsOfLook: 4 };
 
 type Look<T> = () => Promise<T | undefined> | T | undefined;
 
 /**
- * Calls `look` until it returns a value, for processes that report a state only when asked. An error counts as "not yet". If the
- * wait hangs, the last error becomes the cause of the failure.
+ * Calls `poll` until it returns a value, for processes that report a state only when asked. An error counts as "not
+ * yet". If the wait times out, the last error becomes the cause of the failure.
  */
 export function until<T>(what: string, look: Look<T>): Promise<T> {
   return untilWithin(what, look, HANG_LIMIT_MS);
 }
 
-/** Repeats `assertions` until they pass. Use it for a state that must come about, never for one that must hold all the time. */
+/** Repeats `assertions` until they pass. Use it for a state that must be reached eventually, never for an invariant. */
 export async function untilPasses(what: string, assertions: () => Promise<void> | void): Promise<void> {
   await until(what, async () => {
     await assertions();
@@ -22,7 +22,7 @@ export async function untilPasses(what: string, assertions: () => Promise<void> 
   });
 }
 
-/** `until` with a limit of its own, for benchmarks and chaos runs. Tests don't choose limits. */
+/** Like `until`, but with a custom timeout. It is for benchmarks and chaos runs: tests don't choose timeouts. */
 export async function untilWithin<T>(what: string, look: Look<T>, limitMs: number): Promise<T> {
   const deadline = Date.now() + limitMs;
   let cause: unknown;

@@ -15,7 +15,7 @@ const INTERVAL_MS = 50;
 export class WorkerPair {
   readonly load: SteadyLoad;
   private readonly workers: readonly SynodWorker[];
-  /** The worker of each attempt that began since the last change of speed. */
+  /** The worker id of each attempt that started since the last `setSlowdown`. */
   private begun: string[] = [];
   private slowdown = 1;
 

@@ -1,4 +1,4 @@
-// The consensus core alone, bundled with a mutant in it.
+// Entry point that simulates the consensus core alone. It is bundled with a mutant applied.
 import { Checker } from '../../../apps/simulator/src/consensus/cluster/checker.ts';
 import { DurabilityChecker } from '../../../apps/simulator/src/consensus/cluster/durability.ts';
 import { consensusWorld } from '../../../apps/simulator/src/consensus/world.ts';

@@ -1,10 +1,13 @@
-// What a bundled driver does: runs seeds of its world in order until one fails, and says each outcome in a line of JSON.
+// The main loop of every simulation driver: runs seeds in order until one fails, and prints each outcome as a line of
+// JSON.
 import { overridePlan } from '../../../apps/simulator/src/common/world.ts';
 
 /**
- * Arguments of the process: FIRST LAST [faultFree]. `lookFromOutside` is called before fault-free runs: a fault-free test sees answers,
- * reads, states and the core's own assertions. It sees neither disks, nor what is chosen though nobody said so yet: a mutant that only
- * such a look finds is as quiet as they come.
+ * Reads the process's arguments: FIRST LAST [faultFree].
+ *
+ * `disableInternalChecks` is called before a fault-free run. Such a run stands for an ordinary test, which sees
+ * responses, reads, states and the core's own assertions, but neither disks nor values that are chosen and not yet
+ * announced. A mutant that only those internal checks catch still counts as quiet.
  */
 export async function runSeeds(world, lookFromOutside = () => undefined) {
   const [first, last, kind] = process.argv.slice(2);

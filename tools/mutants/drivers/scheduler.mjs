@@ -1,4 +1,5 @@
-// Coordinators, agents and guards, bundled with a mutant in one of them. Their checker looks at what users see: runs, answers, leases.
+// Entry point that simulates coordinators, agents and guards, bundled with a mutant applied. Its checker tests what
+// users can observe: runs, responses and leases.
 import { schedulerWorld } from '../../../apps/simulator/src/scheduler/world.ts';
 import { runSeeds } from './run-seeds.mjs';
 

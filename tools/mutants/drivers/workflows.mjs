@@ -1,4 +1,4 @@
-// The scheduler with workflows, arrays and resources, bundled with a mutant in it.
+// Entry point that simulates the scheduler with workflows, arrays and resources. It is bundled with a mutant applied.
 import { workflowsWorld } from '../../../apps/simulator/src/scheduler/workflows-world.ts';
 import { runSeeds } from './run-seeds.mjs';
 

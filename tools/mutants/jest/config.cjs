@@ -1,4 +1,5 @@
-// A project's own jest.config.cjs with the mutant's transformer in it. Environment: SYNOD_MUTANT_PROJECT (its folder), SYNOD_MUTANT_FILES, SYNOD_MUTANT_CACHE.
+// Wraps a project's jest.config.cjs with the transformer that applies a mutant. It is configured by the variables
+// SYNOD_MUTANT_PROJECT (the project's folder), SYNOD_MUTANT_FILES and SYNOD_MUTANT_CACHE.
 const { join } = require('node:path');
 
 const project = require(join(process.env.SYNOD_MUTANT_PROJECT, 'jest.config.cjs'));

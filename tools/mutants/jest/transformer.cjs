@@ -1,8 +1,9 @@
-// @swc/jest, but the files that a mutant changes have the mutant's text. The cache is keyed by that text.
+// A wrapper of @swc/jest that substitutes the mutated text for the files that a mutant changes. The cache key uses that
+// text too.
 const { readFileSync } = require('node:fs');
 const swc = require('@swc/jest');
 
-/** Written by tools/mutants/unit.mjs: absolute path to text. */
+/** Maps absolute paths to mutated text. tools/mutants/unit.mjs writes this file. */
 const texts = JSON.parse(readFileSync(process.env.SYNOD_MUTANT_FILES, 'utf8'));
 const textOf = (path, source) => (Object.hasOwn(texts, path) ? texts[path] : source);
 

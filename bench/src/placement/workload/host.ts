@@ -2,19 +2,20 @@ import type { SimulatedWorker } from './shapes.js';
 
 interface Running {
   readonly id: number;
-  /** Of the host's virtual time, at which it is done. */
+  /** The host's virtual time at which this attempt finishes. */
   readonly doneAt: number;
 }
 
 /**
- * A host that shares its processors among the attempts that run on it, as a scheduler of an operating system does: up to as many as
- * processors at full speed, more of them slower, all alike. Its virtual time is the work that each attempt has got so far.
+ * A simulated host that shares its processors equally among its attempts, like an operating system's scheduler.
+ * Attempts run at full speed until they outnumber the processors. The host's virtual time advances by the work that
+ * each running attempt receives.
  */
 export class SharedHost {
   busyProcessorMs = 0;
   private virtual = 0;
   private lastMs = 0;
-  /** By `doneAt`, the next one first. */
+  /** The running attempts, sorted by `doneAt`, earliest first. */
   private readonly running: Running[] = [];
 
   constructor(readonly worker: SimulatedWorker) {}
@@ -31,13 +32,13 @@ export class SharedHost {
     this.running.splice(at, 0, { id, doneAt });
   }
 
-  /** When the next attempt is done if none starts meanwhile; Infinity when none runs. */
+  /** When the next attempt will finish if no other starts before then. Infinity if none is running. */
   get nextDoneMs(): number {
     const [next] = this.running;
     return next === undefined ? Infinity : this.lastMs + (next.doneAt - this.virtual) / this.pace();
   }
 
-  /** Takes out the attempt that is done now. */
+  /** Removes the attempt that finishes at `nowMs`, and returns its id. */
   finish(nowMs: number): number {
     this.goTo(nowMs);
     const done = this.running.shift();

@@ -5,26 +5,26 @@ import type { SimulatedJob, SimulatedWorker, WorkloadOptions } from './shapes.js
 import { SimulatedCluster } from './simulated-cluster.js';
 import type { Assigned, PolicyCase } from './simulated-cluster.js';
 
-/** What one policy makes of the workload. */
+/** The results of one placement policy on the workload. */
 export interface PolicyFigures {
   readonly policy: string;
   readonly jobs: number;
-  /** What a job lost to waiting and to sharing: from submission to end, less its length. */
+  /** The time that a job lost to queueing and CPU sharing: from submission to completion, minus its length. */
   readonly lostP50Ms: number;
   readonly lostP99Ms: number;
   readonly lostMeanMs: number;
-  /** Part of the processors' time in use, on average and on the busiest worker. */
+  /** The fraction of processor time in use, on average and on the busiest worker. */
   readonly meanUtilisation: number;
   readonly worstUtilisation: number;
-  /** Relative standard deviation over workers. */
+  /** The relative standard deviation of the workers' utilisation. */
   readonly deviation: number;
-  /** Part of the jobs whose key was among the last so many that their worker had run. */
+  /** The fraction of jobs whose key was among the last `WARM_KEYS` keys that their worker had run. */
   readonly warm: number;
-  /** Workers that were never used. */
+  /** The number of workers that never got a job. */
   readonly unused: number;
 }
 
-/** Keys whose data a worker keeps at hand. */
+/** The number of recent keys whose data a simulated worker keeps cached. */
 const WARM_KEYS = 100;
 
 export const POLICY_CASES: readonly PolicyCase[] = [
@@ -39,7 +39,7 @@ export const POLICY_CASES: readonly PolicyCase[] = [
   { name: 'spread (zone)', policy: 'spread', options: { spreadLabel: 'zone' } },
 ];
 
-/** Each policy on the same jobs and workers, by the real planner and state machine in simulated time. */
+/** Runs each policy on the same jobs and workers, with the real planner and state machine in simulated time. */
 export function measurePolicies(options: WorkloadOptions = DEFAULT_WORKLOAD): PolicyFigures[] {
   const workers = simulatedWorkers(options.workers);
   const jobs = simulatedJobs(options, workers);
@@ -112,7 +112,7 @@ class PolicyRun {
     return next;
   }
 
-  /** The worker's most recent keys, the oldest first. */
+  /** Records a key in the worker's LRU cache, and counts a warm hit if it was already there. */
   private touch(workerId: string, key: string): void {
     const recent = this.recent.get(workerId) ?? new Map<string, true>();
     this.recent.set(workerId, recent);

@@ -3,18 +3,18 @@ import { SeededRandom } from '@synod/testkit';
 /** A worker of the simulated workload. */
 export interface SimulatedWorker {
   readonly workerId: string;
-  /** What the scheduler knows: attempts at the same time. */
+  /** The number of concurrent attempts that the worker advertises to the scheduler. */
   readonly capacity: number;
-  /** What it has: so many attempts run at full speed, more share it. */
+  /** The number of attempts that can run at full speed. More attempts share the processors. */
   readonly processors: number;
-  /** 1 is full speed; less where something else runs on the host, which no capacity says. */
+  /** 1 is full speed. A lower value models other load on the host, which the advertised capacity doesn't reveal. */
   readonly speed: number;
   readonly zone: string;
 }
 
 export interface SimulatedJob {
   readonly arrivesAtMs: number;
-  /** Time on an idle processor of full speed. */
+  /** The job's running time on an idle processor at full speed. */
   readonly lengthMs: number;
   readonly key: string;
 }
@@ -22,13 +22,13 @@ export interface SimulatedJob {
 export interface WorkloadOptions {
   readonly seed: number;
   readonly workers: number;
-  /** Part of all processors' speed that the jobs need. */
+  /** The fraction of the workers' total processing power that the jobs need. */
   readonly utilisation: number;
   readonly durationMs: number;
   readonly keys: number;
-  /** Exponent of the keys' popularity: the k-th most popular is 1/k^s as popular as the first. */
+  /** The Zipf exponent s of key popularity: the k-th most popular key is 1/k^s as popular as the first. */
   readonly zipfExponent: number;
-  /** Of the lengths, which are log-normal: median, and standard deviation of the logarithm. */
+  /** Job lengths are log-normal, with this median. `lengthSigma` is the standard deviation of their logarithm. */
   readonly medianLengthMs: number;
   readonly lengthSigma: number;
 }
@@ -44,10 +44,10 @@ export const DEFAULT_WORKLOAD: WorkloadOptions = {
   lengthSigma: 1,
 };
 
-/** Attempts at the same time for each processor, as the agent's default is. */
+/** Concurrent attempts per processor. It matches the agent's default. */
 const CAPACITY_PER_PROCESSOR = 4;
 
-/** One of five is twice as large, one of ten runs at half speed. */
+/** Creates workers, of which one in five is twice as large and one in ten runs at half speed. */
 export function simulatedWorkers(count: number): SimulatedWorker[] {
   return Array.from({ length: count }, (_, at) => {
     const processors = at % 5 === 0 ? 4 : 2;
@@ -61,7 +61,7 @@ export function simulatedWorkers(count: number): SimulatedWorker[] {
   });
 }
 
-/** The same jobs for each policy: arrivals at random, keys by Zipf, lengths log-normal. */
+/** Generates the jobs that every policy gets: Poisson arrivals, Zipf-distributed keys and log-normal lengths. */
 export function simulatedJobs(options: WorkloadOptions, workers: readonly SimulatedWorker[]): SimulatedJob[] {
   const random = new SeededRandom(options.seed);
   const totalSpeed = workers.reduce((sum, { processors, speed }) => sum + processors * speed, 0);
@@ -77,7 +77,7 @@ export function simulatedJobs(options: WorkloadOptions, workers: readonly Simula
   }
 }
 
-/** Ranks from 1, by inversion of the cumulated popularity. */
+/** Returns a function that draws Zipf-distributed ranks, starting at 1, by inverting the cumulative distribution. */
 function zipf(count: number, exponent: number, random: SeededRandom): () => number {
   const cumulated = new Float64Array(count);
   let sum = 0;
@@ -98,7 +98,7 @@ function zipf(count: number, exponent: number, random: SeededRandom): () => numb
   };
 }
 
-/** Box and Muller. */
+/** Draws from the standard normal distribution with the Box-Muller transform. */
 function normal(random: SeededRandom): number {
   return Math.sqrt(-2 * Math.log(1 - random.fraction())) * Math.cos(2 * Math.PI * random.fraction());
 }

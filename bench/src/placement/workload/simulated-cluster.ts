@@ -3,14 +3,14 @@ import type { Command, CommandReply, JobSpec, PlacementOptions, PlacementPolicy 
 import { Planner, WorkerSpeeds } from '@synod/scheduling';
 import type { SimulatedWorker } from './shapes.js';
 
-/** A policy with the name that it has in tables. */
+/** A placement policy, and its name in the result tables. */
 export interface PolicyCase {
   readonly name: string;
   readonly policy: PlacementPolicy;
   readonly options?: PlacementOptions;
 }
 
-/** An attempt that the planner assigned and the state machine took. */
+/** An assignment that the planner proposed and the state machine accepted. */
 export interface Assigned {
   readonly jobId: string;
   readonly workerId: string;
@@ -37,7 +37,7 @@ export class SimulatedCluster {
     this.nowMs = nowMs;
   }
 
-  /** The id of the job. */
+  /** Submits a job with this placement key and returns its id. */
   submit(key: string, { policy, options }: PolicyCase): string {
     const spec: JobSpec = {
       task: { kind: 'exec', command: 'work', args: [], env: {}, cwd: '', stdin: '', user: '' },
@@ -69,7 +69,7 @@ export class SimulatedCluster {
     return plan.map(({ jobId, workerId }) => ({ jobId, workerId }));
   }
 
-  /** The attempt has ended after this time on its worker. */
+  /** Reports that an attempt succeeded after running for `durationMs`. */
   finish({ jobId, workerId }: Assigned, durationMs: number): void {
     const attempt = this.machine.job(jobId)?.attempts.at(-1);
     if (attempt === undefined) throw new Error(`no attempt of ${jobId}`);
