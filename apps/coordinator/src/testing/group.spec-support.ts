@@ -30,9 +30,11 @@ import type {
 import { proposeForCallers } from '../api/access/propose-for.js';
 import type { EventLog } from '../features/events/event-log.js';
 import { eventsFeature } from '../features/events/index.js';
+import { jobsFeature } from '../features/jobs/index.js';
 import { answerForwarded } from '../features/peers/forwarding.js';
 import { forwardingOf } from '../features/peers/index.js';
 import { placementFeature } from '../features/placement/index.js';
+import { schedulesFeature } from '../features/schedules/index.js';
 import { workersFeature } from '../features/workers/index.js';
 import type { Workers } from '../features/workers/index.js';
 import { CoordinatorKernel } from '../kernel/coordinator-kernel.js';
@@ -111,7 +113,16 @@ export class TestNode {
     const propose = proposeForCallers(kernel.propose, kernel.view);
     const workers = workersFeature(kernel, { propose });
     const events = eventsFeature(kernel, { findJob });
-    kernel.install([workers, placementFeature(kernel, { workers: workers.exports }), events]);
+    const placement = placementFeature(kernel, { workers: workers.exports });
+    const jobs = jobsFeature(kernel, {
+      propose,
+      findJob,
+      finishedJobs: history,
+      workers: workers.exports,
+      transport: { jobClient: () => undefined },
+      failed: () => undefined,
+    });
+    kernel.install([events, workers, placement, jobs, schedulesFeature(kernel, { propose, findJob })]);
     this.kernel = kernel;
     this.replication = kernel.replication;
     this.catchUp = kernel.catchUp;
