@@ -1,4 +1,4 @@
-# One image for each program. In the root of a checkout:
+# Builds one image for each program. Run this in the root of a checkout:
 #   docker build -f deploy/Dockerfile --target coordinator -t synod-coordinator .
 # The other targets are worker-agent, registry and cli.
 FROM node:24-bookworm-slim AS build
@@ -9,7 +9,7 @@ RUN npm ci --ignore-scripts \
 
 FROM node:24-bookworm-slim AS base
 LABEL org.opencontainers.image.licenses=Apache-2.0
-# A new volume takes owner and mode from here.
+# A new volume inherits its owner and mode from these directories.
 RUN install -d -o node -g node -m 0700 /data /tls
 COPY LICENSE /opt/synod/
 
@@ -27,16 +27,17 @@ USER node
 EXPOSE 7400
 ENTRYPOINT ["node", "/opt/synod/registry/main.cjs"]
 
-# Jobs run inside: build on this image to add what they need. Run it with --init, which collects the processes that they leave behind.
+# Jobs run inside this container, so extend the image with the tools that they need.
+# Run it with --init, which reaps the orphaned processes that jobs leave behind.
 FROM base AS worker-agent
 COPY --from=build /src/dist/apps/worker-agent /opt/synod/worker-agent
-# The agent is root and its jobs are not, so that they can't read its key.
+# The agent runs as root and its jobs as `node`, so that jobs can't read the agent's key.
 RUN chown root:root /data /tls
 ENV SYNOD_DATA=/data SYNOD_JOB_USER=node SYNOD_ALLOW_USERS=node
 VOLUME /data
 ENTRYPOINT ["node", "/opt/synod/worker-agent/main.cjs"]
 
-# With all programs, for `synod dev` and `synod cluster restore`.
+# The CLI image includes all programs, because `synod dev` and `synod cluster restore` start them.
 FROM base AS cli
 COPY --from=build /src/dist/apps /opt/synod
 USER node

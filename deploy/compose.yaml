@@ -1,4 +1,4 @@
-# Three coordinators and two agents on one machine, with TLS and tokens. docs/operating/install.md says how to use it.
+# Three coordinators and two agents on one machine, with TLS and tokens. docs/operating/install.md explains how to use it.
 name: synod
 
 x-process: &process
@@ -40,7 +40,8 @@ x-agent: &agent
     SYNOD_TLS_CA: /tls/ca.pem
 
 services:
-  # Makes the authority once, and renews all certificates at each `up`. Each process gets a volume with its own key alone.
+  # Creates the certificate authority once, and renews all certificates at each `up`.
+  # Each process gets a volume that holds only its own key.
   certificates:
     build: &cli { context: .., dockerfile: deploy/Dockerfile, target: cli }
     user: root
@@ -92,7 +93,7 @@ services:
     command: --id w2 --tls-cert /tls/w2.pem --tls-key /tls/w2.key
     volumes: ['w2:/data', 'w2-tls:/tls:ro']
 
-  # The command line, for `docker compose run`. It has the directory of c1 for `token bootstrap`.
+  # The command line, for `docker compose run`. It mounts c1's data directory, which `token bootstrap` needs.
   synod:
     build: *cli
     profiles: [tools]

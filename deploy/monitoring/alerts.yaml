@@ -1,4 +1,4 @@
-# For rule_files of Prometheus. Scrape all coordinators of a cluster in one job.
+# Alert rules for Prometheus: list this file in rule_files. Scrape all coordinators of a cluster in one Prometheus job.
 groups:
   - name: synod
     rules:

@@ -36,7 +36,7 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     let hosts: DebianHosts;
     let load: SteadyLoad | undefined;
     let client: SynodClient | undefined;
-    const words = new Map<string, string>();
+    const joinTokens = new Map<string, string>();
     const followed: Snippet[] = [];
 
     beforeAll(async () => {
@@ -62,10 +62,11 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     async function follow(heading: string): Promise<string> {
       let printed = '';
       for (const block of below(heading)) {
-        const text = block.text.replace(/\b([A-Z]+)_WORD\b/g, (all, role: string) => words.get(role) ?? all);
+        const text = block.text.replace(/\b([A-Z]+)_TOKEN\b/g, (all, role: string) => joinTokens.get(role) ?? all);
         const script = `. ./functions\n${text}\ndeclare -f > functions`;
         printed = (await Promise.all(hostsOf(block).map((host) => hosts.run(host, script)))).join('');
-        for (const [word, role = ''] of printed.matchAll(/^synod1\/(\w+)\S+/gm)) words.set(role.toUpperCase(), word);
+        for (const [joinToken, role = ''] of printed.matchAll(/^synod1\/(\w+)\S+/gm))
+          joinTokens.set(role.toUpperCase(), joinToken);
         // The test process is a client too, so it reloads its TLS files after each step.
         refreshTlsFiles();
         await load?.firstAnswersSince(performance.now());
@@ -91,12 +92,14 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
     it('a job runs; then no request fails while certificates are renewed, the authority is replaced and all coordinators restart', async () => {
       expect(await follow('Set it up')).toMatch(/^hello from [de]\n$/);
-      const look = `synod run -- sh -c 'id -un; test ! -x /etc/synod/worker-agent'`;
-      expect(await hosts.run('a', look)).toBe('synod-agent\n');
+      const checkUser = `synod run -- sh -c 'id -un; test ! -x /etc/synod/worker-agent'`;
+      expect(await hosts.run('a', checkUser)).toBe('synod-agent\n');
       await inConsul('synod-coordinator', COORDINATORS);
       await inConsul('synod-worker', AGENTS);
       await expect(hosts.run('a', 'synod setup init')).rejects.toThrow('is set up already');
-      await expect(hosts.run('e', `synod tls join ${words.get('AGENT') ?? ''} --out third`)).rejects.toThrow('used up');
+      await expect(hosts.run('e', `synod tls join ${joinTokens.get('AGENT') ?? ''} --out third`)).rejects.toThrow(
+        'used up',
+      );
 
       const created = await hosts.run('a', 'synod token create --role operator --output json');
       const admin = (file: string) => hosts.pathOf('a', `/etc/synod/admin/${file}`);
@@ -140,8 +143,11 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       expect(followed).toEqual(blocks);
 
       // Coordinator b doesn't have the certificate authority's key, so it asks a for the invitation.
-      const word = await hosts.run('a', 'synod cluster invite --context default --address b:7401 --role coordinator');
-      expect(word).toContain('/coordinator/1/a:7601/');
+      const joinToken = await hosts.run(
+        'a',
+        'synod cluster invite --context default --address b:7401 --role coordinator',
+      );
+      expect(joinToken).toContain('/coordinator/1/a:7601/');
 
       // The certificate authority's private key must not appear in any data directory, log or backup.
       await hosts.run('a', 'synod cluster backup /run/shared/cluster.backup');
