@@ -10,14 +10,14 @@ requireNode();
 install();
 const { MUTANTS } = await import('./mutants/catalogue.mjs');
 const { checkAnchors } = await import('./mutants/edits.mjs');
-const { Court } = await import('./mutants/judge.mjs');
+const { MutantRunner } = await import('./mutants/runner.mjs');
 const { HELP, parseOptions, selected } = await import('./mutants/options.mjs');
-const { markdownTable, summarise, summaryText, trialLine, withTable } = await import('./mutants/report.mjs');
+const { markdownTable, summarise, summaryText, resultLine, withTable } = await import('./mutants/report.mjs');
 
 const { options, mutants } = parse();
 if (options.help) process.stdout.write(HELP);
 else if (options.anchors) process.exitCode = await anchors();
-else process.exitCode = await trials();
+else process.exitCode = await testAll();
 
 function parse() {
   try {
@@ -35,15 +35,15 @@ async function anchors() {
   return problems.length === 0 ? 0 : 1;
 }
 
-async function trials() {
+async function testAll() {
   const folder = mkdtempSync(join(tmpdir(), 'synod-mutants-'));
-  const court = new Court({ folder, seeds: options.seeds });
+  const runner = new MutantRunner({ folder, seeds: options.seeds });
   const results = new Array(mutants.length);
   const waiting = [...mutants.keys()];
   const work = async () => {
     for (let index = waiting.shift(); index !== undefined; index = waiting.shift()) {
-      results[index] = await trial(court, mutants[index]);
-      process.stdout.write(trialLine(results[index]));
+      results[index] = await testOne(runner, mutants[index]);
+      process.stdout.write(resultLine(results[index]));
     }
   };
   try {
@@ -59,13 +59,13 @@ async function trials() {
 }
 
 /** Tests one mutant. An error becomes that mutant's result, so that the run continues with the others. */
-async function trial(court, mutant) {
+async function testOne(runner, mutant) {
   const startedMs = performance.now();
   try {
-    return { mutant, ...(await court.judge(mutant)) };
+    return { mutant, ...(await runner.test(mutant)) };
   } catch (error) {
     const seconds = (performance.now() - startedMs) / 1000;
-    return { mutant, verdict: 'error', message: error.message.split('\n')[0], seconds };
+    return { mutant, outcome: 'error', message: error.message.split('\n')[0], seconds };
   }
 }
 

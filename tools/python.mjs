@@ -40,8 +40,8 @@ function hasGrpc(python) {
 function failureOf(command, args) {
   const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8', timeout: INSTALL_TIMEOUT_MS });
   if (status === 0) return undefined;
-  const said = `${stdout ?? ''}${stderr ?? ''}`.trim().split('\n').at(-1);
-  return error?.message ?? (said || `${command} ended with status ${status}`);
+  const lastLine = `${stdout ?? ''}${stderr ?? ''}`.trim().split('\n').at(-1);
+  return error?.message ?? (lastLine || `${command} ended with status ${status}`);
 }
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {

@@ -29,7 +29,7 @@ const GREETING = 'echo "hello from $(hostname), job $SYNOD_JOB_ID attempt $SYNOD
 const args = process.argv.slice(2);
 const passedOn = args.filter((arg) => arg !== '--exit');
 const exitAfterJob = args.includes('--exit');
-const say = (text) => process.stdout.write(`${text}\n`);
+const print = (text) => process.stdout.write(`${text}\n`);
 
 if (args.includes('--help') || args.includes('-h')) {
   process.stdout.write(HELP);
@@ -64,7 +64,7 @@ async function main() {
 
   const jobStatus = await runJob();
   if (!stopRequested && !exitAfterJob && cluster.isAlive()) {
-    say(`\nThe cluster runs until Ctrl-C. In another terminal:  ${submitHint()}`);
+    print(`\nThe cluster runs until Ctrl-C. In another terminal:  ${submitHint()}`);
   }
   if (exitAfterJob) {
     await stop('SIGTERM');
@@ -97,7 +97,7 @@ function startCluster() {
   const ready = new Promise((resolve) => {
     const lines = createInterface({ input: child.stdout });
     lines.on('line', (line) => {
-      say(line);
+      print(line);
       if (line.trim() === 'ready') resolve({ ok: true });
     });
     const timer = setTimeout(
@@ -116,7 +116,7 @@ function startCluster() {
   const kill = (signal) => {
     if (isAlive()) signalGroup(child.pid, signal);
   };
-  return { ready, exited, isAlive, kill, tell: (signal) => isAlive() && child.kill(signal) };
+  return { ready, exited, isAlive, kill, forward: (signal) => isAlive() && child.kill(signal) };
 }
 
 function signalGroup(pid, signal) {
@@ -131,12 +131,12 @@ function signalGroup(pid, signal) {
 function onSignal(signal) {
   if (stopRequested) return cluster.kill('SIGKILL');
   stopRequested = true;
-  cluster.tell(signal === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
+  cluster.forward(signal === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
   return undefined;
 }
 
 async function stop(signal) {
-  if (!stopRequested) cluster.tell(signal);
+  if (!stopRequested) cluster.forward(signal);
   const timer = setTimeout(() => cluster.kill('SIGKILL'), STOP_TIMEOUT_MS);
   await cluster.exited;
   clearTimeout(timer);
@@ -158,9 +158,9 @@ function showAddresses() {
   const rows = processes().map(({ role, id, pid, address }) => [role, id, address ?? '-', `pid ${pid}`]);
   if (rows.length === 0) return;
   const width = (column) => Math.max(...rows.map((row) => String(row[column]).length));
-  say('');
+  print('');
   for (const row of rows)
-    say(
+    print(
       `  ${row
         .map((cell, i) => String(cell).padEnd(width(i)))
         .join('  ')
@@ -175,7 +175,7 @@ function submitHint() {
 
 /** Runs one job with `synod run`, and resolves with the job's exit status. */
 function runJob() {
-  say(`\n$ synod run -- sh -c '${GREETING}'`);
+  print(`\n$ synod run -- sh -c '${GREETING}'`);
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [appMain('cli'), 'run', '--', 'sh', '-c', GREETING], {
       cwd: ROOT,
@@ -190,7 +190,7 @@ function runJob() {
     void cluster.exited.then(() => end());
     const onEnd = (status) => {
       clearTimeout(timer);
-      if (!stopRequested) say(status === 0 ? '  job succeeded' : `  job ended with status ${status}`);
+      if (!stopRequested) print(status === 0 ? '  job succeeded' : `  job ended with status ${status}`);
       resolve(status);
     };
     child.on('error', () => onEnd(1));

@@ -35,17 +35,17 @@ async function main(): Promise<void> {
   for (let from = 0; from < agents.length; from += OPENED_AT_ONCE) {
     await Promise.all(agents.slice(from, from + OPENED_AT_ONCE).map((agent) => agent.start()));
   }
-  const say = (message: CrowdMessage): void => void process.send?.(message);
+  const sendToParent = (message: CrowdMessage): void => void process.send?.(message);
   const disconnections = (): [string, string][] => {
     const broken = agents.filter(({ brokenBy }) => brokenBy !== '');
-    const told = broken.map(({ workerId, brokenBy }): [string, string] => [workerId, brokenBy]);
+    const reasons = broken.map(({ workerId, brokenBy }): [string, string] => [workerId, brokenBy]);
     for (const agent of broken) agent.brokenBy = '';
-    return told;
+    return reasons;
   };
   disconnections();
-  process.on('message', () => say({ disconnections: disconnections() }));
+  process.on('message', () => sendToParent({ disconnections: disconnections() }));
   process.once('disconnect', () => process.exit(0));
-  say({ ready: agents.length });
+  sendToParent({ ready: agents.length });
 }
 
 /** Spreads the agents' heartbeats evenly over the heartbeat interval. A late tick catches up on missed heartbeats. */

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { endWithThis } from '@synod/e2e';
+import { killOnExit } from '@synod/e2e';
 import type { CrowdMessage, CrowdRequest } from './agent-crowd.js';
 
 /** A process with many simulated agents. */
@@ -18,7 +18,7 @@ export class AgentProcess {
   ): Promise<AgentProcess> {
     const args = [addresses.join(','), prefix, String(count), String(capacity), String(lostAfterMs)];
     const child = fork(join(__dirname, 'agent-crowd.cjs'), args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
-    endWithThis(child);
+    killOnExit(child);
     await Promise.race([
       once(child, 'message'),
       once(child, 'exit').then(() => {

@@ -83,7 +83,7 @@ export async function measureAgents({ agents }: AgentsOptions): Promise<Row[]> {
   }
 }
 
-type MakeRow = (metric: string, value: number, unit: string) => Row;
+type CreateRow = (metric: string, value: number, unit: string) => Row;
 
 /** Submits as many jobs as there are agents, kills a tenth of the agents, and times the reassignment. */
 async function loseMany(
@@ -91,7 +91,7 @@ async function loseMany(
   crowds: readonly AgentProcess[],
   agents: number,
   doomedCount: number,
-  row: MakeRow,
+  row: CreateRow,
 ): Promise<Row[]> {
   const { client } = cluster;
   const watch = new AssignmentWatch(client);
@@ -138,7 +138,7 @@ async function loseMany(
 }
 
 /** Kills the leader, and checks that agents connected to other coordinators keep their sessions. */
-async function loseLeader(cluster: LocalCluster, crowds: readonly AgentProcess[], row: MakeRow): Promise<Row[]> {
+async function loseLeader(cluster: LocalCluster, crowds: readonly AgentProcess[], row: CreateRow): Promise<Row[]> {
   const living = crowds.slice(1);
   for (const crowd of living) await crowd.disconnections();
   const leader = await cluster.leader();

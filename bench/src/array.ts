@@ -79,14 +79,14 @@ async function measureFailover(size: number): Promise<Row[]> {
   };
   const worker = new SynodWorker({ addresses: cluster.addresses, capacity: 4_000, handlers: { noop } });
   try {
-    await cluster.allWell();
+    await cluster.allHealthy();
     await worker.start();
     await runArray(cluster.client, size);
     await killed;
     // The checkpoint file never shrinks, so its size bounds the largest state that it has held.
-    const images = cluster.coordinatorIds().map((id) => bytesIn(join(cluster.dataOf(id), 'image')));
+    const checkpointSizes = cluster.coordinatorIds().map((id) => bytesIn(join(cluster.dataOf(id), 'image')));
     return [
-      { ...row('largest image of the state', Math.max(...images) / 2 ** 20, 'MiB'), atMost: 64 },
+      { ...row('largest checkpoint', Math.max(...checkpointSizes) / 2 ** 20, 'MiB'), atMost: 64 },
       { ...row('leader killed halfway: lost', runs.filter((count) => count === 0).length, 'indexes'), atMost: 0 },
       { ...row('leader killed halfway: doubled', runs.filter((count) => count > 1).length, 'indexes'), atMost: 0 },
     ];

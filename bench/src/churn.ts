@@ -85,7 +85,7 @@ class Members {
   kills = 0;
   private present: string[];
   /** The ids that are not members now, in the order in which they left. */
-  private readonly away: string[];
+  private readonly unused: string[];
   /** The members that are being removed. They are never picked to be killed. */
   private leaving: readonly string[] = [];
   /** The member that is being restarted after a kill. It is never picked for removal. */
@@ -94,7 +94,7 @@ class Members {
   constructor(private readonly cluster: LocalCluster) {
     const all = Array.from({ length: PLACES }, (_, index) => `c${String(index + 1)}`);
     this.present = all.slice(0, FEW);
-    this.away = all.slice(FEW);
+    this.unused = all.slice(FEW);
   }
 
   get size(): number {
@@ -137,7 +137,7 @@ class Members {
     await this.cluster.process(id).end('SIGKILL');
     await this.cluster.startMember(id);
     this.killed = undefined;
-    await this.cluster.allWell();
+    await this.cluster.allHealthy();
   }
 
   private async killUntil(endsAt: number): Promise<void> {
@@ -148,7 +148,7 @@ class Members {
   }
 
   private async grow(): Promise<void> {
-    const coming = this.away.splice(0, MANY - FEW);
+    const coming = this.unused.splice(0, MANY - FEW);
     await Promise.all(coming.map((id) => this.cluster.joinCoordinator(id)));
     this.present.push(...coming);
     await this.cluster.voters(...this.present);
@@ -165,7 +165,7 @@ class Members {
       rmSync(this.cluster.dataOf(id), { recursive: true });
     }
     this.present = this.present.filter((id) => !leaving.includes(id));
-    this.away.push(...leaving);
+    this.unused.push(...leaving);
     this.leaving = [];
   }
 }

@@ -24,8 +24,8 @@ export async function takeTurns<C extends { readonly name: string }>(
     for (const contender of order) {
       const figures = await measure(contender);
       results.get(contender.name)?.push(figures);
-      const told = Object.entries(figures).map(([metric, value]) => `${metric} ${value.toPrecision(4)}`);
-      process.stderr.write(`${scenario}, round ${String(round)}, ${contender.name}: ${told.join(', ')}\n`);
+      const texts = Object.entries(figures).map(([metric, value]) => `${metric} ${value.toPrecision(4)}`);
+      process.stderr.write(`${scenario}, round ${String(round)}, ${contender.name}: ${texts.join(', ')}\n`);
     }
   }
   return results;
@@ -37,13 +37,13 @@ export async function takeTurns<C extends { readonly name: string }>(
  * varies.
  */
 export function comparedRows(scenario: string, metric: string, unit: string, rounds: Rounds): Row[] {
-  const [yardstick = []] = rounds.values();
+  const [baseline = []] = rounds.values();
   return [...rounds].map(([contender, figures], index): Row => {
     const row = { scenario, metric, contender, value: median(figures.map((it) => it[metric] ?? NaN)), unit };
     if (index === 0) return row;
     return {
       ...row,
-      times: median(figures.map((it, round) => (it[metric] ?? NaN) / (yardstick[round]?.[metric] ?? NaN))),
+      times: median(figures.map((it, round) => (it[metric] ?? NaN) / (baseline[round]?.[metric] ?? NaN))),
     };
   });
 }

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LoadUnderTest, LocalCluster, untilWithin } from '@synod/e2e';
-import { imagesWritten, submitSeparate } from './backlog/separate-jobs.js';
+import { checkpointsWritten, submitSeparate } from './backlog/separate-jobs.js';
 import { longestHoldMs } from './event-loop.js';
 import { mostJobsPerS } from './most-jobs.js';
 import { loadAt, waitsMs } from './open-load.js';
@@ -36,8 +36,8 @@ export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise
   let ownDisk = (): void => undefined;
   try {
     await submitSeparate(cluster, backlogJobs);
-    await cluster.allWell(LIMIT_MS);
-    await imagesWritten(cluster);
+    await cluster.allHealthy(LIMIT_MS);
+    await checkpointsWritten(cluster);
     const perS = Math.round((await mostJobsPerS(cluster.addresses)) / 2);
     const load = await loadAt(cluster, perS);
     const leader = await cluster.leader();

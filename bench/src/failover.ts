@@ -135,7 +135,7 @@ async function rounds(
   const staleBefore = reads.stale.length;
   const failedBefore = load.failures.length;
   for (let round = 1; round <= count; round++) {
-    await cluster.allWell();
+    await cluster.allHealthy();
     await pause(MIN_QUIET_MS + Math.random() * (MAX_QUIET_MS - MIN_QUIET_MS));
     const { leader, lostAtMs, undo } = await lose(loaded);
     const undone = undo().then(() => performance.now());
@@ -144,7 +144,7 @@ async function rounds(
     firstMs.push(Math.min(...delaysMs));
     eachMs.push(...delaysMs);
     const undoneAtMs = await undone;
-    await cluster.allWell();
+    await cluster.allHealthy();
     backMs.push(performance.now() - undoneAtMs);
     const shown = delaysMs.map((delay) => Math.round(delay)).join(' ');
     process.stderr.write(`${scenario}, ${round}: ${leader}; next acknowledgement of each client after ${shown} ms\n`);
@@ -153,7 +153,7 @@ async function rounds(
   return [
     ...latencyRows(scenario, 'next acknowledgement', firstMs),
     ...latencyRows(scenario, 'next acknowledgement, each of 6 clients', eachMs),
-    ...latencyRows(scenario, 'all members well again', backMs),
+    ...latencyRows(scenario, 'all members healthy again', backMs),
     { scenario, metric: 'submissions given up', value: load.failures.length - failedBefore, unit: '' },
     { scenario, metric: 'stale reads', value: reads.stale.length - staleBefore, unit: '' },
   ];

@@ -19,7 +19,7 @@ const OTHERS_PER_S = 200;
 /** Time for the JIT compiler to warm up and for queues to settle. */
 const WARM_UP_MS = 5_000;
 /** Time for the follow-up work of a file, such as checkpointing its jobs, to finish. */
-const DIGESTION_MS = 1_000;
+const FOLLOW_UP_MS = 1_000;
 /** A baseline period before each file, so that both are measured under the same machine conditions. */
 const QUIET_MS = 3_000;
 
@@ -40,7 +40,7 @@ export async function measureLarge({ files }: LargeOptions): Promise<Row[]> {
     `${job}.jpg`,
   ]);
   try {
-    await cluster.allWell();
+    await cluster.allHealthy();
     for (const stream of others) stream.start();
     for (const file of [alike, different]) await submitFile(cluster, file);
     await pause(WARM_UP_MS);
@@ -52,7 +52,7 @@ export async function measureLarge({ files }: LargeOptions): Promise<Row[]> {
     for (let number = 1; number <= files; number++) {
       quiet.push(await timed(() => pause(QUIET_MS)));
       submissions.push(await timed(() => submitFile(cluster, number % 2 === 0 ? alike : different)));
-      await pause(DIGESTION_MS);
+      await pause(FOLLOW_UP_MS);
     }
     const holdsMs = await Promise.all(ids.map((id) => longestHoldMs(cluster, id)));
     const elections = (await ballotRound(cluster)) - roundBefore;
@@ -61,7 +61,7 @@ export async function measureLarge({ files }: LargeOptions): Promise<Row[]> {
     const scenario = `${files} files of ${JOBS_OF_A_FILE} jobs, beside ${OTHERS_PER_S} single jobs/s`;
     const tookMs = submissions.map(({ from, to }) => to - from);
     const without = quiet.flatMap(latenciesMs);
-    const meanwhile = submissions.flatMap(({ from, to }) => latenciesMs({ from, to: to + DIGESTION_MS }));
+    const meanwhile = submissions.flatMap(({ from, to }) => latenciesMs({ from, to: to + FOLLOW_UP_MS }));
     const ratio = quantile(meanwhile, 0.99) / quantile(without, 0.99);
     return [
       ...latencyRows(scenario, 'a file from start to ids', tookMs),

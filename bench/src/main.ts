@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { InformationRequested, UsageError, defineOptions, nearestName, option, suggestionText } from '@synod/config';
-import { endInOrderOnSignals } from '@synod/e2e';
+import { cleanUpOnSignals } from '@synod/e2e';
 import { brokenBounds, formatRows } from './report.js';
 import { measure, SCENARIOS } from './scenarios.js';
 
@@ -21,7 +21,7 @@ const OPTIONS = defineOptions({
       unit: 'rounds',
     }),
     jobs: option.integer({
-      summary: 'Jobs of a round; sustained: all of them',
+      summary: 'Jobs per round; for sustained, the total',
       defaultText: '10000; sustained 1000000',
       min: 400,
       max: 10_000_000,
@@ -86,7 +86,7 @@ const OPTIONS = defineOptions({
       unit: 'agents',
     }),
     outputMib: option.integer({
-      summary: 'output: what the job prints',
+      summary: 'output: how much the job prints',
       default: 1_024,
       min: 1,
       max: 1_048_576,
@@ -107,7 +107,7 @@ const OPTIONS = defineOptions({
 });
 
 async function main(): Promise<void> {
-  endInOrderOnSignals();
+  cleanUpOnSignals();
   const { names, flags } = splitArguments(process.argv.slice(2));
   const options = OPTIONS.parse(flags, process.env);
   const unknown = names.find((name) => !(name in SCENARIOS));

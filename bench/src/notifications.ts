@@ -29,10 +29,10 @@ export async function measureNotifications(kills: number): Promise<Row[]> {
       unit: '',
     });
     return [
-      { scenario: 'a schedule fails', metric: 'told after, p50', value: quantile(tookMs, 0.5), unit: 'ms' },
+      { scenario: 'a schedule fails', metric: 'notified after, p50', value: quantile(tookMs, 0.5), unit: 'ms' },
       {
         scenario: 'a schedule fails',
-        metric: 'told after, longest',
+        metric: 'notified after, longest',
         value: Math.max(...tookMs),
         unit: 'ms',
         atMost: 5_000,

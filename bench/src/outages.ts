@@ -34,7 +34,7 @@ async function measureConsulOutage(): Promise<Row[]> {
         const leader = await consuls.leader();
         await Promise.all([leader.kill(), consuls.clients[1]?.kill()]);
       },
-      'all of it away': () => consuls.stop(),
+      'all of it down': () => consuls.stop(),
     });
   } finally {
     await consuls.stop();
@@ -61,7 +61,7 @@ async function measureStoreOutage(): Promise<Row[]> {
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs });
   try {
     return await measureStages('Redis, memcached and ZooKeeper', cluster, {
-      'all of them away': () => Promise.all(servers.map((server) => server.kill())),
+      'all of them down': () => Promise.all(servers.map((server) => server.kill())),
     });
   } finally {
     await cluster.stop();

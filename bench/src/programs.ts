@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
-import { endWithThis } from '@synod/e2e';
+import { killOnExit } from '@synod/e2e';
 
 /** A helper program from the benchmark's bundle, running as a child process. */
 export class Program {
@@ -20,7 +20,7 @@ export class Program {
     const child = spawn(process.execPath, [join(__dirname, `${name}.cjs`), ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    endWithThis(child);
+    killOnExit(child);
     const lines = createInterface({ input: child.stdout });
     const line = once(lines, 'line') as Promise<[string]>;
     const ended = once(child, 'exit').then(() => {

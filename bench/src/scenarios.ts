@@ -97,12 +97,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     measure: measureFailover,
   },
   recovery: {
-    summary: 'a worker killed, frozen, cut off, sick or slow: time until its jobs run elsewhere, or it is back',
+    summary: 'a worker killed, frozen, cut off, unhealthy or slow: time until its jobs run elsewhere, or it is back',
     byDefault: false,
     measure: measureRecovery,
   },
   outages: {
-    summary: 'Consul away, then Redis, memcached and ZooKeeper: jobs a second before and meanwhile',
+    summary: 'Consul down, then Redis, memcached and ZooKeeper: jobs a second before and meanwhile',
     byDefault: false,
     measure: measureOutages,
   },
@@ -112,7 +112,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     measure: ({ jobs, rounds, outputMib }) => measureConsole({ jobs, rounds, logMib: outputMib }),
   },
   notifications: {
-    summary: 'a failing schedule told of by webhook, Slack and mail, also while the leader is killed',
+    summary: 'a failing schedule reported by webhook, Slack and mail, also while the leader is killed',
     byDefault: false,
     measure: ({ kills }) => measureNotifications(kills),
   },

@@ -29,7 +29,7 @@ const WARM_UP_MS = 10_000;
 const BASELINE_MS = 30_000;
 const CAUGHT_UP_SLOTS = 500;
 const CATCH_UP_LIMIT_MS = 300_000;
-const LOOK_INTERVAL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Restarts a member that has fallen behind the others' trimmed logs, while the leader receives 2,000 single submissions
@@ -41,7 +41,7 @@ const LOOK_INTERVAL_MS = 500;
 export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> {
   const rounds: Round[] = [];
   for (let number = 1; number <= options.rounds; number++) {
-    const round = await onNewCluster((cluster, guest) => oneRound(cluster, options.waitingJobs, guest));
+    const round = await onNewCluster((cluster, returning) => oneRound(cluster, options.waitingJobs, returning));
     rounds.push(round);
     process.stderr.write(`snapshot, ${number}: ${JSON.stringify(round)}\n`);
     if (round.withoutPerS < COMMANDS_PER_S * 0.95) {
@@ -73,24 +73,24 @@ export async function measureSnapshot(options: SnapshotOptions): Promise<Row[]> 
 }
 
 /** The member that is restarted and has to catch up. */
-interface Guest {
+interface ReturningMember {
   id: string | undefined;
   /** A directory in memory for the member's data. */
   readonly disk: string;
 }
 
-async function onNewCluster<T>(measure: (cluster: LocalCluster, guest: Guest) => Promise<T>): Promise<T> {
+async function onNewCluster<T>(measure: (cluster: LocalCluster, returning: ReturningMember) => Promise<T>): Promise<T> {
   const memory = mkdtempSync('/dev/shm/synod-bench-');
-  const guest: Guest = { id: undefined, disk: join(memory, 'member') };
+  const returning: ReturningMember = { id: undefined, disk: join(memory, 'member') };
   const cluster = await LocalCluster.start({
     coordinators: COORDINATORS,
     agents: 0,
     coordinatorArgs: ['--log-kept-slots', String(KEPT_SLOTS)],
     // With SCHED_IDLE the member gets a CPU only while no other process wants it. Every Debian system has `chrt`.
-    coordinatorWrapper: (id) => (id === guest.id ? ['chrt', '--idle', '0'] : []),
+    coordinatorWrapper: (id) => (id === returning.id ? ['chrt', '--idle', '0'] : []),
   });
   try {
-    return await measure(cluster, guest);
+    return await measure(cluster, returning);
   } finally {
     await cluster.stop();
     rmSync(memory, { recursive: true, force: true });
@@ -112,13 +112,13 @@ interface Round {
   readonly p99DuringMs: number;
 }
 
-async function oneRound(cluster: LocalCluster, waitingJobs: number, guest: Guest): Promise<Round> {
-  await cluster.allWell();
+async function oneRound(cluster: LocalCluster, waitingJobs: number, returning: ReturningMember): Promise<Round> {
+  await cluster.allHealthy();
   for (let sent = 0; sent < waitingJobs; sent += BATCH_JOBS) {
     await cluster.client.submitMany(Array.from({ length: BATCH_JOBS }, () => WAITING_JOB));
   }
   const leader = await cluster.leader();
-  const away = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
+  const laggingId = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
   const load = new SteadyStream(cluster.addressOf(leader), COMMANDS_PER_S);
   load.start();
   let times: {
@@ -137,13 +137,13 @@ async function oneRound(cluster: LocalCluster, waitingJobs: number, guest: Guest
     await pause(BASELINE_MS);
     const baseline = { from, to: performance.now() };
     const busyWithoutPercent = busyWithout();
-    const lag = await fallBehind(cluster, { leader, away, load });
-    await moveData(cluster.dataOf(away), guest.disk);
-    guest.id = away;
+    const lag = await fallBehind(cluster, { leader, laggingId, load });
+    await moveData(cluster.dataOf(laggingId), returning.disk);
+    returning.id = laggingId;
     const startedAtMs = performance.now();
     const busyDuring = busyFromHere();
-    await cluster.startCoordinator(away);
-    const leaderChanges = await catchUpOf(cluster, away);
+    await cluster.startCoordinator(laggingId);
+    const leaderChanges = await catchUpOf(cluster, laggingId);
     const catchUp = { from: startedAtMs, to: performance.now() };
     times = { baseline, catchUp, busyWithoutPercent, busyDuringPercent: busyDuring(), leaderChanges, ...lag };
   } finally {
@@ -191,13 +191,13 @@ function busyFromHere(): () => number {
 /** Kills a member, and resolves when the leader has trimmed the log entries that this member needs next. */
 async function fallBehind(
   cluster: LocalCluster,
-  { leader, away, load }: { leader: string; away: string; load: SteadyStream },
+  { leader, laggingId, load }: { leader: string; laggingId: string; load: SteadyStream },
 ): Promise<{ readonly lagSlots: number; readonly lagCommands: number }> {
-  const before = await memberOf(cluster, away);
+  const before = await memberOf(cluster, laggingId);
   const answeredBefore = load.answered;
-  await cluster.process(away).end('SIGKILL');
+  await cluster.process(laggingId).end('SIGKILL');
   const trimmed = await untilWithin(
-    'the leader to trim past the member that is away',
+    'the leader to trim past the killed member',
     async () => {
       const member = await memberOf(cluster, leader);
       return member.trimmedThroughSlot > before.appliedSlot ? member : undefined;
@@ -208,17 +208,17 @@ async function fallBehind(
 }
 
 /** Waits until the member has nearly caught up with the leader. Returns the number of leader changes in that time. */
-async function catchUpOf(cluster: LocalCluster, away: string): Promise<number> {
+async function catchUpOf(cluster: LocalCluster, laggingId: string): Promise<number> {
   let leader = '';
   let leaderChanges = 0;
-  let told = '';
+  let loggedState = '';
   await untilWithin(
     'the member to catch up',
     async () => {
       // Poll slowly, because each status request adds load to the members that are being measured.
-      await pause(LOOK_INTERVAL_MS);
+      await pause(POLL_INTERVAL_MS);
       const { leaderId, members } = await cluster.status();
-      const own = members.find(({ id }) => id === away);
+      const own = members.find(({ id }) => id === laggingId);
       const led = members.find(({ id }) => id === leaderId);
       if (own === undefined || led === undefined) return undefined;
       if (leader !== '' && leaderId !== leader) {
@@ -231,9 +231,11 @@ async function catchUpOf(cluster: LocalCluster, away: string): Promise<number> {
         : own.snapshot === undefined
           ? 'follows the log'
           : 'takes a snapshot';
-      if (state !== told)
-        process.stderr.write(`${away} ${state}: at slot ${own.appliedSlot}, ${leaderId} leads at ${led.appliedSlot}\n`);
-      told = state;
+      if (state !== loggedState)
+        process.stderr.write(
+          `${laggingId} ${state}: at slot ${own.appliedSlot}, ${leaderId} leads at ${led.appliedSlot}\n`,
+        );
+      loggedState = state;
       return own.happy && led.appliedSlot - own.appliedSlot < CAUGHT_UP_SLOTS ? true : undefined;
     },
     CATCH_UP_LIMIT_MS,

@@ -27,7 +27,7 @@ export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: numbe
   const url = `redis://127.0.0.1:${String(sentinel.port)}?sentinel=main`;
   const cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs: ['--task-store', url] });
   const handlers = await startHandlers(cluster.addresses, HANDLER_CAPACITY);
-  const troubles = [
+  const faults = [
     async () => {
       await first.ask('CONFIG SET maxmemory 1');
       await pause(FULL_MS);
@@ -46,7 +46,7 @@ export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: numbe
     const { clusterId } = await cluster.client.clusterStatus();
     const store = openRedisTaskStore({ url, name: clusterId, keptForMs: KEPT_FOR_MS });
     const before = performance.now();
-    const ids = await submitAll(cluster, jobs, troubles);
+    const ids = await submitAll(cluster, jobs, faults);
     await untilWithin(
       'all jobs have ended',
       async () => (await unended(cluster.client)) === 0 || undefined,
@@ -80,27 +80,28 @@ export async function measureStores({ jobs = 1_000_000 }: { readonly jobs: numbe
 async function submitAll(
   cluster: LocalCluster,
   jobs: number,
-  troubles: readonly (() => Promise<void>)[],
+  faults: readonly (() => Promise<void>)[],
 ): Promise<ReadonlySet<string>> {
   const client = new SynodClient({ addresses: cluster.addresses });
   const submitter = client.submitter({ maxBatchJobs: BATCH, maxInFlightBatches: 64, maxPendingJobs: MAX_UNENDED });
   const ids = new Set<string>();
-  const begun: Promise<void>[] = [];
+  const startedFaults: Promise<void>[] = [];
   for (let sent = 0; sent < jobs;) {
     const batches = Math.ceil(Math.min(MAX_UNENDED / 2, jobs - sent) / BATCH);
     const batch = Array.from({ length: BATCH }, () => JOB);
     const answers = await Promise.all(Array.from({ length: batches }, () => submitter.submitMany(batch)));
     for (const jobId of answers.flat()) ids.add(jobId);
     sent += batches * BATCH;
-    const next = troubles[begun.length];
-    if (next !== undefined && sent > (jobs * (begun.length + 1)) / (troubles.length + 1)) begun.push(next());
+    const next = faults[startedFaults.length];
+    if (next !== undefined && sent > (jobs * (startedFaults.length + 1)) / (faults.length + 1))
+      startedFaults.push(next());
     await untilWithin(
       'room for more',
       async () => (await unended(client)) < MAX_UNENDED / 2 || undefined,
       CATCH_UP_LIMIT_MS,
     );
   }
-  await Promise.all(begun);
+  await Promise.all(startedFaults);
   await submitter.close();
   client.close();
   return ids;

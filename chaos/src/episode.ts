@@ -133,7 +133,7 @@ async function inflict(
     if (lasting.length === 1 && mayOverlap && random.chance(OVERLAP_CHANCE)) continue;
     for (const one of lasting) await one.end();
     const endedAtMs = performance.now();
-    await scene.cluster.allWell();
+    await scene.cluster.allHealthy();
     for (const one of lasting) one.fault.healthyAgainMs = performance.now() - endedAtMs;
     lasting.length = 0;
     await pause(random.between(...REST_MS));

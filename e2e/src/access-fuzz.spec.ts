@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js';
-import type { Entrance } from './harness/closed-cluster.js';
+import { closedCluster, CONFIDENTIAL, callEndpoint } from './harness/closed-cluster.js';
+import type { Endpoint } from './harness/closed-cluster.js';
 
 /** The number of fuzzed requests. Set `SYNOD_E2E_MESSAGES=1000000` for a long run, which also prints statistics. */
 const MESSAGES = Number(process.env['SYNOD_E2E_MESSAGES'] ?? 2_000);
@@ -33,7 +33,7 @@ describe('mutated messages at every method and route', () => {
   it(
     'crash nothing, and without a right to it read and change nothing',
     async () => {
-      const { cluster, ann, entrances, stop } = await closedCluster();
+      const { cluster, ann, endpoints, stop } = await closedCluster();
       try {
         const { access } = cluster.client;
         const revoked = await access.createToken({ role: 'admin' });
@@ -52,23 +52,23 @@ describe('mutated messages at every method and route', () => {
         const statuses = {} as Record<string, number>;
         const send = async (number: number): Promise<void> => {
           const dice = createHash('sha256').update(String(number)).digest();
-          const entrance = entrances[number % entrances.length] as Entrance;
+          const endpoint = endpoints[number % endpoints.length] as Endpoint;
           // Watch streams get no valid token: each would have to be cancelled, and HTTP/2 allows only a thousand
           // cancellations.
-          const valid = entrance.name.startsWith('watch') ? '' : reader.token;
+          const valid = endpoint.name.startsWith('watch') ? '' : reader.token;
           const token = [
             '',
             revoked.token,
             printable(mutated(Buffer.from(`${cluster.token.slice(0, -2)}!!`), dice.subarray(8))),
             valid,
           ][dice.readUInt8(24) % 4];
-          const changesPath = entrance.body === undefined || dice.readUInt8(25) % 8 === 0;
+          const changesPath = endpoint.body === undefined || dice.readUInt8(25) % 8 === 0;
           const path = changesPath
-            ? `/${printable(mutated(Buffer.from(entrance.path.slice(1)), dice.subarray(16)))}`
-            : entrance.path;
-          const { status, text } = await knock(
+            ? `/${printable(mutated(Buffer.from(endpoint.path.slice(1)), dice.subarray(16)))}`
+            : endpoint.path;
+          const { status, text } = await callEndpoint(
             ann,
-            { ...entrance, path, body: entrance.body && mutated(entrance.body, dice) },
+            { ...endpoint, path, body: endpoint.body && mutated(endpoint.body, dice) },
             token,
           );
           statuses[status] = (statuses[status] ?? 0) + 1;

@@ -1,5 +1,5 @@
 import type { TokenRequest } from '@synod/client';
-import { closedCluster, CONFIDENTIAL, knock } from './harness/closed-cluster.js';
+import { closedCluster, CONFIDENTIAL, callEndpoint } from './harness/closed-cluster.js';
 import type { RawCaller } from './harness/raw-caller.js';
 import { Authority, until } from './index.js';
 
@@ -50,22 +50,22 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     const before = closed.refusals().length;
     const passed = new Set<string>();
     const refused = [] as { method: string; reason: string }[];
-    const said = [] as string[];
-    for (const entrance of closed.entrances) {
-      const { status, reason, text } = await knock(caller, entrance, secret);
-      said.push(text);
-      expect(`${entrance.name} ${status}`).not.toMatch(/ (INTERNAL|UNKNOWN|500)$/);
+    const responses = [] as string[];
+    for (const endpoint of closed.endpoints) {
+      const { status, reason, text } = await callEndpoint(caller, endpoint, secret);
+      responses.push(text);
+      expect(`${endpoint.name} ${status}`).not.toMatch(/ (INTERNAL|UNKNOWN|500)$/);
       if (['UNAUTHENTICATED', '401', 'PERMISSION_DENIED', '403'].includes(status)) {
         expect(['UNAUTHENTICATED', '401'].includes(status)).toBe(/^TOKEN_|^UNIDENTIFIED/.test(reason));
-        refused.push({ method: entrance.name, reason });
-      } else if (entrance.name === 'submitStream' && text.includes('WRONG_QUEUE'))
-        refused.push({ method: entrance.name, reason: 'WRONG_QUEUE' });
-      else passed.add(entrance.name);
+        refused.push({ method: endpoint.name, reason });
+      } else if (endpoint.name === 'submitStream' && text.includes('WRONG_QUEUE'))
+        refused.push({ method: endpoint.name, reason: 'WRONG_QUEUE' });
+      else passed.add(endpoint.name);
     }
     await until('all refusals in the file', () => closed.refusals().length >= before + refused.length || undefined);
     expect(closed.refusals().slice(before)).toMatchObject(refused);
     const reasons = new Set(refused.filter(({ method }) => method !== 'bootstrapToken').map(({ reason }) => reason));
-    return { passed, reasons, leaks: said.join().includes(CONFIDENTIAL), refused };
+    return { passed, reasons, leaks: responses.join().includes(CONFIDENTIAL), refused };
   }
   const only = (passed: readonly string[], ...reasons: string[]) => ({
     passed: new Set([...PUBLIC, ...passed]),
@@ -96,7 +96,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     });
   });
 
-  it('lets an agent be itself, and nobody else', async () => {
+  it('lets an agent act only under its own id', async () => {
     const agent = closed.callerWith(await closed.authority.issue('agent', 'w1'));
     expect(await tryAll(agent)).toMatchObject({
       ...only(names('pushLogs listNodes watchNodes'), 'OTHER_NAME', 'WRONG_ROLE', 'TOKEN_MISSING'),
@@ -104,15 +104,15 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     });
   });
 
-  it('lets no coordinator speak as another member', async () => {
+  it('lets no coordinator impersonate another member', async () => {
     const coordinator = closed.callerWith(await closed.authority.issue('coordinator', 'c2'));
-    for (const entrance of closed.entrances.filter(({ name }) => /^(fetch|joinGroup)|registerNode/.test(name))) {
+    for (const endpoint of closed.endpoints.filter(({ name }) => /^(fetch|joinGroup)|registerNode/.test(name))) {
       const before = closed.refusals().length;
-      expect(await coordinator.grpc(entrance.path, entrance.body as Buffer, '')).toMatchObject({
+      expect(await coordinator.grpc(endpoint.path, endpoint.body as Buffer, '')).toMatchObject({
         status: 'PERMISSION_DENIED',
       });
       expect(await until('its line', () => closed.refusals()[before])).toMatchObject({
-        method: entrance.name,
+        method: endpoint.name,
         reason: 'OTHER_NAME',
       });
     }
@@ -130,7 +130,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     expect(found.refused.filter(({ method }) => part.includes(method))).toEqual([]);
   });
 
-  it('has no connection of gRPC for a certificate that has expired, or is of another authority, whatever its token', async () => {
+  it('refuses gRPC connections with a certificate that has expired or is from another authority, whatever its token', async () => {
     const other = await Authority.create();
     const strangers = {
       CERT_HAS_EXPIRED: closed.callerWith(await closed.authority.issue('client', 'late', -60_000)),
@@ -139,8 +139,8 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     other.remove();
     for (const [reason, caller] of Object.entries(strangers)) {
       const statuses = new Set<string>();
-      for (const entrance of closed.entrances.filter(({ verb }) => verb === 'gRPC'))
-        statuses.add((await knock(caller, entrance, closed.cluster.token)).status);
+      for (const endpoint of closed.endpoints.filter(({ verb }) => verb === 'gRPC'))
+        statuses.add((await callEndpoint(caller, endpoint, closed.cluster.token)).status);
       expect(statuses).toEqual(new Set(['UNAVAILABLE']));
       await until(reason, () => closed.refusals().find((it) => it.reason === reason));
     }

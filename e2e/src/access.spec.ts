@@ -37,7 +37,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
   }
   const refusedFor = (reason: string) => ({ facts: { reason } });
 
-  it('says who would be refused, and then fails no request of those who have a token', async () => {
+  it('reports which callers would be denied, and then fails no request that has a token', async () => {
     const { token } = JSON.parse(
       (await cluster.cli(['token', 'create', '--role', 'submitter', '--name', 'deploy', '-o', 'json'])).stdout,
     ) as NewToken;
@@ -61,7 +61,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(`${job.state} ${job.principal}`).toMatch(/^succeeded token deploy /);
   });
 
-  it('heeds a revocation at once on a coordinator that was stopped meanwhile, and ends the streams there', async () => {
+  it('applies a revocation at once on a coordinator that was stopped meanwhile, and ends the streams there', async () => {
     const leader = await cluster.leader();
     const behind = leader === 'c3' ? 'c2' : 'c3';
     const { token, id } = await create({ role: 'submitter' });
@@ -87,7 +87,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect([events.status, await cutOff]).toEqual([200, true]);
   });
 
-  it('has the leader judge the token of a request that is passed on to it, and records the request', async () => {
+  it('has the leader check the token of a forwarded request, and records the request', async () => {
     const follower = (await cluster.leader()) === 'c3' ? 'c2' : 'c3';
     const { token, id } = await create({ role: 'admin' });
     await expect(clientOf(token, follower).inviteMember()).resolves.toHaveProperty('token');
@@ -131,7 +131,7 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(await stopped).toMatchObject(refusedFor('TOKEN_REVOKED'));
   });
 
-  it('lets who can write a coordinator’s directory log in, names them, and brings back what they deleted', async () => {
+  it('lets a user with write access to a coordinator’s directory log in, names them, and restores what they deleted', async () => {
     const env = { XDG_CONFIG_HOME: home, SYNOD_TOKEN: '' };
     const synod = async (...words: string[]) =>
       (await cluster.cli(words, { env: { ...env, SYNOD_ADDRESS: '' } })).stdout;

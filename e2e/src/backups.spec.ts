@@ -6,7 +6,7 @@ import { hasEnded, LocalCluster, until } from './index.js';
 const KEY = 'a passphrase';
 const WAITS = { exec: { command: 'true' }, delayMs: 3_600_000 };
 
-describe('backups that coordinators make by themselves', () => {
+describe('automatic backups', () => {
   let backups = '';
   let cluster: LocalCluster;
 
@@ -18,17 +18,18 @@ describe('backups that coordinators make by themselves', () => {
 
   /** Submits a job, then restarts the coordinators with backups turned on, so that even the first backup has the job. */
   const startWithJob = async (backupArgs: readonly string[], dirOf?: (id: string) => string): Promise<string> => {
-    let makesBackups = false;
+    let backupsEnabled = false;
     cluster = await LocalCluster.start({
       coordinators: 3,
       joining: 1,
       agents: 0,
-      argsOf: () => (makesBackups ? [...backupArgs, '--backup-key', KEY] : []),
-      coordinatorWrapper: (id) => (makesBackups && dirOf !== undefined ? ['env', `SYNOD_BACKUP_DIR=${dirOf(id)}`] : []),
+      argsOf: () => (backupsEnabled ? [...backupArgs, '--backup-key', KEY] : []),
+      coordinatorWrapper: (id) =>
+        backupsEnabled && dirOf !== undefined ? ['env', `SYNOD_BACKUP_DIR=${dirOf(id)}`] : [],
     });
     const { jobId } = await cluster.client.submit(WAITS);
     await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
-    makesBackups = true;
+    backupsEnabled = true;
     await cluster.startAll();
     return jobId;
   };
@@ -38,7 +39,7 @@ describe('backups that coordinators make by themselves', () => {
     return (await cluster.client.get(jobId)).state;
   };
 
-  it('any host may be lost: each has last night’s backup, and the cluster can be made of it', async () => {
+  it('any host may be lost: each has last night’s backup, and the cluster can be restored from it', async () => {
     const dirOf = (id: string): string => join(backups, id);
     for (const id of ['c1', 'c2', 'c3', 'c4']) mkdirSync(dirOf(id));
     const jobId = await startWithJob([], dirOf);
@@ -55,7 +56,7 @@ describe('backups that coordinators make by themselves', () => {
     expect(await restoredFrom(join(dirOf('c2'), name), jobId)).toBe('waiting');
   });
 
-  it('a leader that is killed in the midst of one leaves no command behind, and the next leader makes it', async () => {
+  it('a leader that is killed during a backup leaves no command behind, and the next leader takes the backup', async () => {
     // The first backup command hangs. Later ones store the backup.
     const first = join(backups, 'first');
     const command = `if mkdir ${first}; then echo $$ > ${first}/pid; exec sleep 600; fi; cat > ${backups}/new && mv ${backups}/new "${backups}/$SYNOD_BACKUP_NAME"`;

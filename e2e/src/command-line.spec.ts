@@ -70,7 +70,7 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
     expect(((await minutes('Asia/Kolkata')) - (await minutes('UTC')) + 1_440) % 1_440).toBe(330);
   });
 
-  it('run says 128 + N for a command that a signal ended', async () => {
+  it('run exits with 128 + N for a command that a signal ended', async () => {
     const run = await cluster.cli(['run', '--', 'sh', '-c', 'kill -9 $$']);
     expect(run.status).toBe(137);
   });
@@ -96,7 +96,7 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
     expect(alive.stdout).toBe('');
   });
 
-  it('submit, wait, show and logs tell of one job', async () => {
+  it('submit, wait, show and logs report the same job', async () => {
     // To fix the order, the job waits until each line is in its output file, which is next to its working directory.
     const arrived = (stream: string): string => `until [ -s ../${stream}.0 ]; do sleep 0.01; done`;
     const script = `echo text; ${arrived('stdout')}; echo error >&2; ${arrived('stderr')}; echo more; exit 3`;
@@ -135,24 +135,24 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
   });
 
   it.each([
-    { what: 'an unknown flag', args: ['run', '--tiemout', '3s', '--', 'true'], status: 2, says: /--timeout/ },
-    { what: 'an empty command', args: ['run', '--'], status: 2, says: /command/ },
-    { what: 'an unknown job', args: ['job', 'show', 'j0000000000zz0000'], status: 3, says: /j0000000000zz0000/ },
-    { what: 'a job id that is none', args: ['job', 'show', 'nonsense!'], status: 2, says: /job/ },
+    { what: 'an unknown flag', args: ['run', '--tiemout', '3s', '--', 'true'], status: 2, message: /--timeout/ },
+    { what: 'an empty command', args: ['run', '--'], status: 2, message: /command/ },
+    { what: 'an unknown job', args: ['job', 'show', 'j0000000000zz0000'], status: 3, message: /j0000000000zz0000/ },
+    { what: 'a job id that is none', args: ['job', 'show', 'nonsense!'], status: 2, message: /job/ },
     {
       what: 'a program that is not there',
       args: ['run', '--', 'no-such-program'],
       status: 127,
-      says: /no-such-program/,
+      message: /no-such-program/,
     },
-  ])('$what: status $status and a line that says why', async ({ args, status, says }) => {
+  ])('$what: status $status and a line that says why', async ({ args, status, message }) => {
     const result = await cluster.cli(args);
-    expect(result.stderr).toMatch(says);
+    expect(result.stderr).toMatch(message);
     expect(result.stderr).not.toMatch(/\n\s+at /);
     expect(result.status).toBe(status);
   });
 
-  it('5 MiB of input are refused, and the cluster stays well', async () => {
+  it('5 MiB of input are refused, and the cluster stays healthy', async () => {
     const file = join(cluster.directory, 'large');
     writeFileSync(file, Buffer.alloc(5 * 1024 * 1024, 'x'));
     const result = await cluster.cli(['submit', '--handler', 'any', '--payload-file', file]);
@@ -177,32 +177,32 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
       args: ['--id', 'c1', '--listen', '127.0.0.1:0'],
       data: 'c1',
       status: 1,
-      says: /in use|held|another/,
+      message: /in use|held|another/,
     },
-    { what: 'a port in use', args: ['--id', 'c9'], data: 'c9', status: 1, says: /in use/, port: true },
+    { what: 'a port in use', args: ['--id', 'c9'], data: 'c9', status: 1, message: /in use/, port: true },
     {
       what: 'an address beyond loopback without credentials',
       args: ['--id', 'c8', '--listen', '0.0.0.0:0'],
       data: 'c8',
       status: 1,
-      says: /--insecure/,
+      message: /--insecure/,
     },
     {
       what: 'an unknown flag',
       args: ['--id', 'c8', '--lisen', '127.0.0.1:0'],
       data: 'c8',
       status: 2,
-      says: /--listen/,
+      message: /--listen/,
     },
     {
       what: 'the directory of another coordinator',
       args: ['--id', 'cx', '--listen', '127.0.0.1:0'],
       data: 'other',
       status: 2,
-      says: /belongs to/,
+      message: /belongs to/,
     },
-  ])('a coordinator with $what stops with a clear line', async ({ args, data, status, says, port }) => {
-    if (data === 'other') await makeDirectoryOf('cy', join(cluster.directory, data));
+  ])('a coordinator with $what stops with a clear line', async ({ args, data, status, message, port }) => {
+    if (data === 'other') await createDirectoryOf('cy', join(cluster.directory, data));
     const listen = port === true ? ['--listen', cluster.addressOf('c1')] : [];
     const coordinator = new AppProcess(
       'coordinator',
@@ -210,13 +210,13 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
       [...args, ...listen, '--data', join(cluster.directory, data)],
       join(cluster.directory, 'logs', 'extra.log'),
     );
-    expect((await coordinator.endsByItself()).code).toBe(status);
-    expect(coordinator.stderr).toMatch(says);
+    expect((await coordinator.waitForExit()).code).toBe(status);
+    expect(coordinator.stderr).toMatch(message);
     expect(coordinator.stderr).not.toMatch(/\n\s+at /);
-    await cluster.allWell();
+    await cluster.allHealthy();
   });
 
-  async function makeDirectoryOf(id: string, directory: string): Promise<void> {
+  async function createDirectoryOf(id: string, directory: string): Promise<void> {
     const args = ['--id', id, '--listen', '127.0.0.1:0', '--data', directory];
     const coordinator = new AppProcess('coordinator', id, args, join(cluster.directory, 'logs', `${id}.log`));
     await coordinator.ready();

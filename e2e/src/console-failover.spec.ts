@@ -7,9 +7,9 @@ import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] }, lostAfterMs: HANG_LIMIT_MS });
-const itself = chromiumMissing() === undefined ? describe : describe.skip;
+const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
-itself('console in Chromium (3 coordinators, tokens), after the leader that served it was killed', () => {
+describeWithChromium('console in Chromium (3 coordinators, tokens), after the leader that served it was killed', () => {
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
@@ -31,7 +31,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     const { jobId } = await cluster.client.submit(
       sh(`echo before; printf half; until [ -e ${gate('go')} ]; do sleep 0.2; done; echo way; echo after`),
     );
-    await cluster.allWell();
+    await cluster.allHealthy();
     killed = await cluster.leader();
     const base = cluster.httpOf(killed);
     await until('members that know each other’s consoles', async () => {
@@ -83,7 +83,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     }
   });
 
-  it('overview: tells of the death, and one click leads to the last lines of a new failure, which is retried and resubmitted', async () => {
+  it('overview: reports the dead coordinator, and one click leads to the last lines of a new failure, which is retried and resubmitted', async () => {
     await see(page, `${killed} can't be reached`, new RegExp(`Live from (?!${killed})`));
     expect(page.url()).toBe(`${cluster.httpOf(killed)}/`);
     const { jobId } = await cluster.client.submit(
@@ -104,7 +104,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await see(page, 'succeeded');
   });
 
-  it('jobs: the filter stands in the address, and a bulk action touches only what its preview counted', async () => {
+  it('jobs: the filter is kept in the URL, and a bulk action touches only what its preview counted', async () => {
     const submit = async (queue: string) =>
       (await cluster.client.submit({ queue, handler: { handler: 'invoice' } })).jobId;
     const first = await submit('bulk');
@@ -138,7 +138,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await confirm(page, 'Cancel 2 jobs');
   });
 
-  it('schedules: one is made with a preview over changes of the clock, run, backfilled and paused', async () => {
+  it('schedules: one is created with a preview across daylight saving changes, run, backfilled and paused', async () => {
     await follow(page, 'Schedules');
     await press(page, 'New schedule');
     await fill(page, { Name: 'backup', 'Shell command': 'echo saved', 'Time zone': 'Europe/Berlin' });
@@ -157,7 +157,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await see(region('Ledger'), '2025-01-01 01:30:00', '2025-01-02 01:30:00');
   });
 
-  it('queues: one is made and paused; its job says why it waits, and is cancelled', async () => {
+  it('queues: one is created and paused; its job says why it waits, and is cancelled', async () => {
     await follow(page, 'Queues');
     await press(page, 'New queue');
     await fill(page, { Name: 'mail', 'Jobs at once': '2', Starts: '100' });
@@ -197,7 +197,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await see(row, 'online');
   });
 
-  it('cluster: shows who is away, and hands the lead over', async () => {
+  it('cluster: shows the unreachable member, and transfers leadership', async () => {
     await follow(page, /^Cluster/);
     await see(region(killed), 'unreachable');
     const living = cluster.coordinatorIds().filter((id) => id !== killed);
@@ -215,7 +215,7 @@ itself('console in Chromium (3 coordinators, tokens), after the leader that serv
     await see(region(next), /^leader$/, new RegExp(`round \\d+ of ${next}`));
   });
 
-  it('leaves a coordinator that hangs, says that nobody leads, and at last that nobody answers', async () => {
+  it('leaves a coordinator that hangs, reports that there is no leader, and finally that no coordinator answers', async () => {
     await Promise.all(cluster.agentIds().map((id) => cluster.process(id).end('SIGTERM')));
     const hanging = (await page.getByText('Live from').innerText()).slice(-2);
     process.kill(cluster.process(hanging).pid, 'SIGSTOP');

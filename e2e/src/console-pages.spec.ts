@@ -42,9 +42,9 @@ const ELABORATE: JobSpec = {
   },
 };
 
-const itself = chromiumMissing() === undefined ? describe : describe.skip;
+const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
-itself('console in Chromium (1 coordinator, tokens)', () => {
+describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;
   let browser: Browser;
   let visitor: Visitor;
@@ -160,7 +160,7 @@ itself('console in Chromium (1 coordinator, tokens)', () => {
     if (status !== 0) throw new Error(stderr);
   }
 
-  it('a schedule keeps what its form does not show, and `synod submit` makes the same of its job file', async () => {
+  it('a schedule keeps what its form does not show, and `synod submit` recreates it from its job file', async () => {
     const { schedules } = cluster.client;
     await schedules.set('rich', {
       ...RARELY,

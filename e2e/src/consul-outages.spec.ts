@@ -6,7 +6,7 @@ import { findConsul } from '@synod/conformance';
 import { AppProcess, freePorts, Gate, LocalCluster, until, untilRunning } from './index.js';
 import { ConsulCluster } from './harness/consul-cluster.js';
 import type { ConsulNode } from './harness/consul-cluster.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(8);
@@ -14,9 +14,9 @@ const OUTAGE_MS = outageMs(8);
 const JOBS_PER_PHASE = 150;
 
 const consul = findConsul();
-const itself = 'path' in consul ? describe : describe.skip;
+const describeWithConsul = 'path' in consul ? describe : describe.skip;
 
-itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and two client agents', () => {
+describeWithConsul('cluster (3 coordinators, 2 agents) with a Consul of three servers and two client agents', () => {
   let consuls: ConsulCluster;
   let cluster: LocalCluster;
   const registries: AppProcess[] = [];
@@ -55,7 +55,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     }
   });
 
-  it(`its leader and a client agent killed, then all of it away for ${String(OUTAGE_MS / 1_000)} s, under load: jobs go on, nothing reassigned, all registered again`, async () => {
+  it(`its leader and a client agent killed, then all of Consul down for ${String(OUTAGE_MS / 1_000)} s, under load: jobs go on, nothing reassigned, all registered again`, async () => {
     const load = await LoadUnderTest.start(cluster);
     await load.servesAgain();
     const long = await startLongJobs(cluster, [{}, {}, {}, {}]);
@@ -69,7 +69,7 @@ itself('cluster (3 coordinators, 2 agents) with a Consul of three servers and tw
     for (const node of consuls.nodes) node.start();
     await consuls.ready();
     await allPassing();
-    expect(await load.finish()).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
+    expect(await load.finish()).toMatchObject({ ...NO_VIOLATIONS, reassigned: [] });
     await expectOneAttemptEach(cluster, long);
   });
 

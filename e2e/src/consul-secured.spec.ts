@@ -8,7 +8,7 @@ import { ConsulCluster } from './harness/consul-cluster.js';
 import { freePorts } from './harness/ports.js';
 
 const consul = findConsul();
-const itself = 'path' in consul ? describe : describe.skip;
+const describeWithConsul = 'path' in consul ? describe : describe.skip;
 
 const MASTER = '5f2d7a0e-1111-4222-8333-944455566677';
 const PREFIX = 'team-a';
@@ -19,7 +19,7 @@ const RULES = [
   'agent_prefix "" { policy = "read" }',
 ].join('\n');
 
-itself(
+describeWithConsul(
   'cluster (1 coordinator, 1 agent) with a Consul that verifies its callers and denies what no token allows',
   () => {
     let consuls: ConsulCluster;
@@ -30,7 +30,7 @@ itself(
     beforeAll(async () => {
       cluster = await LocalCluster.create({ coordinators: 1, agents: 1, agentArgs: [] });
       pem = (name) => join(cluster.directory, name);
-      makeCertificates(cluster.directory);
+      createCertificates(cluster.directory);
       const [https = 0] = await freePorts(1);
       url = `https://127.0.0.1:${String(https)}`;
       const settings = [
@@ -44,7 +44,7 @@ itself(
         settings: settings.join('\n'),
         token: MASTER,
       });
-      const token = await makeToken();
+      const token = await createToken();
       const tls = ['--consul-ca', pem('ca.pem'), '--consul-cert', pem('member.pem'), '--consul-key', pem('member.key')];
       const args = ['--consul', url, '--consul-token', token, '--consul-prefix', PREFIX, ...tls];
       const south = ['--consul-datacenter', 'south'];
@@ -73,12 +73,12 @@ itself(
       await expect(refused).rejects.toThrow('--consul-cert needs --consul-key too');
     });
 
-    async function makeToken(): Promise<string> {
+    async function createToken(): Promise<string> {
       // Consul's ACL system becomes ready shortly after a leader is elected, so retry.
       return until('ACLs', async () => {
         await ask('PUT', '/v1/acl/policy', { Name: PREFIX, Rules: RULES }).catch(() => undefined);
-        const made = await ask<{ SecretID?: string }>('PUT', '/v1/acl/token', { Policies: [{ Name: PREFIX }] });
-        return made.SecretID;
+        const created = await ask<{ SecretID?: string }>('PUT', '/v1/acl/token', { Policies: [{ Name: PREFIX }] });
+        return created.SecretID;
       });
     }
 
@@ -105,7 +105,7 @@ itself(
  * Creates throwaway certificates for 127.0.0.1: `ca.pem`, and `member.pem` with `member.key` for both servers and
  * clients.
  */
-function makeCertificates(cwd: string): void {
+function createCertificates(cwd: string): void {
   const openssl = (...args: string[]): void => {
     execFileSync('openssl', args, { stdio: 'pipe', cwd });
   };

@@ -4,9 +4,9 @@ import { AppProcess, freePorts, Gate, LocalCluster, runToEnd, until, untilRunnin
 import { appMain } from './harness/processes.js';
 
 const consul = findConsul();
-const itself = 'path' in consul ? describe : describe.skip;
+const describeWithConsul = 'path' in consul ? describe : describe.skip;
 
-itself('cluster (3 coordinators, 2 agents) with a real Consul', () => {
+describeWithConsul('cluster (3 coordinators, 2 agents) with a real Consul', () => {
   let agent: ConsulAgent;
   let cluster: LocalCluster;
   let registry: AppProcess;

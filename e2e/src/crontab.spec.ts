@@ -67,7 +67,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     return JSON.parse(ended.stdout) as ImportedLine[];
   }
 
-  const told = (lines: readonly ImportedLine[]) =>
+  const summaries = (lines: readonly ImportedLine[]) =>
     lines.map(({ line, scheduleId, change }) => `${line ?? '-'} ${scheduleId ?? '-'} ${change}`);
   const file = (name: string): Promise<string> =>
     until(name, () => (existsSync(join(out, name)) ? readFileSync(join(out, name), 'utf8') : undefined));
@@ -94,12 +94,12 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
 
   const crontab = (): string => CRONTAB.replaceAll('$OUT', out);
 
-  it('shows what it would do, does it, and says of each line what it did', async () => {
+  it('shows what it would do, does it, and reports the result for each line', async () => {
     const flags = ['--system', '--pin', 'host', '--host', HOST, '--time-zone', 'Europe/Berlin'];
-    const made = ['6 box-1.crontab.id', '8 box-1.crontab.echo', '9 -', '10 -'];
+    const entries = ['6 box-1.crontab.id', '8 box-1.crontab.echo', '9 -', '10 -'];
     const planned = await imported('crontab', crontab(), [...flags, '--dry-run'], 1);
-    const changes = (...words: string[]) => made.map((about, at) => `${about} ${words[at] ?? 'refused'}`);
-    expect(told(planned)).toEqual(changes('planned', 'planned'));
+    const changes = (...words: string[]) => entries.map((about, at) => `${about} ${words[at] ?? 'refused'}`);
+    expect(summaries(planned)).toEqual(changes('planned', 'planned'));
     const ids = async (): Promise<string[]> => {
       const found: string[] = [];
       for await (const { scheduleId } of cluster.client.schedules.list()) found.push(scheduleId);
@@ -107,13 +107,13 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     };
     expect(await ids()).toEqual([]);
     const lines = await imported('crontab', crontab(), flags, 1);
-    expect(told(lines)).toEqual(changes('created', 'created'));
+    expect(summaries(lines)).toEqual(changes('created', 'created'));
     expect(lines[0]?.detail).toContain(`0 3 * * 1-5 (Europe/Berlin); as ${USER}; `);
     expect(lines[1]?.detail).toContain('30 9 * * * (Asia/Kolkata)');
     expect(lines[1]?.detail).toContain('a mail on failure');
     expect(lines[2]?.detail).toContain('no reboot');
     expect(lines[3]?.detail).toContain('minute');
-    expect(told(await imported('crontab', crontab(), flags, 1))).toEqual(changes('unchanged', 'unchanged'));
+    expect(summaries(await imported('crontab', crontab(), flags, 1))).toEqual(changes('unchanged', 'unchanged'));
     expect(await ids()).toEqual(['box-1.crontab.echo', 'box-1.crontab.id']);
   });
 
@@ -132,7 +132,7 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     expect([job.state, job.attempts.map(({ workerId }) => workerId)]).toEqual(['succeeded', ['w2']]);
   });
 
-  it('MAILTO: a job that fails is told of by mail', async () => {
+  it('MAILTO: a job that fails is reported by mail', async () => {
     const jobId = await run('box-1.crontab.echo');
     const { body } = await receivers.first('ops@example.org', 'Subject: [Synod] Schedule box-1.crontab.echo failed');
     expect(body).toContain(`${cluster.httpOf('c1')}/jobs/${jobId}`);
@@ -144,14 +144,14 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
       .replace('0 3 * * 1-5', '0 4 * * 1-5')
       .replace(/^30 9 .*\n/m, '');
     const flags = ['--system', '--pin', 'host', '--host', HOST, '--time-zone', 'Europe/Berlin'];
-    const lines = told(await imported('crontab', edited, flags, 1));
+    const lines = summaries(await imported('crontab', edited, flags, 1));
     expect(lines).toContain('6 box-1.crontab.id updated');
     expect(lines).toContain('- box-1.crontab.echo left');
   });
 
   it('takes over the crontab that Debian installs', async () => {
     const lines = await imported('debian', DEBIAN, ['--system', '--pin', 'any', '--time-zone', 'UTC']);
-    expect(told(lines)).toEqual(
+    expect(summaries(lines)).toEqual(
       ['hourly', 'daily', 'weekly', 'monthly'].map((name, at) => `${at + 14} debian.run-parts-cron.${name} created`),
     );
     const { spec } = await cluster.client.schedules.get('debian.run-parts-cron.weekly');
@@ -163,12 +163,12 @@ describe('synod import crontab (1 coordinator, 2 agents, one of them labelled wi
     });
   });
 
-  it('a crontab without a user column is of whoever imports it', async () => {
+  it('a crontab without a user column belongs to the user who imports it', async () => {
     const me = userInfo().username;
     const ended = await cluster.cli(['import', 'crontab', '-', '--pin', 'any', '--output', 'json'], {
       stdin: `@daily id -un > ${out}/me\n`,
     });
-    expect(told(JSON.parse(ended.stdout) as ImportedLine[])).toEqual([`1 crontab-${me}.id created`]);
+    expect(summaries(JSON.parse(ended.stdout) as ImportedLine[])).toEqual([`1 crontab-${me}.id created`]);
     await run(`crontab-${me}.id`);
     expect(await file('me')).toBe(`${me}\n`);
   });

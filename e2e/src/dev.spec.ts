@@ -73,7 +73,7 @@ describe('synod dev', () => {
     expect((await second.end('SIGTERM')).code).toBe(0);
   });
 
-  it('with --access tokens has an admin’s in cluster.json, and refuses callers without one', async () => {
+  it('with --access tokens has an admin token in cluster.json, and refuses callers without one', async () => {
     const data = join(directory, 'closed');
     const dev = startDev(data, ['--access', 'tokens', '--coordinators', '1', '--agents', '1']);
     await dev.line('ready');

@@ -31,8 +31,10 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
     const startAgain = (host: string, id: string) => start(host, id, first.replace(/ --initial-members \S+/, ''));
     const joinAs = async (host: string, id: string, more = '') => {
       // On a busy machine, the CLI may print a notice before the join token.
-      const word = (await hosts.run(commandOf(OPERATIONS, 'synod cluster invite'))).replace(/^synod: .*$/gm, '').trim();
-      const command = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c4').replace('WORD', word);
+      const joinToken = (await hosts.run(commandOf(OPERATIONS, 'synod cluster invite')))
+        .replace(/^synod: .*$/gm, '')
+        .trim();
+      const command = commandOf(OPERATIONS, 'node synod-coordinator-*/main.cjs --id c4').replace('TOKEN', joinToken);
       await hosts.start(host, command.replace('--id c4', `--id ${id}`).replace('d:7401', `${host}:7401`) + more);
     };
     const loseDisk = (host: string) => rmSync(join(hosts.disk(host), 'synod'), { recursive: true });
@@ -123,7 +125,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       hosts.rename('e', 'd');
       await until(
         'the worker to refuse',
-        () => worker.said().includes('restored or recovered elsewhere since') || undefined,
+        () => worker.output().includes('restored or recovered elsewhere since') || undefined,
       );
 
       await load.stop();

@@ -73,7 +73,7 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     expect((await cluster.client.wait(next)).state).toBe('succeeded');
   });
 
-  it('goes on with one that is left and what another one had, and nobody of the old cluster gets in its way', async () => {
+  it('recovers from one survivor and the data of another member, and the old cluster does not interfere', async () => {
     const done = await submit(20, QUICK);
     await Promise.all(done.map((id) => cluster.client.wait(id)));
     await cluster.convergedHashes(3);
@@ -97,7 +97,7 @@ describe('a cluster that has lost a majority of its coordinators', () => {
       (await cluster.status()).verdict.startsWith('this cluster may have been left behind') ? true : undefined,
     );
     await cluster.startMember('c3');
-    expect(await Promise.all(old.map(async (id) => (await cluster.process(id).endsByItself()).code))).toEqual([3, 3]);
+    expect(await Promise.all(old.map(async (id) => (await cluster.process(id).waitForExit()).code))).toEqual([3, 3]);
     const status = await cluster.status();
     expect(status.clusterId).not.toBe(clusterId);
     expect(status.members.map(({ id }) => id)).toEqual(['c3']);

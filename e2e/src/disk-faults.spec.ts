@@ -1,6 +1,6 @@
 import { SynodClient, SynodClientError } from '@synod/client';
 import { FlushFault, LocalCluster, mountMissing, SmallDisk, straceMissing, until, untilPasses } from './index.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 const MIB = 1024 * 1024;
 /**
@@ -55,12 +55,12 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       const load = await start();
       const victim = (await roles())[who];
       const fault = await FlushFault.inject(cluster.process(victim).pid, { fails: 'EIO' });
-      expect(await cluster.process(victim).endsByItself()).toEqual({ code: null, signal: 'SIGKILL' });
+      expect(await cluster.process(victim).waitForExit()).toEqual({ code: null, signal: 'SIGKILL' });
       await fault.end();
       await load.servesAgain();
       await cluster.startCoordinator(victim);
-      await cluster.allWell();
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      await cluster.allHealthy();
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     },
   );
 
@@ -77,9 +77,9 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       });
       expect(await cluster.leader()).not.toBe(leader);
       await fault.end();
-      await cluster.allWell();
+      await cluster.allHealthy();
       expect(cluster.process(leader).isRunning).toBe(true);
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     },
   );
 
@@ -90,16 +90,16 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       disk?.leaveFree(LOW_BYTES);
       // The replica learns of the low disk on its next tick, shortly after the disk monitor does.
       await until('c1 to say that its disk is low, and not to lead for that', async () => {
-        const said = await member('c1');
-        return said?.diskState === 'low' && !said.happy && said.unfitReason === 'disk' ? true : undefined;
+        const reported = await member('c1');
+        return reported?.diskState === 'low' && !reported.happy && reported.unfitReason === 'disk' ? true : undefined;
       });
       await until('another leader', async () => ((await cluster.leader()) !== 'c1' ? true : undefined));
       await load.servesAgain();
 
       disk?.leaveFree(0);
       await until('c1 to say that its disk is full', async () => {
-        const said = await member('c1');
-        return said?.diskState === 'full' || said?.role === 'unreachable' ? said : undefined;
+        const reported = await member('c1');
+        return reported?.diskState === 'full' || reported?.role === 'unreachable' ? reported : undefined;
       });
       await load.servesAgain();
       expect(await cluster.leader()).not.toBe('c1');
@@ -113,8 +113,8 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
 
       disk?.leaveFree(ROOMY_BYTES);
       if (!cluster.process('c1').isRunning) await cluster.startCoordinator('c1');
-      await cluster.allWell();
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      await cluster.allHealthy();
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     },
   );
 
@@ -129,23 +129,23 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
       await cluster.process('c1').end('SIGKILL');
       await cluster.startCoordinator('c1');
       await until('c1 to say that its disk is full', async () => {
-        const said = await member('c1');
-        return said?.diskState === 'full' && !said.happy ? true : undefined;
+        const reported = await member('c1');
+        return reported?.diskState === 'full' && !reported.happy ? true : undefined;
       });
       await load.servesAgain();
-      const itself = new SynodClient({ addresses: [cluster.addressOf('c1')] });
+      const clientOfC1 = new SynodClient({ addresses: [cluster.addressOf('c1')] });
       const spec = { exec: { command: 'true' } };
       // The client retries until its deadline, and then reports the last refusal. A busy coordinator may not have answered by then.
       const outcome = await until('an answer from c1', async () => {
-        const result = await itself.submit(spec, { deadlineMs: 1_000 }).catch((error: unknown) => error);
+        const result = await clientOfC1.submit(spec, { deadlineMs: 1_000 }).catch((error: unknown) => error);
         if (result instanceof SynodClientError && result.facts.reason !== 'DISK_FULL') throw result;
         return result;
       });
       expect(outcome).toMatchObject({ facts: { reason: 'DISK_FULL' } });
-      itself.close();
+      clientOfC1.close();
       disk?.leaveFree(ROOMY_BYTES);
-      await cluster.allWell();
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      await cluster.allHealthy();
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     },
   );
 });

@@ -45,7 +45,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     until(`${name} to be written`, () => (examples.lines(name).length > 0 ? true : undefined));
   const attemptsOf = async (jobId: string | undefined) => (await examples.show(jobId)).attempts;
 
-  it('backoff.yaml: waits between attempts are fixed, grow in steps, or double and lose a part by chance', async () => {
+  it('backoff.yaml: waits between attempts are fixed, grow in steps, or double with jitter', async () => {
     const jobIds = await examples.submit('backoff.yaml');
     expect(await examples.ended(jobIds)).toEqual(['failed', 'failed', 'failed']);
     const waits = await Promise.all(
@@ -123,7 +123,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
     expect(examples.lines('all-or-none')).toEqual([]);
   });
 
-  it('on-failure.yaml: a hook and a job are told of what failed or expired', async () => {
+  it('on-failure.yaml: a hook and a job are notified of failed and expired jobs', async () => {
     const [failed, expired] = await examples.submit('on-failure.yaml');
     expect(await examples.ended([failed, expired])).toEqual(['failed', 'expired']);
     await seen('told-of-expiry');

@@ -24,7 +24,7 @@ describe('job files (3 coordinators, 2 agents)', () => {
   const show = (jobId: string | undefined) => examples.show(jobId);
   const ended = (jobIds: readonly (string | undefined)[]) => examples.ended(jobIds);
 
-  it('are all looked at in this directory', () => {
+  it('are all covered by a spec in this directory', () => {
     const specs = readdirSync(__dirname).filter((name) => name.endsWith('.spec.ts'));
     const text = specs.map((name) => readFileSync(join(__dirname, name), 'utf8')).join('\n');
     const files = readdirSync(join(__dirname, '..', '..', 'examples')).filter((name) =>

@@ -12,7 +12,7 @@ const SAMPLES = 10;
 interface SystemCall {
   readonly name: string;
   readonly text: string;
-  readonly beganAt: number;
+  readonly startedAt: number;
   readonly endedAt: number;
 }
 
@@ -83,7 +83,7 @@ const hasStrace = (() => {
 
 /** When this coordinator first sent the job's id on a socket. No client can know the id before then. */
 function firstSent(calls: readonly SystemCall[], jobId: string): number {
-  return calls.find(({ text }) => isSocket(text) && text.includes(jobId))?.beganAt ?? Infinity;
+  return calls.find(({ text }) => isSocket(text) && text.includes(jobId))?.startedAt ?? Infinity;
 }
 
 /**
@@ -94,9 +94,9 @@ function durableAt(calls: readonly SystemCall[], marker: string): number {
   const ofLog = calls.filter(({ text }) => isLogFile(text));
   const written = ofLog.find(({ name, text }) => name !== 'fdatasync' && text.includes(marker));
   if (written === undefined) return Infinity;
-  const flushed = ofLog.find(({ name, beganAt }) => name === 'fdatasync' && beganAt >= written.endedAt);
+  const flushed = ofLog.find(({ name, startedAt }) => name === 'fdatasync' && startedAt >= written.endedAt);
   if (flushed === undefined) return Infinity;
-  const meta = ofLog.find(({ name, beganAt }) => name !== 'fdatasync' && beganAt >= flushed.endedAt);
+  const meta = ofLog.find(({ name, startedAt }) => name !== 'fdatasync' && startedAt >= flushed.endedAt);
   return meta?.endedAt ?? Infinity;
 }
 
@@ -117,8 +117,8 @@ function readTrace(directory: string, id: string): SystemCall[] {
     .flatMap((line) => {
       const match = /^(\d+\.\d+) (\w+)\((.*)<(\d+\.\d+)>$/.exec(line);
       if (match === null) return [];
-      const beganAt = Number(match[1]);
-      return [{ name: match[2] ?? '', text: match[3] ?? '', beganAt, endedAt: beganAt + Number(match[4]) }];
+      const startedAt = Number(match[1]);
+      return [{ name: match[2] ?? '', text: match[3] ?? '', startedAt, endedAt: startedAt + Number(match[4]) }];
     })
-    .sort((a, b) => a.beganAt - b.beganAt);
+    .sort((a, b) => a.startedAt - b.startedAt);
 }

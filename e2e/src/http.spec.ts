@@ -84,7 +84,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       if (number === JOBS / 3) await cluster.process(leader).end('SIGKILL');
     }
     writeFileSync(leaderIsDead, '');
-    const [chunks, told] = await Promise.all([outputEnd, eventsEnd]);
+    const [chunks, receivedEvents] = await Promise.all([outputEnd, eventsEnd]);
 
     const text = chunks
       .filter(({ event }) => event === 'output')
@@ -93,17 +93,19 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     expect(text).toBe(Array.from({ length: LINES }, (_, index) => `line ${String(index + 1)}\n`).join(''));
     expect(new Set(output.servers).size).toBeGreaterThan(1);
 
-    const toldOf = (type: string) =>
-      told.filter(({ event }) => event === type).map(({ data }) => (JSON.parse(data) as { jobId: string }).jobId);
-    expect(toldOf('jobSubmitted').filter((id) => id !== jobId)).toEqual(submitted);
+    const jobIdsOf = (type: string) =>
+      receivedEvents
+        .filter(({ event }) => event === type)
+        .map(({ data }) => (JSON.parse(data) as { jobId: string }).jobId);
+    expect(jobIdsOf('jobSubmitted').filter((id) => id !== jobId)).toEqual(submitted);
     expect(
-      toldOf('jobFinished')
+      jobIdsOf('jobFinished')
         .filter((id) => id !== jobId)
         .sort(),
     ).toEqual([...submitted].sort());
     expect(new Set(events.servers).size).toBeGreaterThan(1);
     await cluster.startCoordinator(leader);
-    await cluster.allWell();
+    await cluster.allHealthy();
   });
 
   it.each(['leader', 'follower'])(
@@ -132,7 +134,7 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       } finally {
         for (const id of others) cluster.process(id).kill('SIGCONT');
       }
-      await cluster.allWell();
+      await cluster.allHealthy();
     },
   );
 
@@ -140,8 +142,8 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     const host = cluster.httpOf(await cluster.leader()).replace('http://', '');
     const curl = async (...args: string[]) => (await runToEnd('curl', ['-sS', ...args], {})).stdout;
     const json = ['-H', 'Content-Type: application/json'];
-    const said = await curl(`${host}/v1/jobs`, ...json, '-d', '{"exec": {"command": "echo", "args": ["hello"]}}');
-    const { jobId } = JSON.parse(said) as { jobId: string };
+    const curlOutput = await curl(`${host}/v1/jobs`, ...json, '-d', '{"exec": {"command": "echo", "args": ["hello"]}}');
+    const { jobId } = JSON.parse(curlOutput) as { jobId: string };
     expect(await curl('-N', `${host}/v1/jobs/${jobId}/logs?follow=true`)).toBe('hello\n');
     expect(JSON.parse(await curl(`${host}/v1/jobs?states=succeeded`))).toMatchObject({
       jobs: expect.any(Array) as unknown,

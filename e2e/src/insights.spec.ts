@@ -1,7 +1,7 @@
 import type { JobEvent } from '@synod/client';
 import { LocalCluster, Receivers, until } from './index.js';
 
-describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)', () => {
+describe('queries of the console over many jobs and long outputs (1 coordinator, 1 agent)', () => {
   let cluster: LocalCluster;
   let collector: Receivers;
 
@@ -69,7 +69,7 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     expect((await cluster.client.queues.get('bulk')).oldestReadyMs).toBeGreaterThan(0);
   });
 
-  it('a job of history is submitted anew, without its delay', async () => {
+  it('a job of history is resubmitted, without its delay', async () => {
     const { jobId } = await cluster.client.submit({
       exec: { command: 'true' },
       delayMs: 3_600_000,
@@ -112,9 +112,9 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
   });
 
   it('events are those of one queue, and merged ones say that there were more', async () => {
-    const begun = await call('/v1/events');
+    const opened = await call('/v1/events');
     let text = '';
-    for await (const part of begun.body ?? [])
+    for await (const part of opened.body ?? [])
       if (/id: \S+\n/.test((text += Buffer.from(part as Uint8Array).toString()))) break;
     const [, cursor = ''] = /id: (\S+)/.exec(text) ?? [];
     await backlog('other', 80);
@@ -136,7 +136,7 @@ describe('what pages ask of many jobs and long outputs (1 coordinator, 1 agent)'
     expect(new Set(ofArray.map((event) => event.parent || event.jobId))).toEqual(new Set([parent]));
   });
 
-  it('the calendar has what a time became and what is to come, and lists and metrics the last result', async () => {
+  it('the calendar has past outcomes and future times, and lists and metrics the last result', async () => {
     const { schedules } = cluster.client;
     await schedules.set('nightly', {
       everyMs: 3_600_000,

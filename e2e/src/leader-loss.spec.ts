@@ -1,5 +1,5 @@
 import { isolate, LocalCluster, NamespaceNetwork, namespacesMissing, until } from './index.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 const ROUNDS = 3;
 
@@ -18,7 +18,7 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
       if (process.isRunning) process.kill('SIGCONT');
       else await cluster.startCoordinator(id);
     }
-    await cluster.allWell();
+    await cluster.allHealthy();
   });
 
   afterAll(() => cluster.stop());
@@ -30,9 +30,9 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
       await cluster.process(leader).end('SIGKILL');
       await load.servesAgain();
       await cluster.startCoordinator(leader);
-      await cluster.allWell();
+      await cluster.allHealthy();
     }
-    expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });
 
   it('stopped by SIGSTOP: another one leads, and the old one, once it runs on, serves nothing stale and follows', async () => {
@@ -43,9 +43,9 @@ describe('cluster (3 coordinators) under load whose leader is lost again and aga
       await until('another leader', async () => ((await cluster.leader()) !== stopped ? true : undefined));
       await load.servesAgain();
       cluster.process(stopped).kill('SIGCONT');
-      await cluster.allWell();
+      await cluster.allHealthy();
     }
-    expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });
 });
 
@@ -66,7 +66,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
     afterEach(async () => {
       LoadUnderTest.abortAll();
       network.healAll();
-      await cluster.allWell();
+      await cluster.allHealthy();
     });
 
     afterAll(() => cluster.stop());
@@ -80,12 +80,12 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
         await until('another leader', async () => ((await cluster.leader(reachable)) !== cutOff ? true : undefined));
         await load.servesAgain();
         network.healAll();
-        await cluster.allWell();
+        await cluster.allHealthy();
       }
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     });
 
-    it('one-way links: a leader that is heard by none of its peers, or deaf to both, does not stop the cluster', async () => {
+    it('one-way links: a leader that cannot send to its peers, or cannot receive from them, does not stop the cluster', async () => {
       const load = await LoadUnderTest.start(cluster);
       for (const mute of [true, false]) {
         const leader = await cluster.leader();
@@ -94,9 +94,9 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
         }
         await load.servesAgain();
         network.healAll();
-        await cluster.allWell();
+        await cluster.allHealthy();
       }
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     });
 
     it('two of three cannot reach each other, and both reach the third: the cluster goes on with one leader', async () => {
@@ -110,8 +110,8 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: a leader that is 
         return (await cluster.leader()) === before ? true : undefined;
       });
       network.heal(leader, other);
-      await cluster.allWell();
-      expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+      await cluster.allHealthy();
+      expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
     });
   },
 );

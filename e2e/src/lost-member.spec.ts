@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { LocalCluster, until, untilPasses } from './index.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 describe('cluster (3 coordinators) and a member that comes back', () => {
   let cluster: LocalCluster;
@@ -27,30 +27,30 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
       const { members } = await cluster.status();
       expect(members.filter(({ role }) => role === 'unreachable').map(({ id }) => id)).toEqual(['c2']);
     });
-    expect(await load.finish(2)).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish(2)).toMatchObject(NO_VIOLATIONS);
   });
 
-  it('after the log was trimmed past it: it fetches a snapshot under load, and stands where the others stand', async () => {
+  it('after the log was trimmed past it: it fetches a snapshot under load, and catches up with the others', async () => {
     const coordinatorArgs = ['--log-kept-slots', '100'];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0, coordinatorArgs });
     const load = await LoadUnderTest.start(cluster);
     await load.servesAgain();
     const leader = await cluster.leader();
-    const away = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
-    await cluster.process(away).end('SIGKILL');
+    const stoppedId = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
+    await cluster.process(stoppedId).end('SIGKILL');
     // An upper bound on the slots that the killed member has applied.
     const before = Math.max(...(await cluster.status()).members.map(({ appliedSlot }) => appliedSlot));
     await until('the others to trim their logs past it', async () => {
-      const others = (await cluster.status()).members.filter(({ id }) => id !== away);
+      const others = (await cluster.status()).members.filter(({ id }) => id !== stoppedId);
       return others.every(({ trimmedThroughSlot }) => trimmedThroughSlot > before) ? true : undefined;
     });
-    await cluster.startCoordinator(away);
-    await cluster.allWell();
-    const back = await until(`${away} to answer`, async () =>
-      (await cluster.status()).members.find(({ id, role }) => id === away && role !== 'unreachable'),
+    await cluster.startCoordinator(stoppedId);
+    await cluster.allHealthy();
+    const back = await until(`${stoppedId} to answer`, async () =>
+      (await cluster.status()).members.find(({ id, role }) => id === stoppedId && role !== 'unreachable'),
     );
     // The member must have caught up by snapshot, because the others had trimmed these slots from their logs.
     expect(back.trimmedThroughSlot).toBeGreaterThan(before);
-    expect(await load.finish()).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });
 });

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from './index.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 describe('members that come and go under load', () => {
   let cluster: LocalCluster;
@@ -22,15 +22,15 @@ describe('members that come and go under load', () => {
     for (const id of leaving) {
       expect((await cluster.client.removeMember(id, { deadlineMs: HANG_LIMIT_MS })).wasMember).toBe(true);
       // The removed member notices its removal and exits by itself.
-      expect((await cluster.process(id).endsByItself()).code).toBe(0);
+      expect((await cluster.process(id).waitForExit()).code).toBe(0);
       rmSync(cluster.dataOf(id), { recursive: true });
       await load.servesAgain();
     }
     await cluster.voters(...['c1', 'c2', 'c3', 'c4', 'c5'].filter((id) => !leaving.includes(id)));
-    expect(await load.finish(3)).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish(3)).toMatchObject(NO_VIOLATIONS);
   });
 
-  it('a member whose disk is lost is replaced; whoever would cost the quorum stays', async () => {
+  it('a member whose disk is lost is replaced; a removal that would cost the quorum is refused', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0 });
     const load = await LoadUnderTest.start(cluster);
     await load.servesAgain();
@@ -43,6 +43,6 @@ describe('members that come and go under load', () => {
     await cluster.voters('c1', 'c2', 'c4');
     expect((await cluster.cli(['cluster', 'remove', other])).status).toBe(0);
     expect((await cluster.cli(['cluster', 'remove', other])).stdout).toContain('is no member');
-    expect(await load.finish(2)).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish(2)).toMatchObject(NO_VIOLATIONS);
   });
 });

@@ -38,7 +38,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     await receivers.stop();
   });
 
-  it('tell of a failing schedule with status, last lines, host and link, and under the same key when it is over', async () => {
+  it('report a failing schedule with status, last lines, host and link, and under the same key when it is over', async () => {
     const mended = join(cluster.directory, 'mended');
     const script = `test -e ${mended} || { printf '\\033[31mdisk full <!channel>\\n' >&2; exit 3; }`;
     await cluster.client.schedules.set('backup', {
@@ -67,7 +67,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     await cluster.client.schedules.delete('backup');
   });
 
-  it('tell of a schedule that is late though nothing fails', async () => {
+  it('report a schedule that is late though nothing fails', async () => {
     await submit('schedules: {report: {every: 1s, late: 1s, paused: true, job: {exec: "true"}}}');
     expect(await hook('Schedule report is late')).toMatchObject({
       type: 'late',
@@ -103,13 +103,13 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     );
   });
 
-  it('tell of a lost worker and of a missing member, and of their return', async () => {
+  it('report a lost worker and a missing member, and their return', async () => {
     await Promise.all(['w1', 'c3'].map((id) => cluster.process(id).end('SIGKILL')));
     expect(await hook('Worker w1 was lost')).toMatchObject({ type: 'workerLost', workers: [{ workerId: 'w1' }] });
     expect(await hook('short of the coordinator c3')).toMatchObject({ type: 'cluster', memberId: 'c3' });
     await Promise.all([cluster.startAgent('w1'), cluster.startMember('c3')]);
     await Promise.all([hook('The lost workers are back'), hook('Coordinator c3 is back')]);
-    await cluster.allWell();
+    await cluster.allHealthy();
   });
 
   it('are sent again under the same id by the next leader', async () => {

@@ -4,7 +4,7 @@ import { LocalCluster, until } from './index.js';
 
 const QUICK: JobSpec = { exec: { command: 'true' }, lostAfterMs: 3_000 };
 
-describe('disks that are set back to an earlier time', () => {
+describe('disks that are rolled back to an old copy', () => {
   let cluster: LocalCluster;
 
   beforeEach(async () => {
@@ -25,7 +25,7 @@ describe('disks that are set back to an earlier time', () => {
    * Waits until the other members know how far this member's disk has progressed, which members report about once a
    * second. A disk copy newer than the last report can't be detected as stale.
    */
-  async function allHaveHeardOf(id: string): Promise<void> {
+  async function untilAllKnowProgressOf(id: string): Promise<void> {
     await cluster.convergedHashes(3);
     const sinceMs = performance.now();
     for (const other of cluster.coordinatorIds().filter((it) => it !== id)) {
@@ -47,13 +47,13 @@ describe('disks that are set back to an earlier time', () => {
     for (const id of ids) cpSync(cluster.dataOf(id), earlier(id), { recursive: true });
     await Promise.all(ids.map((id) => cluster.startCoordinator(id)));
     await run(20);
-    await allHaveHeardOf('c3');
+    await untilAllKnowProgressOf('c3');
 
     await cluster.process('c3').end('SIGKILL');
     renameSync(cluster.dataOf('c3'), newest('c3'));
     cpSync(earlier('c3'), cluster.dataOf('c3'), { recursive: true });
     await Promise.allSettled([cluster.startCoordinator('c3')]);
-    expect((await cluster.process('c3').endsByItself()).code).toBe(3);
+    expect((await cluster.process('c3').waitForExit()).code).toBe(3);
     await run(5);
 
     await killAll(['c1', 'c2']);

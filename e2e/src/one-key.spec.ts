@@ -46,7 +46,7 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
     expect(await cluster.leader(cluster.coordinatorIds().filter((id) => id !== leader))).not.toBe(leader);
 
     await cluster.startCoordinator(leader);
-    await cluster.allWell();
+    await cluster.allHealthy();
     for (const [at, id] of cluster.coordinatorIds().entries()) {
       const client = new SynodClient({ addresses: [cluster.addressOf(id)] });
       clients.push(client);

@@ -26,7 +26,7 @@ class Journal {
     writeFileSync(path, '');
   }
 
-  get begun(): { readonly jobId: string; readonly workerId: string }[] {
+  get startedAttempts(): { readonly jobId: string; readonly workerId: string }[] {
     const lines = readFileSync(this.path, 'utf8').split('\n').slice(0, -1);
     return lines.map((line) => {
       const [jobId = '', workerId = ''] = line.split(' ');
@@ -36,15 +36,15 @@ class Journal {
 
   /** Resolves when `count` more jobs have started. */
   async grows(count: number): Promise<void> {
-    const wanted = this.begun.length + count;
-    await until(`${String(count)} more jobs`, () => this.begun.length >= wanted || undefined);
+    const wanted = this.startedAttempts.length + count;
+    await until(`${String(count)} more jobs`, () => this.startedAttempts.length >= wanted || undefined);
   }
 
   /** Resolves when this worker has started another job. */
   async begins(workerId: string): Promise<void> {
-    const before = this.begun.length;
+    const before = this.startedAttempts.length;
     await until(`a new job at ${workerId}`, () =>
-      this.begun.slice(before).some((line) => line.workerId === workerId) ? true : undefined,
+      this.startedAttempts.slice(before).some((line) => line.workerId === workerId) ? true : undefined,
     );
   }
 }
@@ -118,7 +118,7 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
     // A worker that shuts down returns its newest assignments. Those attempts never started, so they aren't counted.
     const started = jobs.map(({ attempts }) => attempts.filter(({ startedAtMs }) => startedAtMs !== undefined).length);
     expect(new Set(started)).toEqual(new Set([1]));
-    expect(journal.begun.map(({ jobId }) => jobId).sort()).toEqual([...jobIds].sort());
+    expect(journal.startedAttempts.map(({ jobId }) => jobId).sort()).toEqual([...jobIds].sort());
     expect(jobIds.length).toBeGreaterThan(100);
   });
 });

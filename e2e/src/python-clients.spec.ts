@@ -44,11 +44,11 @@ it(`the client and the worker of ${PAGE} have ${String(MOST_LINES)} lines togeth
     await cluster.stop();
   });
 
-  it('made from the page alone, they do what it shows', async () => {
+  it('built from the page alone, they do what it shows', async () => {
     await expect(run.follow(PAGE)).resolves.toBe(4);
   });
 
-  it('survive the death of the leader: every job ends well, and none runs twice', async () => {
+  it('survive the death of the leader: every job succeeds, and none runs twice', async () => {
     const jobsEver = async () =>
       Object.values((await cluster.status()).jobsByState).reduce((sum, count) => sum + count, 0);
     const leader = await cluster.leader();

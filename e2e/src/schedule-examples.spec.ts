@@ -52,10 +52,10 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       .sort((left, right) => left - right);
   const show = (id: string): Promise<Schedule> => cluster.client.schedules.get(id);
   const trigger = async (id: string) => (await cluster.client.schedules.trigger(id)).reason;
-  const lined = (name: string, count: number) =>
+  const untilLines = (name: string, count: number) =>
     until(`${String(count)} lines of ${name}`, () => (lines(name).length >= count ? lines(name) : undefined));
 
-  it('are all looked at here', () => {
+  it('are all covered here', () => {
     expect(readdirSync(EXAMPLES).sort()).toEqual(FILES);
   });
 
@@ -69,7 +69,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     // Half past nine in Kolkata is four o'clock in UTC, from Monday to Friday: 1 May 2026 is a Friday.
     const span = { fromMs: Date.UTC(2026, 4, 1), toMs: Date.UTC(2026, 4, 5, 23) };
     expect(await cluster.client.schedules.backfill('workdays', span)).toEqual({ fired: 3, skipped: 0 });
-    await lined('workdays', 3);
+    await untilLines('workdays', 3);
     expect(numbers('workdays')).toEqual([1, 4, 5].map((day) => Date.UTC(2026, 4, day, 4)));
   });
 
@@ -90,7 +90,7 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
       }
     }
     for (const [id, times] of Object.entries(expected)) {
-      await lined(id, times.length);
+      await untilLines(id, times.length);
       expect([id, numbers(id)]).toEqual([id, times]);
       const preview = { afterMs: march, count: 1 };
       const [next] = await cluster.client.schedules.preview(id, preview);
@@ -123,20 +123,20 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(await thrice('overlap-allowAll')).toEqual(['due', 'due', 'due']);
     for (const id of ['overlap-cancelOther', 'overlap-terminateOther']) {
       expect(await trigger(id)).toBe('due');
-      await lined(id, 1);
+      await untilLines(id, 1);
       expect(await trigger(id)).toBe('endsOthers');
     }
     // A cancelled job prints "good-bye" before the next job starts. A terminated job gets no chance to.
-    expect(await lined('overlap-cancelOther', 3)).toEqual(['+', 'good-bye', '+']);
-    expect(await lined('overlap-terminateOther', 2)).toEqual(['+', '+']);
-    expect(await lined('overlap-allowAll', 3)).toEqual(['+', '+', '+']);
+    expect(await untilLines('overlap-cancelOther', 3)).toEqual(['+', 'good-bye', '+']);
+    expect(await untilLines('overlap-terminateOther', 2)).toEqual(['+', '+']);
+    expect(await untilLines('overlap-allowAll', 3)).toEqual(['+', '+', '+']);
     writeFileSync(join(out, 'stop'), '');
-    expect(await lined('overlap-cancelOther', 4)).toEqual(['+', 'good-bye', '+', '-']);
-    expect(await lined('overlap-terminateOther', 3)).toEqual(['+', '+', '-']);
-    expect(await lined('overlap-skip', 2)).toEqual(['+', '-']);
-    expect(await lined('overlap-bufferOne', 4)).toEqual(['+', '-', '+', '-']);
-    expect(await lined('overlap-bufferAll', 6)).toEqual(['+', '-', '+', '-', '+', '-']);
-    expect(await lined('overlap-allowAll', 6)).toEqual(['+', '+', '+', '-', '-', '-']);
+    expect(await untilLines('overlap-cancelOther', 4)).toEqual(['+', 'good-bye', '+', '-']);
+    expect(await untilLines('overlap-terminateOther', 3)).toEqual(['+', '+', '-']);
+    expect(await untilLines('overlap-skip', 2)).toEqual(['+', '-']);
+    expect(await untilLines('overlap-bufferOne', 4)).toEqual(['+', '-', '+', '-']);
+    expect(await untilLines('overlap-bufferAll', 6)).toEqual(['+', '-', '+', '-', '+', '-']);
+    expect(await untilLines('overlap-allowAll', 6)).toEqual(['+', '+', '+', '-', '-', '-']);
     const skipped = await cluster.cli(['schedule', 'ledger', 'overlap-skip', '--output', 'json']);
     expect(JSON.parse(skipped.stdout)).toMatchObject([
       { outcome: 'fired', reason: 'due', origin: 'trigger', count: 1 },
@@ -149,17 +149,17 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     await pause(1_500);
     expect(lines('nightly')).toEqual([]);
     expect(await cluster.cli(['schedule', 'resume', 'nightly'])).toMatchObject({ status: 0 });
-    const [first = 0] = (await lined('nightly', 2)).map(Number);
+    const [first = 0] = (await untilLines('nightly', 2)).map(Number);
     await cluster.client.schedules.pause('nightly');
     const [passed] = (await show('nightly')).ledger;
     expect(passed).toMatchObject({ outcome: 'notTaken', reason: 'paused', count: 0 });
     expect(first).toBeGreaterThan(passed?.throughMs ?? Infinity);
   });
 
-  it('on-failure.yaml: the job of a firing is tried again, and another one told', async () => {
+  it('on-failure.yaml: the job of a firing is retried, and another job is notified', async () => {
     await submit('on-failure.yaml');
     const { jobId } = await cluster.client.schedules.trigger('failing');
-    expect(await lined('told', 1)).toEqual([jobId]);
+    expect(await untilLines('told', 1)).toEqual([jobId]);
     expect(lines('failing')).toEqual(['x', 'x']);
   });
 
@@ -208,13 +208,13 @@ describe('files of schedules (3 coordinators, 2 agents)', () => {
     expect(outcomes(latest)).toEqual(['caughtUp due', 'fired due', 'missed superseded']);
     expect(outcomes(all)).toEqual(['caughtUp due', 'fired due']);
     expect(outcomes(window)).toEqual(['caughtUp due', 'fired due', 'missed outsideWindow']);
-    const [madeUp] = timed(latest?.ledger ?? []).filter(({ outcome }) => outcome === 'caughtUp');
-    expect(madeUp?.fromMs).toBe(Math.floor(untilMs / SECOND) * SECOND);
+    const [caughtUpFiring] = timed(latest?.ledger ?? []).filter(({ outcome }) => outcome === 'caughtUp');
+    expect(caughtUpFiring?.fromMs).toBe(Math.floor(untilMs / SECOND) * SECOND);
     // Every firing has run once. The ledger keeps only its last lines, and the counts cover the earlier ones.
     for (const id of policies) {
       const { ledger, counts } = await show(id);
       const firings = counts.fired + counts.caughtUp;
-      await lined(id, firings);
+      await untilLines(id, firings);
       const inLedger = timed(ledger).filter(({ jobId }) => jobId !== undefined);
       expect(numbers(id)).toHaveLength(firings);
       expect(numbers(id).slice(-inLedger.length)).toEqual(inLedger.map(({ fromMs }) => fromMs));
@@ -228,8 +228,8 @@ function timed(ledger: readonly FiringDecision[]): readonly FiringDecision[] {
 }
 
 function outcomes(schedule: Schedule | undefined): string[] {
-  const said = timed(schedule?.ledger ?? []).map(({ outcome, reason }) => `${outcome} ${reason}`);
-  return [...new Set(said)].sort();
+  const descriptions = timed(schedule?.ledger ?? []).map(({ outcome, reason }) => `${outcome} ${reason}`);
+  return [...new Set(descriptions)].sort();
 }
 
 function expectEachSecondOnce(ledger: readonly FiringDecision[]): void {

@@ -30,7 +30,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       for (const id of IDS) {
         await running.process(id).end('SIGTERM');
         await running.startCoordinator(id, flags);
-        await running.allWell();
+        await running.allHealthy();
       }
       await running.process('w1').end('SIGTERM');
       await running.startAgent('w1', flags);
@@ -57,7 +57,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     const tls = async (...words: string[]): Promise<void> => {
       expect(await runToEnd(process.execPath, [appMain('cli'), 'tls', ...words])).toMatchObject({ status: 0 });
     };
-    const makeAll = async (name: string): Promise<string> => {
+    const createAll = async (name: string): Promise<string> => {
       const ca = join(folder, `${name}-ca`);
       const out = join(folder, name);
       await tls('init', '--out', ca);
@@ -67,8 +67,8 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       await tls(...issue, '--role', 'client', '--name', 'ann');
       return out;
     };
-    const first = await makeAll('first');
-    const second = await makeAll('second');
+    const first = await createAll('first');
+    const second = await createAll('second');
     const inUse = join(folder, 'first');
     const security = files('ann', inUse);
     const running = (cluster = await LocalCluster.start({
@@ -107,7 +107,7 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
     const both = readFileSync(join(first, 'ca.pem'), 'utf8') + readFileSync(join(second, 'ca.pem'), 'utf8');
     writeFileSync(join(inUse, 'ca.pem'), both);
     read();
-    await until('the files to be read', async () => logsSay(running, 'new TLS files are in use', 1) || undefined);
+    await until('the files to be read', async () => logsContain(running, 'new TLS files are in use', 1) || undefined);
     for (const id of [...IDS, 'w1', 'ann']) {
       for (const ending of ['key', 'pem'])
         copyFileSync(join(second, `${id}.${ending}`), join(inUse, `${id}.${ending}`));
@@ -117,20 +117,23 @@ describe('cluster (3 coordinators) that learns who its processes are, under load
       const now = await expiry();
       return now.every((it, index) => it !== before[index]) || undefined;
     });
-    await until('the agent to read its files too', () => logsSay(running, 'new TLS files are in use', 2) || undefined);
+    await until(
+      'the agent to read its files too',
+      () => logsContain(running, 'new TLS files are in use', 2) || undefined,
+    );
     copyFileSync(join(second, 'ca.pem'), join(inUse, 'ca.pem'));
     read();
     // Restart c1, so that all its connections with other members, the agent and clients are opened with the new
     // certificates.
     await running.process('c1').end('SIGTERM');
     await running.startCoordinator('c1');
-    await running.allWell();
+    await running.allHealthy();
     await load.stop();
     expect(load.failures).toEqual([]);
     await running.client.wait(load.jobIds.at(-1) ?? '');
   });
 });
 
-function logsSay(cluster: LocalCluster, text: string, times: number): boolean {
+function logsContain(cluster: LocalCluster, text: string, times: number): boolean {
   return [...cluster.processes.values()].every(({ stderr }) => stderr.split(text).length > times);
 }

@@ -8,7 +8,7 @@ import { outageMs } from './harness/outage.js';
 
 const DISK_MIB = 64;
 /** How long the worker stays unable to run jobs in each test. */
-const SICK_MS = outageMs(2);
+const FAULT_MS = outageMs(2);
 const LOAD_INTERVAL_MS = 100;
 
 const noMount = mountMissing();
@@ -56,10 +56,10 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
    * Applies a fault that makes the worker unhealthy, then removes it. Returns the reason that the worker reported, once
    * it accepts work again.
    */
-  async function fallIll(begin: () => void, end: () => void): Promise<string> {
+  async function withFault(begin: () => void, end: () => void): Promise<string> {
     begin();
     const reason = await until('the worker to say that it is sick', () => scheduling('draining'));
-    await pause(SICK_MS);
+    await pause(FAULT_MS);
     // No job waits for the worker to recover: all of them finish while it is still unhealthy.
     await endedJobs();
     end();
@@ -73,12 +73,12 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
       const spec = { exec: { command: 'true' } };
       load = new SteadyLoad({ addresses: cluster.addresses, clients: 3, intervalMs: LOAD_INTERVAL_MS, spec });
       load.start();
-      const full = await fallIll(
+      const full = await withFault(
         () => disk.leaveFree(0),
         () => disk.leaveFree(DISK_MIB * 2 ** 20),
       );
       expect(full).toContain("can't run jobs: no space left in ");
-      const without = await fallIll(
+      const without = await withFault(
         () => limitFiles(5),
         () => limitFiles(1_000),
       );
@@ -99,7 +99,7 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
   it.each([
     ['has succeeded', 'true', ['succeeded']],
     ['with a result, which cannot be read then, runs again', 'echo 7 > "$SYNOD_RESULT"', ['lost', 'succeeded']],
-  ])('a command that ends well while its guard can open no file %s', async (_claim, last, states) => {
+  ])('a command that succeeds while its guard can open no file %s', async (_claim, last, states) => {
     const marks = mkdtempSync(join(cluster.directory, 'marks-'));
     const script = `touch ${marks}/began; until [ -e ${marks}/done ]; do sleep 0.05; done; ${last}`;
     const exec = { command: 'sh', args: ['-c', script] };

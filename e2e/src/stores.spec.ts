@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { findServer, memcachedKind, RealServer, redisKind, zooKeeperKind } from '@synod/conformance';
 import { LoadUnderTest, LocalCluster, until, untilPasses } from './index.js';
-import { NOTHING_AMISS } from './harness/load-under-test.js';
+import { NO_VIOLATIONS } from './harness/load-under-test.js';
 import { outageMs } from './harness/outage.js';
 
 const OUTAGE_MS = outageMs(5);
@@ -9,9 +9,9 @@ const OUTAGE_MS = outageMs(5);
 const JOBS_IN_OUTAGE = 125;
 
 const names = ['redis-server', 'memcached', 'zookeeper'] as const;
-const itself = names.every((name) => 'path' in findServer(name)) ? describe : describe.skip;
+const describeWithServers = names.every((name) => 'path' in findServer(name)) ? describe : describe.skip;
 
-itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
+describeWithServers('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
   let redis: RealServer;
   let others: readonly RealServer[];
   let cluster: LocalCluster;
@@ -52,7 +52,7 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
   };
   const inRedis = async (): Promise<number> => Number((await redis.ask(`ZCARD ${finished}`)).slice(1));
 
-  it(`all of them away for ${String(OUTAGE_MS / 1_000)} s under load, then the leader killed: nothing waits, nothing is reassigned, each job is in Redis once`, async () => {
+  it(`all of them down for ${String(OUTAGE_MS / 1_000)} s under load, then the leader killed: nothing waits, nothing is reassigned, each job is in Redis once`, async () => {
     const load = await LoadUnderTest.start(cluster);
     await load.servesAgain();
     await until('the first jobs are in Redis', async () => (await inRedis()) > 0 || undefined);
@@ -67,7 +67,7 @@ itself('cluster (3 coordinators) with Redis, memcached and ZooKeeper', () => {
     await load.servesAgain();
     await cluster.startCoordinator(leader);
     const outcome = await load.finish();
-    expect(outcome).toMatchObject({ ...NOTHING_AMISS, reassigned: [] });
+    expect(outcome).toMatchObject({ ...NO_VIOLATIONS, reassigned: [] });
     await until('all jobs are in Redis', async () => (await inRedis()) >= outcome.acknowledged || undefined);
     expect(await inRedis()).toBe(outcome.acknowledged);
     await untilPasses('all is well', async () => {

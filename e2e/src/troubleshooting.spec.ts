@@ -5,13 +5,13 @@ import { SnippetRun, type Arrange } from './harness/snippets.js';
 
 const DISK_MIB = 512;
 const noMount = mountMissing();
-if (noMount !== undefined) process.stderr.write(`skipped: a full disk of the page on troubles: ${noMount}\n`);
+if (noMount !== undefined) process.stderr.write(`skipped: a full disk of the troubleshooting page: ${noMount}\n`);
 
 /**
  * Causes each problem of the troubleshooting page for real, runs the page's command, and compares the output with the
  * page.
  */
-describe('the page on troubles (3 coordinators, 2 agents)', () => {
+describe('the troubleshooting page (3 coordinators, 2 agents)', () => {
   let cluster: LocalCluster;
   let disk: SmallDisk | undefined;
   let run: SnippetRun;
@@ -36,8 +36,8 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     await cluster.stop();
   });
 
-  const verdict = async (wanted: RegExp) => {
-    await until(`the verdict ${String(wanted)}`, async () =>
+  const untilHealthSummary = async (wanted: RegExp) => {
+    await until(`the health summary ${String(wanted)}`, async () =>
       wanted.test((await cluster.status()).verdict) ? true : undefined,
     );
     return {};
@@ -47,8 +47,8 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     return { ID: jobId };
   };
 
-  const troubles: Readonly<Record<string, Arrange>> = {
-    Troubleshooting: () => verdict(/^all well/),
+  const problems: Readonly<Record<string, Arrange>> = {
+    Troubleshooting: () => untilHealthSummary(/^all well/),
     'A job waits': async () => {
       await cluster.client.queues.pause('mail', { reason: 'server moves' });
       await submitted({ exec: { command: 'true' }, queue: 'mail' });
@@ -72,25 +72,25 @@ describe('the page on troubles (3 coordinators, 2 agents)', () => {
     },
     'A worker is gone': async () => {
       await cluster.process('w1').end('SIGKILL');
-      return verdict(/^w1 lost \d+ s ago/);
+      return untilHealthSummary(/^w1 lost \d+ s ago/);
     },
     'A disk is full': async () => {
       if (disk === undefined) return {};
       disk.leaveFree(1_000_000);
       // c3 may be unreachable instead: it exits if a write hits the full disk before the disk monitor notices.
-      return verdict(/^disk of c3 is full|^c3 can't be reached/);
+      return untilHealthSummary(/^disk of c3 is full|^c3 can't be reached/);
     },
     'No leader': async () => {
       // Stop the agent first, while there is still a leader to record its shutdown.
       await cluster.process('w2').end('SIGTERM');
       const others = ['c2', 'c3'].map((id) => cluster.process(id)).filter(({ isRunning }) => isRunning);
       await Promise.all(others.map((process) => process.end('SIGKILL')));
-      return verdict(/^no leader: c2, c3/);
+      return untilHealthSummary(/^no leader: c2, c3/);
     },
   };
 
   it('can be followed', async () => {
     const [page] = FOLLOWED['troubleshooting.spec.ts'];
-    expect(await run.follow(page, troubles)).toBe(Object.keys(troubles).length + 1);
+    expect(await run.follow(page, problems)).toBe(Object.keys(problems).length + 1);
   });
 });

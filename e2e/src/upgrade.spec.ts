@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Job } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, ROOT, SteadyLoad, until, untilPasses } from './index.js';
-import { LoadUnderTest, NOTHING_AMISS } from './harness/load-under-test.js';
+import { LoadUnderTest, NO_VIOLATIONS } from './harness/load-under-test.js';
 
 /** The last commit of feature level 4: its coordinators can't join or leave. */
 const EARLIER = { commit: '36e27f632163afde58e6d72c967911425d500a36', featureLevel: 4 };
@@ -90,7 +90,7 @@ const KEEP = ['--on-stop', 'keep', '--restart-grace', '1m'];
     await endsOf(commands.jobIds);
     expect(readFileSync(ran, 'utf8').trimEnd().split('\n').sort()).toEqual([...commands.jobIds].sort());
     expect(commands.failures).toEqual([]);
-    expect(await load.finish(3)).toMatchObject(NOTHING_AMISS);
+    expect(await load.finish(3)).toMatchObject(NO_VIOLATIONS);
   });
 
   /** Starts jobs that finish when the file `done` exists. Resolves when they are running on both agents. */

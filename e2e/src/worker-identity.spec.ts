@@ -19,7 +19,7 @@ describe('cluster (1 coordinator) with two agents of one id', () => {
     const data = join(cluster.directory, 'w1-again');
     mkdirSync(data);
     const newer = await cluster.startAgent('w1', [], data);
-    expect(await older.endsByItself()).toEqual({ code: 1, signal: null });
+    expect(await older.waitForExit()).toEqual({ code: 1, signal: null });
     expect(older.stderr).toContain("another worker with the id 'w1' has registered after this one");
     expect(older.stderr).toContain('give each its own --id');
     // The older agent's attempt is lost, and the job runs again on the newer agent, which is the only worker.

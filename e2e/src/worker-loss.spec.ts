@@ -69,7 +69,7 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
       cluster.process(follower).kill('SIGSTOP');
       await setTimeout(DEFAULT_MS + 2_000);
       cluster.process(follower).kill('SIGCONT');
-      await cluster.allWell();
+      await cluster.allHealthy();
     }
     gate.open();
     const ended = await Promise.all(ids.map((jobId) => cluster.client.wait(jobId)));

@@ -99,7 +99,7 @@ describe('examples/workflows', () => {
     });
   });
 
-  it('lists have one row for each, and its parts in their order, page by page', async () => {
+  it('lists have one row for each, and its child jobs in their order, page by page', async () => {
     expect((await listed({})).filter(({ parent }) => parent !== undefined)).toEqual([]);
     const parts = await listed({ parent: ids['slurm-array'] ?? '', pageSize: 4 });
     expect(parts.map(({ part, attempts }) => `${part}:${attempts.length}`).join()).toBe('0:1,1:1,2:1,3:1,4:1,5:1');

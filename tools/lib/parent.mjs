@@ -1,7 +1,7 @@
 /**
  * How often to check that npm is still running. npm forwards SIGINT and SIGTERM to a script, but can't forward SIGKILL.
  */
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Calls `onKilled` once if the parent npm is killed. A closing terminal doesn't count: its SIGHUP ends npm, but this
@@ -17,6 +17,6 @@ export function whenNpmIsKilled(onKilled) {
     clearInterval(timer);
     // Defer the check, so that a SIGHUP that arrived at the same time is handled first.
     setImmediate(() => hungUp || onKilled());
-  }, LOOK_MS);
+  }, POLL_INTERVAL_MS);
   timer.unref();
 }

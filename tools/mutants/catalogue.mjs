@@ -6,7 +6,7 @@ import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
-import { PARTS_MUTANTS } from './catalogue/parts.mjs';
+import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { READ_MUTANTS } from './catalogue/reads.mjs';
 import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
 import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
@@ -32,6 +32,6 @@ export const MUTANTS = Object.freeze([
     ...STORAGE_MUTANTS,
     ...LIVENESS_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,
-    ...PARTS_MUTANTS,
+    ...WORKFLOW_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

@@ -8,12 +8,12 @@ Applies each mutant (a small, quiet change of the source for one of the pitfalls
 simulator, a test, a scenario. The working tree is never touched.
 
   --only LIST      only these pitfalls or mutants, by name
-  --seeds N        seeds of the simulator for each mutant at the most, from 1 (default 500, with --smoke 40)
+  --seeds N        the most simulator seeds per mutant, starting at seed 1 (default 500, with --smoke 40)
   --jobs N         mutants at a time (default: half of the processors)
   --json FILE      also write the report to FILE as JSON
   --markdown FILE  write the table to FILE: between its marks <!-- mutants:begin --> and <!-- mutants:end -->, or as a new file
-  --smoke          only those that die within a few seeds, and no controls: a minute
-  --anchors        only see that every mutant still matches the source
+  --smoke          only mutants that die within a few seeds, and no controls (takes a minute)
+  --anchors        only check that every mutant still matches the source
   --help           show this
 
 Status 0 when every mutant was quiet and died, and every control survived; 1 when not; 2 when the arguments are wrong.

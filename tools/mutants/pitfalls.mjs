@@ -1,6 +1,6 @@
 /** Typical bugs in distributed schedulers, keyed by the ids that comments and tests cite. Each pitfall has mutants. */
 export const PITFALLS = Object.freeze({
-  P1: 'a promise or an accept is told before its flush',
+  P1: 'a promise or an accept is sent before its flush',
   P2: 'a promise is lost, or a ballot used again after a restart',
   P3: 'accepted values are forgotten, or a node without its disk comes back under its old id',
   P4: 'a hole is filled over a value that may be chosen',
@@ -19,7 +19,7 @@ export const PITFALLS = Object.freeze({
   P17: 'a disk hangs while its node seems alive',
   P18: 'elections never end when some links are cut',
   P19: 'a slow replica never catches up',
-  P20: 'nothing moves any more after the network has healed',
+  P20: 'no progress is made after the network has healed',
   P21: 'a job is due at the wrong time',
   P22: 'a limit of a queue is exceeded, or never freed',
   P23: 'a firing of a schedule is lost or doubled',

@@ -5,24 +5,26 @@ import { PITFALLS } from './pitfalls.mjs';
 export const LEAST_SIMULATOR_KILLS = 15;
 
 /**
- * Summarises a run. Each entry of `trials` is `{ mutant, verdict, killer?, seeds?, seconds }` or `{ mutant, verdict:
+ * Summarises a run. Each entry of `results` is `{ mutant, outcome, killer?, seeds?, seconds }` or `{ mutant, outcome:
  * 'error', message, seconds }`.
  */
-export function summarise(trials, { whole, seeds }) {
-  const controls = trials.filter(({ mutant }) => mutant.control);
-  const mutants = trials.filter(({ mutant }) => !mutant.control);
-  const killed = mutants.filter(({ verdict }) => verdict === 'killed');
+export function summarise(results, { whole, seeds }) {
+  const controls = results.filter(({ mutant }) => mutant.control);
+  const mutants = results.filter(({ mutant }) => !mutant.control);
+  const killed = mutants.filter(({ outcome }) => outcome === 'killed');
   const bySimulator = killed.filter(({ killer }) => killer.place.startsWith('simulator'));
   const problems = [
-    ...mutants.filter(({ verdict }) => verdict !== 'killed').map((trial) => `${trial.mutant.id}: ${complaint(trial)}`),
+    ...mutants
+      .filter(({ outcome }) => outcome !== 'killed')
+      .map((result) => `${result.mutant.id}: ${problemText(result)}`),
     ...controls
-      .filter(({ verdict }) => verdict !== 'survived')
-      .map((trial) => `${trial.mutant.id}: ${controlComplaint(trial)}`),
+      .filter(({ outcome }) => outcome !== 'survived')
+      .map((result) => `${result.mutant.id}: ${controlProblemText(result)}`),
   ];
   if (whole && bySimulator.length < LEAST_SIMULATOR_KILLS) {
     problems.push(`only ${bySimulator.length} mutants died in the simulator; it has to be ${LEAST_SIMULATOR_KILLS}`);
   }
-  const seedsToKill = bySimulator.map((trial) => trial.seeds).sort((left, right) => left - right);
+  const seedsToKill = bySimulator.map((result) => result.seeds).sort((left, right) => left - right);
   return {
     mutants: mutants.length,
     controls: controls.length,
@@ -31,10 +33,10 @@ export function summarise(trials, { whole, seeds }) {
     seedsAtMost: seeds,
     medianSeedsToKill: seedsToKill[Math.floor((seedsToKill.length - 1) / 2)],
     mostSeedsToKill: seedsToKill.at(-1),
-    seconds: trials.reduce((sum, trial) => sum + trial.seconds, 0),
+    seconds: results.reduce((sum, result) => sum + result.seconds, 0),
     problems,
-    passed: problems.length === 0 && trials.length > 0,
-    trials: trials.map(({ mutant, ...trial }) => ({ ...described(mutant), ...trial })),
+    passed: problems.length === 0 && results.length > 0,
+    results: results.map(({ mutant, ...result }) => ({ ...described(mutant), ...result })),
   };
 }
 
@@ -42,15 +44,15 @@ function described({ id, pitfall, title, quietBecause, control, edits }) {
   return { id, pitfall, title, quietBecause, control, files: [...new Set(edits.map(({ file }) => file))] };
 }
 
-function complaint({ verdict, killer, message, seeds }) {
-  if (verdict === 'error') return message;
-  if (verdict === 'loud') return `is loud: ${killerText(killer)} has no faults and notices it`;
+function problemText({ outcome, killer, message, seeds }) {
+  if (outcome === 'error') return message;
+  if (outcome === 'loud') return `is loud: ${killerText(killer)} has no faults and notices it`;
   return `survived${seeds > 0 ? ` ${seeds} seeds and its tests` : ' its tests'}: a hole in the suite`;
 }
 
-function controlComplaint({ verdict, killer, message }) {
-  if (verdict === 'error') return message;
-  return `changes nothing, and yet died by ${killerText(killer)}: the harness kills by accident`;
+function controlProblemText({ outcome, killer, message }) {
+  if (outcome === 'error') return message;
+  return `changes nothing, and yet died by ${killerText(killer)}: the harness reports false kills`;
 }
 
 /** Describes what killed a mutant, such as `simulator seed 3: I4` or `unit libs/x/src/y.spec.ts: name`. */
@@ -59,12 +61,12 @@ export function killerText({ place, seed, invariant, file, name }) {
 }
 
 /** The progress line that is printed when a mutant has been tested. */
-export function trialLine({ mutant, verdict, killer, seeds, message, seconds }) {
+export function resultLine({ mutant, outcome, killer, seeds, message, seconds }) {
   const about =
     killer === undefined
       ? (message ?? (seeds > 0 ? `${seeds} seeds, and its tests` : 'its tests'))
       : killerText(killer);
-  return `${mutant.pitfall.padEnd(7)} ${mutant.id.padEnd(36)} ${verdict.padEnd(8)} ${seconds.toFixed(1).padStart(6)} s  ${about}\n`;
+  return `${mutant.pitfall.padEnd(7)} ${mutant.id.padEnd(36)} ${outcome.padEnd(8)} ${seconds.toFixed(1).padStart(6)} s  ${about}\n`;
 }
 
 /** The summary that is printed at the end of a run. */
@@ -78,7 +80,7 @@ export function summaryText(summary) {
       `seeds to a kill: median ${summary.medianSeedsToKill}, at the most ${summary.mostSeedsToKill} of ${summary.seedsAtMost}`,
     );
   }
-  const survived = summary.trials.filter(({ control, verdict }) => control && verdict === 'survived').length;
+  const survived = summary.results.filter(({ control, outcome }) => control && outcome === 'survived').length;
   if (summary.controls > 0) lines.push(`${survived} of ${summary.controls} controls survived everything`);
   lines.push(...summary.problems.map((problem) => `FAILED  ${problem}`), summary.passed ? 'passed' : 'failed');
   return `${lines.join('\n')}\n`;
@@ -86,11 +88,11 @@ export function summaryText(summary) {
 
 /** A Markdown table with a row for each pitfall, listing its mutants and what killed them. */
 export function markdownTable(summary) {
-  const mutants = summary.trials.filter(({ control }) => !control);
+  const mutants = summary.results.filter(({ control }) => !control);
   const rows = [...new Set(mutants.map(({ pitfall }) => pitfall))].map((pitfall) => {
-    const trials = mutants.filter((trial) => trial.pitfall === pitfall);
-    const names = trials.map(({ id }) => `\`${id.slice(pitfall.length + 1)}\``).join(', ');
-    const counts = countBy(trials, ({ verdict, killer }) => killer?.place ?? verdict);
+    const results = mutants.filter((result) => result.pitfall === pitfall);
+    const names = results.map(({ id }) => `\`${id.slice(pitfall.length + 1)}\``).join(', ');
+    const counts = countBy(results, ({ outcome, killer }) => killer?.place ?? outcome);
     const killers = Object.entries(counts).map(([place, count]) => `${count} ${place}`);
     return `| ${pitfall} | ${PITFALLS[pitfall]} | ${names} | ${killers.join(', ')} |`;
   });

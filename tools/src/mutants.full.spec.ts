@@ -78,29 +78,29 @@ describe('the catalogue', () => {
   });
 });
 
-describe('a trial', () => {
+describe('testing a mutant', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-mutants-test-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   /**
    * Tests mutants and returns their results. `mutants` is source code for an array of them, built with `mutant.mjs`.
    */
-  const judge = (mutants: string): readonly { id: string; verdict: string; killer?: Record<string, unknown> }[] =>
+  const testMutants = (mutants: string): readonly { id: string; outcome: string; killer?: Record<string, unknown> }[] =>
     evaluate(
-      'judge.mjs',
+      'runner.mjs',
       `const { control, edit, mutant } = await import('${MUTANTS}/mutant.mjs');
        const { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } = await import('${MUTANTS}/places.mjs');
        const ANCHOR = 'return murmur3Signed(text, seed) >>> 0;';
-       const court = new it.Court({ folder: '${folder}', seeds: 20 });
-       const verdicts = [];
+       const runner = new it.MutantRunner({ folder: '${folder}', seeds: 20 });
+       const results = [];
        for (const each of ${mutants}) {
-         verdicts.push(await court.judge(each).catch((error) => ({ id: each.id, verdict: 'error: ' + error.message })));
+         results.push(await runner.test(each).catch((error) => ({ id: each.id, outcome: 'error: ' + error.message })));
        }
-       return verdicts;`,
+       return results;`,
     );
 
   it('by tests: kills what a test notices, names the test, and lets live what none does', () => {
-    const [killed, survived, loud, lost] = judge(`[
+    const [killed, survived, loud, lost] = testMutants(`[
       mutant({ id: 'p1-seed-ignored', title: '', quietBecause: '',
         edits: [edit('libs/hashing/src/murmur3.ts', ANCHOR, ANCHOR.replace(', seed)', ', 0 * seed)'))],
         dies: [tests('libs/hashing', 'murmur3.spec')], quiet: [tests('libs/hashing', 'owner-table.spec')] }),
@@ -115,20 +115,20 @@ describe('a trial', () => {
         dies: [testsNamed('libs/hashing', 'no test has this name', 'murmur3.spec')], quiet: [] }),
     ]`);
     expect(killed).toMatchObject({
-      verdict: 'killed',
+      outcome: 'killed',
       killer: { place: 'unit', file: 'libs/hashing/src/murmur3.spec.ts' },
     });
-    expect(survived).toMatchObject({ verdict: 'survived' });
-    expect(loud).toMatchObject({ verdict: 'loud', killer: { place: 'unit' } });
-    expect(lost?.verdict).toMatch(/^error: p1-nowhere: no test matches/);
+    expect(survived).toMatchObject({ outcome: 'survived' });
+    expect(loud).toMatchObject({ outcome: 'loud', killer: { place: 'unit' } });
+    expect(lost?.outcome).toMatch(/^error: p1-nowhere: no test matches/);
   });
 
   it('by the simulator: kills by a seed and an invariant', () => {
     const ids = JSON.stringify(listed.filter(({ smoke }) => smoke).map(({ id }) => id));
-    const [killed] = judge(
+    const [killed] = testMutants(
       `(await import('${MUTANTS}/catalogue.mjs')).MUTANTS.filter(({ id }) => ${ids}.includes(id)).slice(0, 1)`,
     );
-    expect(killed).toMatchObject({ verdict: 'killed', killer: { place: 'simulator' } });
+    expect(killed).toMatchObject({ outcome: 'killed', killer: { place: 'simulator' } });
     expect(killed?.killer?.['seed']).toBeGreaterThan(0);
     expect(killed?.killer?.['invariant']).toEqual(expect.any(String));
   });
@@ -141,8 +141,8 @@ describe('a report', () => {
     readonly killed: number;
     readonly medianSeedsToKill?: number;
   }
-  const summarise = (trials: readonly object[], whole = false): Summary =>
-    evaluate('report.mjs', `return it.summarise(${JSON.stringify(trials)}, { whole: ${whole}, seeds: 500 });`);
+  const summarise = (results: readonly object[], whole = false): Summary =>
+    evaluate('report.mjs', `return it.summarise(${JSON.stringify(results)}, { whole: ${whole}, seeds: 500 });`);
   const about = (id: string, control = false): object => ({
     id,
     pitfall: 'P1',
@@ -153,12 +153,12 @@ describe('a report', () => {
   });
   const killed = (id: string, seeds: number): object => ({
     mutant: about(id),
-    verdict: 'killed',
+    outcome: 'killed',
     seeds,
     seconds: 1,
     killer: { place: 'simulator', seed: seeds, invariant: 'I4' },
   });
-  const survivedControl = { mutant: about('c', true), verdict: 'survived', seeds: 500, seconds: 1 };
+  const survivedControl = { mutant: about('c', true), outcome: 'survived', seeds: 500, seconds: 1 };
 
   it('passes when all mutants died and the controls survived, and says how many seeds a kill took', () => {
     const summary = summarise([survivedControl, killed('a', 3), killed('b', 9), killed('d', 5)]);
@@ -168,22 +168,22 @@ describe('a report', () => {
   it.each([
     [
       'a mutant that survived',
-      { mutant: about('x'), verdict: 'survived', seeds: 500, seconds: 1 },
+      { mutant: about('x'), outcome: 'survived', seeds: 500, seconds: 1 },
       /x: survived 500 seeds/,
     ],
     [
       'a loud one',
-      { mutant: about('x'), verdict: 'loud', seconds: 1, killer: { place: 'simulator', seed: 1, invariant: 'I4' } },
+      { mutant: about('x'), outcome: 'loud', seconds: 1, killer: { place: 'simulator', seed: 1, invariant: 'I4' } },
       /x: is loud/,
     ],
     [
       'one that could not be applied',
-      { mutant: about('x'), verdict: 'error', message: 'x: gone', seconds: 1 },
+      { mutant: about('x'), outcome: 'error', message: 'x: gone', seconds: 1 },
       /x: gone/,
     ],
     ['a control that died', { ...killed('x', 1), mutant: about('x', true) }, /x: changes nothing, and yet died/],
-  ])('fails for %s', (_what, trial, problem) => {
-    const summary = summarise([killed('a', 3), trial]);
+  ])('fails for %s', (_what, result, problem) => {
+    const summary = summarise([killed('a', 3), result]);
     expect(summary.passed).toBe(false);
     expect(summary.problems).toEqual([expect.stringMatching(problem)]);
   });

@@ -18,14 +18,14 @@ class ChangedSchema {
   }
 
   /** Runs buf on the copy, as `npm test` does on the repository, and then deletes the copy. */
-  buf(...args: readonly string[]): { readonly status: number | null; readonly said: string } {
+  buf(...args: readonly string[]): { readonly status: number | null; readonly output: string } {
     const buf = join(ROOT, 'node_modules/@bufbuild/buf/bin/buf');
     const { status, stdout, stderr } = spawnSync(process.execPath, [buf, ...args], {
       cwd: this.folder,
       encoding: 'utf8',
     });
     rmSync(this.folder, { recursive: true });
-    return { status, said: stdout + stderr };
+    return { status, output: stdout + stderr };
   }
 
   breaking() {
@@ -40,24 +40,24 @@ describe('a change of the schema', () => {
     ['a field of another type', 'uint32 page_size = 1;', 'string page_size = 1;'],
     ['a call taken away', 'rpc CancelJob(CancelJobRequest) returns (CancelJobResponse);', ''],
   ])('%s is refused against the last release', (_what, from, to) => {
-    const { status, said } = new ChangedSchema('job_service.proto', from, to).breaking();
+    const { status, output } = new ChangedSchema('job_service.proto', from, to).breaking();
     expect(status).not.toBe(0);
-    expect(said).toContain('job_service.proto');
+    expect(output).toContain('job_service.proto');
   });
 
   it('a new field is not', () => {
     const added = 'bool replayed = 2;\n  string added_later = 400;';
     expect(new ChangedSchema('job_service.proto', 'bool replayed = 2;', added).breaking()).toEqual({
       status: 0,
-      said: '',
+      output: '',
     });
   });
 
   it('lint refuses what is not named as the rest is', () => {
-    const { status, said } = new ChangedSchema('job_service.proto', 'bool replayed = 2;', 'bool isReplayed = 2;').buf(
+    const { status, output } = new ChangedSchema('job_service.proto', 'bool replayed = 2;', 'bool isReplayed = 2;').buf(
       'lint',
     );
     expect(status).not.toBe(0);
-    expect(said).toContain('lower_snake_case');
+    expect(output).toContain('lower_snake_case');
   });
 });

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { LocalCluster, untilWithin } from '@synod/e2e';
 import { startHandlers } from '../programs.js';
 import type { Row } from '../report.js';
-import { imagesWritten, submitSeparate } from './separate-jobs.js';
+import { checkpointsWritten, submitSeparate } from './separate-jobs.js';
 import { measurePlanning } from './planning.js';
 
 export interface BacklogOptions {
@@ -52,8 +52,8 @@ async function clusterRows(backlogJobs: number): Promise<Row[]> {
     const rows = memoryRows('no jobs', cluster, await cluster.leader());
     const emptyRate = await endRate(cluster, ENDED_JOBS);
     await submitSeparate(cluster, backlogJobs);
-    await cluster.allWell(LIMIT_MS);
-    await imagesWritten(cluster);
+    await cluster.allHealthy(LIMIT_MS);
+    await checkpointsWritten(cluster);
     await pause(SETTLE_MS);
     const what = `${backlogJobs} separate jobs wait`;
     rows.push(...memoryRows(what, cluster, await cluster.leader()));

@@ -13,9 +13,9 @@ const LIMIT_MS = 600_000;
  * Waits until every member has checkpointed what it has applied, so that checkpoint writes don't disturb the
  * measurement.
  */
-export async function imagesWritten(cluster: LocalCluster): Promise<void> {
+export async function checkpointsWritten(cluster: LocalCluster): Promise<void> {
   await untilWithin(
-    'all images to be written',
+    'all checkpoints to be written',
     async () => {
       const { members } = await cluster.status();
       const behind = members.map(({ appliedSlot, imageSlot }) => appliedSlot - imageSlot);

@@ -21,7 +21,7 @@ export async function measureFirstPage(browser: Browser, base: string, note: str
     await context.close();
   }
   return [
-    ...waits('verdict and 20 jobs shown', timesMs, note),
+    ...waits('health summary and 20 jobs shown', timesMs, note),
     {
       metric: 'first page as sent, with answers of the API',
       value: Math.max(...bytes) / 1_024,

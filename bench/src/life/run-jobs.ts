@@ -20,7 +20,7 @@ export async function runJobs(
   { maxUnended = jobs, onEnded = () => undefined }: RunOptions = {},
 ): Promise<number> {
   const ends = new EndCounter(client, onEnded);
-  await ends.standing();
+  await ends.established();
   const submitter = client.submitter({
     maxBatchJobs: batch,
     maxInFlightBatches: MAX_BATCHES_IN_FLIGHT,
@@ -43,7 +43,7 @@ export async function runJobs(
 /** Counts finished jobs by following the event stream. */
 class EndCounter {
   private readonly watching = new AbortController();
-  private stands = false;
+  private isEstablished = false;
   private count = 0;
   private lastId = '';
   private wake: () => void = () => undefined;
@@ -59,7 +59,7 @@ class EndCounter {
    * Runs marker jobs until one appears in the event stream, then resets the count. The watch is then established, and
    * no older event will follow.
    */
-  async standing(): Promise<void> {
+  async established(): Promise<void> {
     for (;;) {
       const { jobId } = await this.client.submit(JOB);
       await this.client.wait(jobId);
@@ -68,7 +68,7 @@ class EndCounter {
       if (this.lastId === jobId) break;
     }
     this.count = 0;
-    this.stands = true;
+    this.isEstablished = true;
   }
 
   async reached(jobs: number): Promise<void> {
@@ -84,7 +84,7 @@ class EndCounter {
       for await (const event of this.client.watchEvents({ types: ['jobFinished'], signal: this.watching.signal })) {
         this.count += 1;
         this.lastId = event.jobId;
-        if (this.stands) this.onEnded(this.count);
+        if (this.isEstablished) this.onEnded(this.count);
         this.wake();
       }
     } catch (error) {

@@ -1,6 +1,6 @@
 import { comparedRows, takeTurns } from '../comparison.js';
 import type { Figures } from '../comparison.js';
-import { inParts } from '../in-parts.js';
+import { inChunks } from '../in-chunks.js';
 import { BuildCluster, COORDINATORS, THIS_BUILD } from '../life/build-cluster.js';
 import type { Row } from '../report.js';
 import { EtcdCluster } from './etcd-cluster.js';
@@ -62,7 +62,7 @@ export async function measureLog({ rounds, jobs = 10_000 }: LogOptions): Promise
 async function writeMany(log: ReplicatedLog, writes: number, atOnce: number): Promise<Figures> {
   const usedBefore = log.memberSeconds();
   const before = performance.now();
-  await inParts(writes, { size: 1, atOnce }, () => log.write(VALUE));
+  await inChunks(writes, { size: 1, atOnce }, () => log.write(VALUE));
   const seconds = (performance.now() - before) / 1_000;
   return { [RATE]: writes / seconds, [CPU]: ((log.memberSeconds() - usedBefore) * 1e6) / writes };
 }

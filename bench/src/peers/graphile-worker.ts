@@ -38,7 +38,7 @@ interface Runner {
 const TASK = 'noop';
 const CONNECTIONS = 10;
 const CONCURRENCY = 100;
-const LOOK_EVERY_MS = 5;
+const POLL_INTERVAL_MS = 5;
 /** Checks for unfinished jobs. graphile-worker deletes a job's row when the job finishes. */
 const SOME_LEFT = 'select exists (select from graphile_worker._private_jobs) as left';
 
@@ -54,7 +54,7 @@ export const graphileWorker: JobLibrary = {
           const { rows } = await client.query(SOME_LEFT);
           return rows[0]?.left ?? false;
         };
-        while (await utils.withPgClient(someLeft)) await pause(LOOK_EVERY_MS);
+        while (await utils.withPgClient(someLeft)) await pause(POLL_INTERVAL_MS);
       },
       close: () => utils.release(),
     };

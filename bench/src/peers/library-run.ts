@@ -1,4 +1,4 @@
-import { inParts } from '../in-parts.js';
+import { inChunks } from '../in-chunks.js';
 import { Program } from '../programs.js';
 import type { JobSource, Place } from './job-library.js';
 import { LIBRARIES } from './libraries.js';
@@ -32,7 +32,7 @@ export class LibraryRun {
   async runJobs(jobs: number, batch: number): Promise<number> {
     const before = performance.now();
     this.added += jobs;
-    await inParts(jobs, { size: batch, atOnce: MAX_BATCHES_IN_FLIGHT }, (count) => this.source.add(count));
+    await inChunks(jobs, { size: batch, atOnce: MAX_BATCHES_IN_FLIGHT }, (count) => this.source.add(count));
     while (this.ended < this.added) await new Promise<void>((resolve) => (this.wake = resolve));
     await this.source.settled?.();
     return (performance.now() - before) / 1_000;

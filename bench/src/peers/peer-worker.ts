@@ -8,17 +8,17 @@ import type { LibraryName } from './libraries.js';
 async function main(): Promise<void> {
   const [library = '', address = '', packages = ''] = process.argv.slice(2);
   let ended = 0;
-  let told = false;
-  const tell = (): void => {
-    told = false;
+  let isReportScheduled = false;
+  const report = (): void => {
+    isReportScheduled = false;
     process.stdout.write(`${String(ended)}\n`);
   };
   await LIBRARIES[library as LibraryName].serve({ address, packages }, (jobs) => {
     ended += jobs;
-    if (!told) setImmediate(tell);
-    told = true;
+    if (!isReportScheduled) setImmediate(report);
+    isReportScheduled = true;
   });
-  tell();
+  report();
 }
 
 void main();

@@ -19,7 +19,7 @@ const QUEUE = 'noop';
 const CONNECTIONS = 10;
 const FETCHERS = 2;
 const FETCHED_JOBS = 500;
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 export const pgBoss: JobLibrary = {
   async submit(place) {
@@ -53,7 +53,7 @@ async function fetchForEver(boss: PgBoss, onEnded: (jobs: number) => void): Prom
   for (;;) {
     const jobs = await boss.fetch(QUEUE, { batchSize: FETCHED_JOBS });
     if (jobs.length === 0) {
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
       continue;
     }
     await boss.complete(

@@ -5,7 +5,7 @@ import { chownSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { endWithThis, freePorts, ROOT, untilWithin, whenThisEnds } from '@synod/e2e';
+import { killOnExit, freePorts, ROOT, untilWithin, onProcessExit } from '@synod/e2e';
 
 type ServerName = 'redis' | 'postgres' | 'etcd';
 
@@ -118,14 +118,14 @@ export class PeerServer {
   ): Promise<PeerServer> {
     const directory = mkdtempSync(join(tmpdir(), 'synod-bench-'));
     const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
-    const forget = whenThisEnds(remove);
+    const forget = onProcessExit(remove);
     const asNobody = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
     if ('uid' in asNobody) chownSync(directory, NOBODY, NOBODY);
     const options = { ...asNobody, cwd: directory, env: { ...process.env, LD_LIBRARY_PATH: libraries } };
     const [port = 0] = await freePorts(1);
     const [command = '', ...args] = commandFor(directory, String(port), options);
     const child = spawn(command, args, { ...options, stdio: 'ignore' });
-    endWithThis(child);
+    killOnExit(child);
     await untilWithin(`${command} to listen`, () => listens(port, child), START_LIMIT_MS);
     return new PeerServer(child, `${HOST}:${String(port)}`, endSignal, () => {
       remove();

@@ -140,7 +140,7 @@ async function measureHangingFollowers(cluster: LocalCluster): Promise<Row> {
     cluster.process(follower).kill('SIGSTOP');
     await pause(FOLLOWER_HANGS_MS);
     cluster.process(follower).kill('SIGCONT');
-    await cluster.allWell();
+    await cluster.allHealthy();
   }
   gate.open();
   const jobs = await Promise.all(jobIds.map((jobId) => cluster.client.wait(jobId)));

@@ -9,7 +9,7 @@ const VICTIM = 'w3';
 const DISK_MIB = 64;
 /** 50 jobs a second. */
 const LOAD_INTERVAL_MS = 20;
-const SICK_MS = 10_000;
+const FAULT_MS = 10_000;
 const BACK_WITHIN_MS = 10_000;
 const LONGEST_WAIT_MS = 5_000;
 
@@ -63,7 +63,7 @@ async function timeToReturnMs(cluster: LocalCluster, cure: () => void): Promise<
       async () => (await cluster.client.worker(VICTIM)).scheduling === wanted || undefined,
     );
   await untilScheduling('draining');
-  await pause(SICK_MS);
+  await pause(FAULT_MS);
   cure();
   const { from, to } = await timed(() => untilScheduling('active'));
   return to - from;

@@ -12,7 +12,7 @@ import { METHODS, RawCaller } from './raw-caller.js';
 export const CONFIDENTIAL = 'confidential-7f3a';
 
 /** A gRPC method or an HTTP route, with a valid request for it. */
-export interface Entrance {
+export interface Endpoint {
   readonly name: string;
   /** `gRPC`, or the HTTP method. */
   readonly verb: string;
@@ -60,7 +60,7 @@ export async function closedCluster() {
     authority,
     ann,
     callerWith,
-    entrances: entrancesOf(paths, jobId),
+    endpoints: endpointsOf(paths, jobId),
     /** Returns the entries of the coordinator's `refusals.log`. */
     refusals: () =>
       (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []).map(
@@ -74,7 +74,7 @@ export async function closedCluster() {
   };
 }
 
-function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: string): Entrance[] {
+function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: string): Endpoint[] {
   const ids: Readonly<Record<string, string>> = {
     jobId,
     queue: 'blue',
@@ -125,7 +125,7 @@ function entrancesOf(paths: Record<string, Record<string, Operation>>, jobId: st
   return [...methods, ...routes];
 }
 
-export function knock(caller: RawCaller, { verb, path, body }: Entrance, token = '') {
+export function callEndpoint(caller: RawCaller, { verb, path, body }: Endpoint, token = '') {
   // Coordinators set `synod-relayed` on calls that they forward. The header must grant no access to other callers.
   return verb === 'gRPC'
     ? caller.grpc(path, body ?? Buffer.of(), token, { 'synod-relayed': '1' })

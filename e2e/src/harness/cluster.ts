@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
 import type { ClientSecurity, ClusterStatus } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { whenThisEnds } from './leftovers.js';
+import { onProcessExit } from './leftovers.js';
 import { LoopbackNetwork } from './network.js';
 import type { ClusterNetwork } from './network.js';
 import { AppProcess, appMain, runToEnd } from './processes.js';
@@ -68,7 +68,7 @@ export class LocalCluster {
     this.addresses = network.coordinatorIds.map((id) => network.clientAddress(id));
     this.client = new SynodClient({ addresses: this.addresses, ...this.secured });
     this.apps = options.apps;
-    this.forget = whenThisEnds(() => this.removeDirectory());
+    this.forget = onProcessExit(() => this.removeDirectory());
   }
 
   /** Sets up the directory and the network, but starts no process. */
@@ -254,9 +254,9 @@ export class LocalCluster {
   }
 
   /** Waits until there is a leader and every member is healthy and caught up with the log. */
-  async allWell(limitMs = HANG_LIMIT_MS): Promise<void> {
+  async allHealthy(limitMs = HANG_LIMIT_MS): Promise<void> {
     await untilWithin(
-      'all members well',
+      'all members to be healthy',
       async () => {
         const { leaderId, members, verdict } = await this.status();
         const applied = members.map((member) => member.appliedSlot);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createWriteStream, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { endWithThis } from './leftovers.js';
+import { killOnExit } from './leftovers.js';
 import { freePorts } from './ports.js';
 import { until } from './until.js';
 
@@ -57,7 +57,7 @@ export class ConsulNode {
     this.child = spawn(this.binary, ['agent', ...place, ...ports, ...none, ...this.args], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    endWithThis(this.child);
+    killOnExit(this.child);
     this.child.stdout?.pipe(createWriteStream(join(this.directory, `${this.name}.log`), { flags: 'a' }));
   }
 

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { whenThisEnds } from './leftovers.js';
+import { onProcessExit } from './leftovers.js';
 import { NamespaceNetwork, namespacesMissing } from './namespaces.js';
 import { ROOT, runToEnd } from './processes.js';
 import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
@@ -36,7 +36,7 @@ export class DebianHosts {
   /** The directory that every host sees as `/run/shared`. */
   readonly shared = createWorkDirectory('synod-e2e-debian-');
   private readonly pids = new Map<string, string>();
-  private readonly forget = whenThisEnds(() => this.remove());
+  private readonly forget = onProcessExit(() => this.remove());
 
   private constructor(
     private readonly names: readonly string[],
@@ -100,7 +100,7 @@ export class DebianHosts {
     const child = spawn(program, args, { cwd: this.shared, stdio: ['pipe', 'pipe', 'inherit'] });
     await new Promise((resolve, reject) => {
       child.stdout.once('data', resolve);
-      child.once('exit', () => reject(new Error(`the host ${name} could not be made`)));
+      child.once('exit', () => reject(new Error(`the host ${name} could not be created`)));
     });
     this.pids.set(name, String(child.pid));
     writeFileSync(join(this.shared, `${name}.pid`), String(child.pid));

@@ -3,14 +3,14 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statfsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { endWithThis, whenThisEnds } from './leftovers.js';
+import { killOnExit, onProcessExit } from './leftovers.js';
 
 /** A small in-memory file system that a test can fill up. It needs permission to mount. */
 export class SmallDisk {
   private readonly forget: () => void;
 
   private constructor(readonly directory: string) {
-    this.forget = whenThisEnds(() => this.unmount());
+    this.forget = onProcessExit(() => this.unmount());
   }
 
   static mount(directory: string, sizeMib: number): SmallDisk {
@@ -86,16 +86,16 @@ export class FlushFault {
       `inject=${FLUSHES}:${what}`,
     ];
     const tracer = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
-    endWithThis(tracer);
-    let said = '';
+    killOnExit(tracer);
+    let straceOutput = '';
     await new Promise<void>((resolve, reject) => {
       tracer.stderr.on('data', (data: Buffer) => {
-        said += data.toString();
-        if (said.includes('attached')) resolve();
+        straceOutput += data.toString();
+        if (straceOutput.includes('attached')) resolve();
       });
       tracer.once('error', reject);
       tracer.once('exit', () => {
-        reject(new Error(`strace did not attach: ${said}`));
+        reject(new Error(`strace did not attach: ${straceOutput}`));
       });
     });
     return new FlushFault(tracer);

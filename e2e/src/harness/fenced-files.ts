@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecTaskSpec } from '@synod/client';
 import type { Gate } from './gate.js';
-import { endWithThis } from './leftovers.js';
+import { killOnExit } from './leftovers.js';
 import { ROOT } from './processes.js';
 import { until } from './until.js';
 
@@ -26,7 +26,7 @@ export interface FencedFilesOptions {
 }
 
 /** The write count that makes a writer run forever. */
-export const FOR_EVER = 0;
+export const FOREVER = 0;
 
 /** A file server, in a separate process, that remembers each file's highest fencing token and refuses lower ones. */
 export class FencedFiles {
@@ -41,7 +41,7 @@ export class FencedFiles {
   static async start({ journal, host = '127.0.0.1', wrapper = [] }: FencedFilesOptions): Promise<FencedFiles> {
     const [command = '', ...rest] = [...wrapper, process.execPath, script('fenced-files.cjs'), host, '0', journal];
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
-    endWithThis(child);
+    killOnExit(child);
     const port = await new Promise<string>((resolve, reject) => {
       child.stdout.once('data', (data: Buffer) => resolve(data.toString().trim()));
       child.once('exit', () => reject(new Error('the file server ended before it listened')));
@@ -60,7 +60,7 @@ export class FencedFiles {
 
   /** A task that writes this file every 50 ms, in every attempt, until the gate is open. */
   writerUntil(name: string, gate: Gate): ExecTaskSpec {
-    return { ...this.writer(name, FOR_EVER, FOR_EVER), env: { GATE_FILE: gate.path } };
+    return { ...this.writer(name, FOREVER, FOREVER), env: { GATE_FILE: gate.path } };
   }
 
   /** Sends one write with this fencing token from the test process, and returns the HTTP status. */

@@ -74,7 +74,7 @@ export class FencedJobs {
       await client.wait(jobId);
     }
     this.jobs.clear();
-    await this.cluster.allWell();
+    await this.cluster.allHealthy();
     await until('both workers at work', async () => {
       const jobIds = await client.submitMany(Array.from({ length: 4 }, () => ({ exec: { command: 'true' } })));
       const jobs = await Promise.all(jobIds.map((jobId) => client.wait(jobId)));

@@ -12,7 +12,7 @@ export interface FreshReadsOptions {
 }
 
 /** The most reads in flight per coordinator. A hung coordinator would otherwise accumulate them without limit. */
-const MAX_UNDER_WAY = 64;
+const MAX_IN_FLIGHT = 64;
 const READ_DEADLINE_MS = 10_000;
 /** A read that fails faster than this failed to connect. A slower failure was waiting for a response. */
 const NO_CONNECTION_MS = 500;
@@ -42,7 +42,7 @@ export class FreshReads {
   private timers: NodeJS.Timeout[] = [];
   private readonly lastAnswerMs = new Map<string, number>();
   /** Each read in flight, with the controller that aborts it. */
-  private readonly underWay = new Map<Promise<void>, { readonly address: string; readonly giveUp: AbortController }>();
+  private readonly inFlight = new Map<Promise<void>, { readonly address: string; readonly giveUp: AbortController }>();
 
   constructor(private readonly options: FreshReadsOptions) {
     const onUnavailable = (notice: UnavailableNotice): void => this.giveUpUnconnected(notice);
@@ -53,19 +53,19 @@ export class FreshReads {
 
   start(): void {
     this.timers = this.options.addresses.map((address, index) => {
-      let ownUnderWay = 0;
+      let ownInFlight = 0;
       let count = 0;
       return setInterval(() => {
         const jobId = this.pick(count++);
         const client = this.clients[index];
-        if (jobId === undefined || client === undefined || ownUnderWay >= MAX_UNDER_WAY) return;
-        ownUnderWay += 1;
+        if (jobId === undefined || client === undefined || ownInFlight >= MAX_IN_FLIGHT) return;
+        ownInFlight += 1;
         const giveUp = new AbortController();
         const read = this.readOnce(client, address, jobId, giveUp.signal).finally(() => {
-          ownUnderWay -= 1;
-          this.underWay.delete(read);
+          ownInFlight -= 1;
+          this.inFlight.delete(read);
         });
-        this.underWay.set(read, { address, giveUp });
+        this.inFlight.set(read, { address, giveUp });
       }, this.options.intervalMs);
     });
   }
@@ -74,7 +74,7 @@ export class FreshReads {
     for (const timer of this.timers) clearInterval(timer);
     let timer: NodeJS.Timeout | undefined;
     const graceEnds = new Promise((resolve) => (timer = setTimeout(resolve, LAST_ANSWERS_MS)));
-    await Promise.race([Promise.all(this.underWay.keys()), graceEnds]);
+    await Promise.race([Promise.all(this.inFlight.keys()), graceEnds]);
     clearTimeout(timer);
     for (const client of this.clients) client.close();
   }
@@ -92,7 +92,7 @@ export class FreshReads {
   private giveUpUnconnected({ address, said, sinceMs }: UnavailableNotice): void {
     const silentMs = performance.now() - (this.lastAnswerMs.get(address) ?? 0);
     if (said !== '' || sinceMs >= NO_CONNECTION_MS || silentMs < GONE_AFTER_MS) return;
-    for (const read of this.underWay.values()) if (read.address === address) read.giveUp.abort();
+    for (const read of this.inFlight.values()) if (read.address === address) read.giveUp.abort();
   }
 
   private pick(count: number): string | undefined {

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SynodClient } from '@synod/client';
-import { whenThisEnds } from './leftovers.js';
+import { onProcessExit } from './leftovers.js';
 import { NamespaceNetwork } from './namespaces.js';
 import { CLIENTS, coordinatorIdsOf } from './network.js';
 import { appMain } from './processes.js';
@@ -14,7 +14,7 @@ export interface Running {
   /** Resolves with the command's exit status. */
   readonly ended: Promise<number | null>;
   /** Returns the command's stdout and stderr so far. */
-  readonly said: () => string;
+  readonly output: () => string;
 }
 
 /** Runs before every command. It sets the cluster's addresses, allows insecure connections and defines `synod`. */
@@ -30,7 +30,7 @@ export class Hosts {
   readonly directory = createWorkDirectory('synod-e2e-hosts-');
   private readonly clients: SynodClient[] = [];
   private readonly addresses = new Map<string, string>();
-  private readonly forget = whenThisEnds(() => this.remove());
+  private readonly forget = onProcessExit(() => this.remove());
 
   private constructor(
     private readonly names: readonly string[],
@@ -73,18 +73,20 @@ export class Hosts {
 
   /** Runs a command to completion and returns its output. Without `host`, it runs on the clients' host. */
   async run(command: string, host?: string): Promise<string> {
-    const { ended, said } = this.spawn(command, host);
+    const { ended, output } = this.spawn(command, host);
     const status = await ended;
-    if (status !== 0) throw new Error(`status ${String(status)}: ${command}\n${said()}`);
-    return said();
+    if (status !== 0) throw new Error(`status ${String(status)}: ${command}\n${output()}`);
+    return output();
   }
 
   /** Starts a command and resolves when it prints its ready line. Rejects if the command exits first. */
   async start(host: string, command: string): Promise<Running> {
     const running = this.spawn(command, host);
     await new Promise<void>((resolve, reject) => {
-      running.child.stdout?.on('data', () => running.said().includes('"ready":true') && resolve());
-      void running.ended.then((status) => reject(new Error(`status ${String(status)}: ${command}\n${running.said()}`)));
+      running.child.stdout?.on('data', () => running.output().includes('"ready":true') && resolve());
+      void running.ended.then((status) =>
+        reject(new Error(`status ${String(status)}: ${command}\n${running.output()}`)),
+      );
     });
     return running;
   }
@@ -117,16 +119,16 @@ export class Hosts {
       cwd: this.directory,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    let said = '';
+    let output = '';
     const log = createWriteStream(join(this.directory, `${host ?? 'client'}.log`), { flags: 'a' });
     log.write(`$ ${command}\n`);
     for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (data: Buffer) => (said += data.toString()));
+      stream.on('data', (data: Buffer) => (output += data.toString()));
       stream.pipe(log, { end: false });
     }
     child.once('close', () => log.end());
     const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
-    return { child, ended, said: () => said };
+    return { child, ended, output: () => output };
   }
 
   /** Rewrites the hosts file in place, because every host has that same file bind-mounted as `/etc/hosts`. */

@@ -5,7 +5,7 @@ import { until } from './until.js';
 
 export const THREE_RECEIVERS = ['/hook', '/slack', 'ops@example.org'] as const;
 /** Roughly how long it takes from triggering a failing schedule until its notifications are sent. */
-const WAY_OF_A_FAILURE_MS = 300;
+const FAILURE_TO_NOTIFICATION_MS = 300;
 
 /** Creates a schedule whose job fails, and triggers it. Returns the title of its notifications and the job's id. */
 export async function failOnce(
@@ -31,7 +31,7 @@ export async function failAndKill(
   if (isHeld) receivers.answer = () => cluster.process(leader).exited.then(() => 200);
   const { title, jobId } = await failOnce(cluster, `round-${round}`);
   if (isHeld) await Promise.all(THREE_RECEIVERS.map((to) => receivers.first(to, title)));
-  else await pause(Math.random() * WAY_OF_A_FAILURE_MS);
+  else await pause(Math.random() * FAILURE_TO_NOTIFICATION_MS);
   await cluster.process(leader).end('SIGKILL');
   receivers.answer = () => 200;
   await cluster.startMember(leader);
@@ -40,6 +40,6 @@ export async function failAndKill(
     'an empty outbox',
     async () => (await cluster.client.notifications.list()).every(({ unsent }) => unsent.length === 0) || undefined,
   );
-  await cluster.allWell();
+  await cluster.allHealthy();
   return THREE_RECEIVERS.map((to) => receivers.with(to, title).map(({ body }) => /-m\d+/.exec(body)?.[0] ?? body));
 }

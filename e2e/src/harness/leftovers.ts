@@ -16,14 +16,14 @@ process.once('exit', () => {
 });
 
 /** Registers a synchronous cleanup to run when this process exits. Returns a function that unregisters it. */
-export function whenThisEnds(remove: () => void): () => void {
+export function onProcessExit(remove: () => void): () => void {
   leftovers.add(remove);
   return () => leftovers.delete(remove);
 }
 
 /** Kills the child process if it is still running when this process exits. */
-export function endWithThis(child: ChildProcess): void {
-  const forget = whenThisEnds(() => child.kill('SIGKILL'));
+export function killOnExit(child: ChildProcess): void {
+  const forget = onProcessExit(() => child.kill('SIGKILL'));
   child.once('exit', forget);
   // A child that failed to spawn emits `error` but never `exit`.
   child.once('error', forget);
@@ -32,6 +32,6 @@ export function endWithThis(child: ChildProcess): void {
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Turns termination signals into a normal exit, so that the registered cleanups run. For standalone programs. */
-export function endInOrderOnSignals(): void {
+export function cleanUpOnSignals(): void {
   for (const signal of SIGNALS) process.once(signal, () => process.exit(128 + constants.signals[signal]));
 }

@@ -124,12 +124,12 @@ export class LoadUnderTest {
       reassigned: jobs.filter(({ attempts }) => attempts.length > 1).map(({ jobId }) => jobId),
       stateHashes: hashes.size,
     };
-    this.keepWhatExplains(outcome);
+    this.keepLogsOnFailure(outcome);
     return outcome;
   }
 
   /** Keeps the cluster's logs if any check failed. Failures under load are rare and hard to reproduce. */
-  private keepWhatExplains({ failures, staleReads, notSucceeded, ranTwice, stateHashes }: LoadOutcome): void {
+  private keepLogsOnFailure({ failures, staleReads, notSucceeded, ranTwice, stateHashes }: LoadOutcome): void {
     if (failures.length + staleReads.length + notSucceeded.length + ranTwice.length === 0 && stateHashes === 1) return;
     this.cluster.keepDirectory();
   }
@@ -155,4 +155,4 @@ export class LoadUnderTest {
 }
 
 /** The outcome that every load must have, whatever faults the cluster suffered. */
-export const NOTHING_AMISS = { failures: [], staleReads: [], notSucceeded: [], ranTwice: [], stateHashes: 1 } as const;
+export const NO_VIOLATIONS = { failures: [], staleReads: [], notSucceeded: [], ranTwice: [], stateHashes: 1 } as const;

@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
-import { endWithThis, whenThisEnds } from './leftovers.js';
+import { killOnExit, onProcessExit } from './leftovers.js';
 import { CLIENTS, coordinatorIdsOf } from './network.js';
 import type { CoordinatorPlace, FaultyNetwork, Place } from './network.js';
 import { ROOT } from './processes.js';
@@ -38,7 +38,7 @@ export class NamespaceNetwork implements FaultyNetwork {
   ) {
     this.coordinatorIds = coordinatorIdsOf(coordinators);
     this.hosts = [...this.coordinatorIds, ...agentIds, CLIENTS];
-    this.forget = whenThisEnds(() => this.remove());
+    this.forget = onProcessExit(() => this.remove());
   }
 
   static async open(coordinators: number, agentIds: readonly string[] = []): Promise<NamespaceNetwork> {
@@ -139,7 +139,7 @@ export class NamespaceNetwork implements FaultyNetwork {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.relay = relay;
-    endWithThis(relay);
+    killOnExit(relay);
     for (const id of this.coordinatorIds) {
       const server = createServer();
       this.servers.push(server);
@@ -238,7 +238,7 @@ export function namespacesMissing(): string | undefined {
     execFileSync('nsenter', [`--net=/run/netns/${name}`, 'true'], { stdio: 'ignore' });
     return undefined;
   } catch (error) {
-    return `network namespaces can't be made (${firstLine(error)})`;
+    return `network namespaces can't be created (${firstLine(error)})`;
   } finally {
     removeNamespace(name);
   }

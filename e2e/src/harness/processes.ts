@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { endWithThis } from './leftovers.js';
+import { killOnExit } from './leftovers.js';
 import { until } from './until.js';
 
 /** The repository's root, where `dist/` is. */
@@ -48,7 +48,7 @@ export class AppProcess {
       ...(apps === undefined ? {} : { cwd: join(apps, app) }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    endWithThis(this.child);
+    killOnExit(this.child);
     this.child.stderr?.on('data', (data: Buffer) => {
       this.stderrText = (this.stderrText + data.toString()).slice(-64 * 1024);
     });
@@ -114,7 +114,7 @@ export class AppProcess {
   /**
    * Waits for the process to exit without being signalled. On timeout, the error's cause holds the end of its stderr.
    */
-  async endsByItself(): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
+  async waitForExit(): Promise<{ code: number | null; signal: NodeJS.Signals | null }> {
     const hasEnded = (): true => {
       if (this.isRunning) throw new Error(this.stderr);
       return true;
@@ -152,7 +152,7 @@ export function runToEnd(
     env: { ...(command === process.execPath ? ownEnv() : process.env), ...options.env },
     stdio: ['pipe', 'pipe', 'pipe'],
   });
-  endWithThis(child);
+  killOnExit(child);
   child.stdin.on('error', () => undefined);
   child.stdin.end(options.stdin ?? '');
   let stdout = '';

@@ -61,7 +61,7 @@ describe('proxy network', () => {
     }
   };
 
-  it('knows who opened a connection by its process, and delays each direction by its own conditions', async () => {
+  it('identifies the process that opened a connection, and delays each direction by its own conditions', async () => {
     expect((echo.address() as AddressInfo).port).toBeGreaterThan(0);
     await expectNoDelay('plain');
     network.set(CLIENTS, 'c1', { delayMs: 5_000 });
@@ -80,17 +80,17 @@ describe('proxy network', () => {
 
   it('over a one-way cut nothing passes, nothing is lost, and the other direction goes on', async () => {
     network.cut('c1', 'self');
-    let heard = '';
-    socket.on('data', (data: Buffer) => (heard += data.toString()));
+    let received = '';
+    socket.on('data', (data: Buffer) => (received += data.toString()));
     const behind = new Promise<string>((resolve) => {
       arrived = resolve;
     });
     socket.write('held');
     expect(await behind).toBe('held');
-    expect(heard).toBe('');
+    expect(received).toBe('');
     const healed = answer();
     network.heal('self', 'c1');
     await healed;
-    expect(heard).toBe('held');
+    expect(received).toBe('held');
   });
 });

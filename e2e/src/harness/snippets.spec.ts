@@ -45,7 +45,7 @@ describe('snippets of documents', () => {
     expect(readFileSync(join(directory, 'a.txt'), 'utf8')).toBe('one\n');
   });
 
-  it('with what a part of the document is about', async () => {
+  it('set up each section before its blocks run', async () => {
     const text =
       '# A\n```sh\ngreet NAME; cat a.txt\n```\n```text output\nhi you\none\n```\n## B\n```sh status=3\nexit 3\n```\n';
     const arrange = async () => {
@@ -64,7 +64,7 @@ describe('snippets of documents', () => {
     await expect(follow(text)).rejects.toThrow(message);
   });
 
-  it('what is shown may leave parts open, and nothing else', () => {
+  it('shown output must match exactly, except where it has an ellipsis', () => {
     expect(isAsShown('job j12 ended\n', 'job … ended')).toBe(true);
     expect(isAsShown('job j12 ended', 'job … end')).toBe(false);
     expect(isAsShown('a.b', 'a.b')).toBe(true);
@@ -75,7 +75,7 @@ describe('snippets of documents', () => {
 describe('the documentation', () => {
   const snippets = pages().map((page) => ({ page, found: snippetsOf(readFileSync(join(ROOT, page), 'utf8')) }));
 
-  it('says of every block what it is', () => {
+  it('labels every code block with its kind', () => {
     const silent = snippets.flatMap(({ page, found }) =>
       found.filter((snippet) => !isClassified(snippet)).map(({ line }) => `${page}:${String(line)}`),
     );
@@ -86,7 +86,7 @@ describe('the documentation', () => {
     expect(pages().filter((page) => /npx +synod/.test(readFileSync(join(ROOT, page), 'utf8')))).toEqual([]);
   });
 
-  it('has no block to be run that no test runs', () => {
+  it('has a test for every runnable block', () => {
     const withBlocks = snippets.filter(({ found }) => found.some(isRun)).map(({ page }) => page);
     expect(Object.values<readonly string[]>(FOLLOWED).flat().toSorted()).toEqual(withBlocks.toSorted());
   });

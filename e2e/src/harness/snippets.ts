@@ -25,7 +25,7 @@ export interface Snippet {
   readonly heading: string;
 }
 
-const LOOKED_AT = new Set(['text', 'mermaid']);
+const DISPLAY_ONLY = new Set(['text', 'mermaid']);
 /** The words that may follow `sh` in an opening fence. */
 const PLACE = /^(background|elsewhere|status=\d+|on=[a-z,]+)$/;
 
@@ -69,7 +69,7 @@ export function isRun({ language, words }: Snippet): boolean {
 export function isClassified(snippet: Snippet): boolean {
   const { language, words } = snippet;
   if (language === 'sh') return words.length === 0 || (words.length === 1 && PLACE.test(words[0] ?? ''));
-  return LOOKED_AT.has(language) || fileOf(snippet) !== undefined;
+  return DISPLAY_ONLY.has(language) || fileOf(snippet) !== undefined;
 }
 
 /** The name of the file that a snippet is to be written to. */
@@ -127,7 +127,7 @@ export class SnippetRun {
       } else if (snippet.language === 'sh') {
         printed = await this.run(snippet, where, words);
         count += 1;
-      } else if (!LOOKED_AT.has(snippet.language)) {
+      } else if (!DISPLAY_ONLY.has(snippet.language)) {
         throw new Error(`${where}: say what this block is: sh, text, or file=NAME behind its language`);
       }
     }

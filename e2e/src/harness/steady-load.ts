@@ -34,7 +34,7 @@ export class SteadyLoad {
   /** The error messages of submissions that a client gave up on. */
   readonly failures: string[] = [];
   private readonly clients: readonly SynodClient[];
-  private readonly underWay = new Set<Promise<void>>();
+  private readonly inFlight = new Set<Promise<void>>();
   private readonly unanswered = new Map<SynodClient, number>();
   private readonly waiters = new Set<() => void>();
   private timer: NodeJS.Timeout | undefined;
@@ -62,7 +62,7 @@ export class SteadyLoad {
   /** Stops submitting, and waits for the submissions in flight. */
   async stop(): Promise<void> {
     clearInterval(this.timer);
-    await Promise.all(this.underWay);
+    await Promise.all(this.inFlight);
     for (const client of this.clients) client.close();
   }
 
@@ -110,9 +110,9 @@ export class SteadyLoad {
         this.failures.push(error instanceof Error ? error.message : String(error));
       },
     );
-    this.underWay.add(answered);
+    this.inFlight.add(answered);
     void answered.finally(() => {
-      this.underWay.delete(answered);
+      this.inFlight.delete(answered);
       this.unanswered.set(client, unanswered() - 1);
     });
   }

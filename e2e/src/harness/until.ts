@@ -2,16 +2,16 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 
 /** The pause between polls. A slow poll indicates a busy machine, so the pause grows with the poll's duration. */
-const PAUSE_MS = { least: 50, most: 300, perMsOfLook: 4 };
+const PAUSE_MS = { least: 50, most: 300, perMsOfPoll: 4 };
 
-type Look<T> = () => Promise<T | undefined> | T | undefined;
+type Poll<T> = () => Promise<T | undefined> | T | undefined;
 
 /**
  * Calls `poll` until it returns a value, for processes that report a state only when asked. An error counts as "not
  * yet". If the wait times out, the last error becomes the cause of the failure.
  */
-export function until<T>(what: string, look: Look<T>): Promise<T> {
-  return untilWithin(what, look, HANG_LIMIT_MS);
+export function until<T>(what: string, poll: Poll<T>): Promise<T> {
+  return untilWithin(what, poll, HANG_LIMIT_MS);
 }
 
 /** Repeats `assertions` until they pass. Use it for a state that must be reached eventually, never for an invariant. */
@@ -23,19 +23,19 @@ export async function untilPasses(what: string, assertions: () => Promise<void> 
 }
 
 /** Like `until`, but with a custom timeout. It is for benchmarks and chaos runs: tests don't choose timeouts. */
-export async function untilWithin<T>(what: string, look: Look<T>, limitMs: number): Promise<T> {
+export async function untilWithin<T>(what: string, poll: Poll<T>, limitMs: number): Promise<T> {
   const deadline = Date.now() + limitMs;
   let cause: unknown;
   while (Date.now() < deadline) {
-    const lookedAt = Date.now();
+    const polledAt = Date.now();
     try {
-      const found = await look();
+      const found = await poll();
       if (found !== undefined) return found;
       cause = undefined;
     } catch (error) {
       cause = error;
     }
-    await pause(Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_MS.perMsOfLook * (Date.now() - lookedAt))));
+    await pause(Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_MS.perMsOfPoll * (Date.now() - polledAt))));
   }
-  throw new Error(`waited ${String(limitMs)} ms in vain for ${what}`, { cause });
+  throw new Error(`timed out after ${String(limitMs)} ms waiting for ${what}`, { cause });
 }

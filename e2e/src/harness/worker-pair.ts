@@ -16,7 +16,7 @@ export class WorkerPair {
   readonly load: SteadyLoad;
   private readonly workers: readonly SynodWorker[];
   /** The worker id of each attempt that started since the last `setSlowdown`. */
-  private begun: string[] = [];
+  private startedAttempts: string[] = [];
   private slowdown = 1;
 
   constructor(addresses: readonly string[]) {
@@ -36,14 +36,14 @@ export class WorkerPair {
   /** From now on the second worker takes `factor` times as long as the first. */
   setSlowdown(factor: number): void {
     this.slowdown = factor;
-    this.begun = [];
+    this.startedAttempts = [];
   }
 
   /** Waits until the second worker's share of the latest `attempts` attempts is above `low` and below `high`. */
   async untilShareBetween(low: number, high: number, attempts: number): Promise<void> {
     await until(`a share between ${String(low)} and ${String(high)}`, () => {
-      if (this.begun.length < attempts) return undefined;
-      const share = shareOfSecond(this.begun.slice(-attempts));
+      if (this.startedAttempts.length < attempts) return undefined;
+      const share = shareOfSecond(this.startedAttempts.slice(-attempts));
       if (share > low && share < high) return true;
       throw new Error(`the share is ${String(share)}`);
     });
@@ -51,9 +51,9 @@ export class WorkerPair {
 
   /** The second worker's share of the next `attempts` attempts. */
   async nextShare(attempts: number): Promise<number> {
-    const from = this.begun.length;
-    await until(`${String(attempts)} more attempts`, () => this.begun.length >= from + attempts || undefined);
-    return shareOfSecond(this.begun.slice(from, from + attempts));
+    const from = this.startedAttempts.length;
+    await until(`${String(attempts)} more attempts`, () => this.startedAttempts.length >= from + attempts || undefined);
+    return shareOfSecond(this.startedAttempts.slice(from, from + attempts));
   }
 
   async stop(): Promise<void> {
@@ -62,7 +62,7 @@ export class WorkerPair {
   }
 
   private async work(workerId: string): Promise<undefined> {
-    this.begun.push(workerId);
+    this.startedAttempts.push(workerId);
     await pause(workerId === 'second' ? WORK_MS * this.slowdown : WORK_MS);
     return undefined;
   }

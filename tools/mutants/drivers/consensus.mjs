@@ -4,16 +4,16 @@ import { DurabilityChecker } from '../../../apps/simulator/src/consensus/cluster
 import { consensusWorld } from '../../../apps/simulator/src/consensus/world.ts';
 import { runSeeds } from './run-seeds.mjs';
 
-function lookFromOutside() {
-  blind(Checker, ['onSend', 'onApply', 'onInstalled']);
-  blind(DurabilityChecker, ['onCheckpoint', 'onTrim', 'expectGoodCopies']);
+function disableInternalChecks() {
+  disableMethods(Checker, ['onSend', 'onApply', 'onInstalled']);
+  disableMethods(DurabilityChecker, ['onCheckpoint', 'onTrim', 'expectGoodCopies']);
 }
 
-function blind({ name, prototype }, methods) {
+function disableMethods({ name, prototype }, methods) {
   for (const method of methods) {
     if (typeof prototype[method] !== 'function') throw new Error(`${name} of the simulator has no ${method}`);
     prototype[method] = () => undefined;
   }
 }
 
-void runSeeds(consensusWorld(), lookFromOutside);
+void runSeeds(consensusWorld(), disableInternalChecks);

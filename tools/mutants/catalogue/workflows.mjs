@@ -6,7 +6,7 @@ const jobs = (file) => `libs/jobs/src/${file}`;
 const UNIT = tests('libs/jobs', 'workflows/', 'resources.spec');
 const quiet = [testsNamed('libs/jobs', 'runs a chain in order', 'workflows/')];
 
-export const PARTS_MUTANTS = [
+export const WORKFLOW_MUTANTS = [
   mutant({
     id: 'p25-first-need-is-enough',
     title: 'a step begins when one of its needs has ended',

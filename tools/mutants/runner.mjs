@@ -14,7 +14,7 @@ const QUIET_SEEDS = 3;
  * One variant of the source, mutated or original. It caches its simulator bundles and test results. All spec files that
  * a mutant names in one project run together.
  */
-class Subject {
+class SourceVariant {
   #files;
   #folder;
   #cache;
@@ -44,7 +44,7 @@ class Subject {
 }
 
 /** Runs mutants against their tests and simulations. It writes only under `folder`. */
-export class Court {
+export class MutantRunner {
   #folder;
   #cache;
   #seeds;
@@ -54,47 +54,47 @@ export class Court {
     this.#folder = folder;
     this.#cache = join(folder, 'jest');
     this.#seeds = seeds;
-    this.#original = new Subject({}, join(folder, 'original'), this.#cache);
+    this.#original = new SourceVariant({}, join(folder, 'original'), this.#cache);
   }
 
   /**
-   * Tests one mutant. Its `verdict` is `killed` (with the `killer`), `survived`, or `loud` if a fault-free check
+   * Tests one mutant. Its `outcome` is `killed` (with the `killer`), `survived`, or `loud` if a fault-free check
    * already caught it. A control must survive everywhere. Throws if there is no valid result: an anchor is missing, or
    * the original source fails in the same way.
    */
-  async judge(mutant) {
+  async test(mutant) {
     const startedMs = performance.now();
-    const subject = new Subject(mutatedFiles(mutant, ROOT), join(this.#folder, mutant.id), this.#cache);
-    const verdict = (await this.#isLoud(mutant, subject)) ?? (await this.#kill(mutant, subject));
-    return { ...verdict, id: mutant.id, seconds: (performance.now() - startedMs) / 1000 };
+    const variant = new SourceVariant(mutatedFiles(mutant, ROOT), join(this.#folder, mutant.id), this.#cache);
+    const result = (await this.#isLoud(mutant, variant)) ?? (await this.#kill(mutant, variant));
+    return { ...result, id: mutant.id, seconds: (performance.now() - startedMs) / 1000 };
   }
 
-  async #isLoud(mutant, subject) {
+  async #isLoud(mutant, variant) {
     for (const place of mutant.quiet) {
-      const { failures } = await run(place, { mutant, subject, first: 1, last: share(place, QUIET_SEEDS) });
+      const { failures } = await run(place, { mutant, variant, first: 1, last: share(place, QUIET_SEEDS) });
       const [failure] = failures;
-      if (failure !== undefined) return { verdict: 'loud', killer: { place: placeName(place, failure), ...failure } };
+      if (failure !== undefined) return { outcome: 'loud', killer: { place: placeName(place, failure), ...failure } };
     }
     return undefined;
   }
 
-  async #kill(mutant, subject) {
+  async #kill(mutant, variant) {
     let seeds = 0;
     for (const place of mutant.dies) {
-      const { count, failures } = await run(place, { mutant, subject, first: 1, last: share(place, this.#seeds) });
+      const { count, failures } = await run(place, { mutant, variant, first: 1, last: share(place, this.#seeds) });
       if (place.kind === 'simulator') seeds += count;
       if (failures.length === 0) continue;
       const killers = await this.#confirmed(mutant, place, failures);
       const killer = { place: placeName(place, killers[0]), ...killers[0], others: killers.length - 1 };
-      return { verdict: 'killed', seeds, killer };
+      return { outcome: 'killed', seeds, killer };
     }
-    return { verdict: 'survived', seeds };
+    return { outcome: 'survived', seeds };
   }
 
   /** Returns the failures that the original source doesn't share. A shared failure says nothing about the mutant. */
   async #confirmed(mutant, place, failures) {
     const { seed } = failures[0];
-    const original = await run(place, { mutant, subject: this.#original, first: seed, last: seed });
+    const original = await run(place, { mutant, variant: this.#original, first: seed, last: seed });
     const same = ({ file, name }) => original.failures.some((other) => other.file === file && other.name === name);
     const killers = failures.filter((failure) => !same(failure));
     if (killers.length > 0) return killers;
@@ -105,16 +105,16 @@ export class Court {
 }
 
 /** Runs the seeds or tests of one place (see places.mjs). Returns their `count` and their `failures`. */
-async function run(place, { mutant, subject, first, last }) {
+async function run(place, { mutant, variant, first, last }) {
   if (place.kind !== 'tests') {
     const { world } = place;
     const faultFree = place.kind === 'faultFreeSimulator';
-    const { seeds, failure } = await runSeeds(await subject.bundle(world), { first, last, faultFree });
+    const { seeds, failure } = await runSeeds(await variant.bundle(world), { first, last, faultFree });
     return { count: seeds, failures: failure === undefined ? [] : [failure] };
   }
   const sameProject = [...mutant.quiet, ...mutant.dies].filter(({ project }) => project === place.project);
   const specs = [...new Set(sameProject.flatMap(({ files }) => files))].sort();
-  const tests = testsAt(await subject.tests(place.project, specs), place);
+  const tests = testsAt(await variant.tests(place.project, specs), place);
   if (tests.length === 0) throw new Error(`${mutant.id}: no test matches ${JSON.stringify(place)}`);
   const failures = tests.filter(({ passed }) => !passed).map(({ file, name, detail }) => ({ file, name, detail }));
   return { count: tests.length, failures };

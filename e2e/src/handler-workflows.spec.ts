@@ -10,7 +10,7 @@ const workers: SynodWorker[] = [];
 
 beforeAll(async () => {
   cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
-  await cluster.allWell();
+  await cluster.allHealthy();
 });
 
 afterAll(async () => {
