@@ -1,10 +1,10 @@
-// Changes that change nothing.
+// Controls: edits that don't change behaviour, so no test or simulation may kill them.
 import { consensus, control, edit } from '../mutant.mjs';
 
 export const CONTROLS = [
   control({
     id: 'control-quorum-by-hand',
-    title: 'a vote is counted by the other comparison, and promises are gathered in another order',
+    title: 'the quorum check is written as a negation, and promises are gathered in a different order',
     edits: [
       edit(
         consensus('leader/phase2.ts'),
@@ -20,7 +20,7 @@ export const CONTROLS = [
   }),
   control({
     id: 'control-outbox-by-hand',
-    title: 'a covering token is computed in another way, and entries are chosen by the opposite test',
+    title: 'the covering token is computed differently, and a filter of log entries is written as a negation',
     edits: [
       edit(
         consensus('outbox.ts'),

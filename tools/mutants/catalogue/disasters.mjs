@@ -1,4 +1,4 @@
-// P24: groups that are recovered of what is left, or restored from a backup.
+// P24: bugs in recovering a group from its surviving members, or restoring it from a backup.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 
@@ -9,21 +9,21 @@ const BASE = 'return Math.max(baseAt(wallMs), former.slot + SPARE_SLOTS + baseAt
 export const DISASTER_MUTANTS = [
   mutant({
     id: 'p24-lower-ballot-kept',
-    title: 'where survivors differ about a slot, the value of the lower ballot is kept',
+    title: 'when survivors disagree about a slot, the value with the lower ballot is kept',
     quietBecause: 'no group is lost',
     ...RULES,
     edits: [edit(SUCCESSION, 'compareBallots(ballot, known.ballot) > 0', 'compareBallots(ballot, known.ballot) < 0')],
   }),
   mutant({
     id: 'p24-only-known-chosen-kept',
-    title: 'a recovered group goes on without what its survivors had accepted and did not know chosen',
+    title: 'a recovered group drops entries that its survivors had accepted but did not know to be chosen',
     quietBecause: 'no group is lost',
     ...RULES,
     edits: [edit(SUCCESSION, 'slot <= lastSlot; slot += 1', 'slot <= appliedSlot; slot += 1')],
   }),
   mutant({
     id: 'p24-recovery-ends-at-a-hole',
-    title: 'a recovered group goes on without what lies above a slot that its survivors lack',
+    title: 'a recovered group drops all entries above a slot that its survivors lack',
     quietBecause: 'no group is lost',
     ...RULES,
     edits: [
@@ -36,35 +36,35 @@ export const DISASTER_MUTANTS = [
   }),
   mutant({
     id: 'p24-former-name-kept',
-    title: 'a group is recovered or restored under its former name: old members that come back are taken for its own',
+    title: 'a recovered or restored group keeps its cluster id, so returning old members are taken for its own',
     quietBecause: 'no group is lost',
     ...RULES,
     edits: [edit(SUCCESSION, 'return { clusterId: newId,', 'return { clusterId: former.clusterId,')],
   }),
   mutant({
     id: 'p24-counts-by-the-clock',
-    title: 'a recovered group counts from where the clock says, and uses ids again where that is wrong',
-    quietBecause: 'clocks are right',
+    title: 'a recovered group takes its first slot from the clock alone, and reuses ids if the clock is wrong',
+    quietBecause: 'clocks are correct',
     ...RULES,
     edits: [edit(SUCCESSION, BASE, 'return baseAt(wallMs + 0 * sinceMs);')],
   }),
   mutant({
     id: 'p24-counts-from-the-backup',
-    title: 'groups that are made of one backup count from the same slot',
-    quietBecause: 'a backup is restored once',
+    title: 'groups restored from the same backup start at the same slot',
+    quietBecause: 'a backup is restored only once',
     ...RULES,
     edits: [edit(SUCCESSION, BASE, 'return former.slot + SPARE_SLOTS + 0 * sinceMs;')],
   }),
   mutant({
     id: 'p24-one-former-group-known',
-    title: 'a group that was lost twice lets the members go on that it had at first',
+    title: 'a group that was recovered twice forgets its first cluster id, so its original members keep running',
     quietBecause: 'no group is lost twice',
     ...RULES,
     edits: [edit(SUCCESSION, '[former.clusterId, ...former.formerClusterIds]', '[former.clusterId]')],
   }),
   mutant({
     id: 'p24-former-group-followed',
-    title: 'a worker that has followed a recovered group goes back to the members before it',
+    title: 'a worker that has served a recovered group goes back to the members of the old group',
     quietBecause: 'no group is lost',
     dies: [SIMULATOR, tests('libs/rpc', 'followed-cluster.spec')],
     edits: [

@@ -1,4 +1,4 @@
-// P1, P2, P3, P12, P13, P16: what is on the disk, and what is said of it.
+// P1, P2, P3, P12, P13, P16: bugs where a node acts as if data were durable when it is not.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { SIMULATOR, tests } from '../places.mjs';
 
@@ -7,8 +7,8 @@ const DISK = 'libs/testkit/src/simulated-disk.ts';
 export const FLUSH_MUTANTS = [
   mutant({
     id: 'p1-accepted-before-flush',
-    title: 'an acceptor tells that it accepted while its flush is still under way',
-    quietBecause: 'the flush is done a moment later, unless the process dies in between',
+    title: 'an acceptor sends Accepted while its flush is still in progress',
+    quietBecause: 'the flush completes a moment later, unless the process dies first',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -20,8 +20,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p1-promised-before-flush',
-    title: 'an acceptor tells its promise while its flush is still under way',
-    quietBecause: 'the flush is done a moment later, unless the process dies in between',
+    title: 'an acceptor sends Promised while its flush is still in progress',
+    quietBecause: 'the flush completes a moment later, unless the process dies first',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -32,8 +32,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p1-leader-votes-before-flush',
-    title: 'the leader counts its own vote before its own disk has it',
-    quietBecause: 'the other vote of the quorum is nearly always the later one',
+    title: 'the leader counts its own vote before its own flush completes',
+    quietBecause: 'the follower’s vote nearly always arrives after that flush',
     edits: [
       edit(
         consensus('leader/phase2.ts'),
@@ -45,7 +45,7 @@ export const FLUSH_MUTANTS = [
   mutant({
     id: 'p1-token-of-the-step-before',
     title: 'a reply waits for the writes of earlier steps and not for those of its own',
-    quietBecause: 'under load an earlier flush is under way anyway, and holds the reply back',
+    quietBecause: 'under load an earlier flush is in progress anyway, and delays the reply',
     edits: [
       edit(
         consensus('outbox.ts'),
@@ -56,14 +56,14 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p1-applies-before-flush',
-    title: 'a slot is applied, and answered, when it is chosen, flushed here or not',
-    quietBecause: 'a quorum has it; only an image of the applied state could get ahead of the log',
+    title: 'a chosen slot is applied and answered before it is flushed locally',
+    quietBecause: 'a quorum has the slot, and only a checkpoint could get ahead of the local log',
     edits: [edit(consensus('acceptor.ts'), 'if (held.token > outbox.durableToken) break;', '')],
   }),
   mutant({
     id: 'p2-prepare-before-flush',
-    title: "a candidate's Prepare leaves before its own promise is on its disk",
-    quietBecause: 'the ballot is used twice only when the process dies within that flush and stands again',
+    title: 'a candidate sends Prepare before its own promise is flushed',
+    quietBecause: 'the ballot is reused only if the process dies during that flush and runs for election again',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -74,8 +74,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p2-own-ballot-again',
-    title: 'after a restart a node stands with the ballot that it had before',
-    quietBecause: 'it takes a restart of a node that led or stood, and an election before anybody else stands',
+    title: 'after a restart a node runs for election with the ballot that it used before',
+    quietBecause: 'a leader or candidate has to restart, and run for election before any other node does',
     edits: [
       edit(
         consensus('election.ts'),
@@ -91,8 +91,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p2-promise-by-accept-not-written',
-    title: 'an accept at a higher ballot raises the promise in memory alone',
-    quietBecause: 'without loss a Prepare, whose promise is written, comes before every accept',
+    title: 'an Accept with a higher ballot raises the promise only in memory',
+    quietBecause: 'without message loss every Accept follows a Prepare, whose promise is written',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -103,8 +103,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p3-replay-stops-at-a-gap',
-    title: 'at start the log is read up to its first gap',
-    quietBecause: 'without loss a log has no gaps, and without restarts it is not read',
+    title: 'at startup the log is read only up to its first gap',
+    quietBecause: 'without message loss a log has no gaps, and without restarts it is not read',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -115,8 +115,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p3-older-ballots-forgotten',
-    title: 'at start only what was accepted at the promised ballot is read',
-    quietBecause: 'without restarts the log is not read, and mostly the last ballot wrote it all',
+    title: 'at startup only entries accepted at the promised ballot are read',
+    quietBecause: 'without restarts the log is not read, and usually the last ballot wrote all of it',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -127,7 +127,7 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p12-batch-in-two-writes',
-    title: 'the writes of a step are two commits, and the first of them releases the replies',
+    title: 'the writes of one step are split into two commits, and the first commit releases the replies',
     quietBecause: 'the second commit follows at once, unless the process dies in between',
     edits: [
       edit(
@@ -144,8 +144,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p3-old-copy-votes',
-    title: 'a member votes before others have said that its disk is no older copy',
-    quietBecause: 'disks are what their owners left',
+    title: 'a member votes before its peers have confirmed that its disk is not an old copy',
+    quietBecause: 'no disk is rolled back',
     edits: [
       edit(consensus('disk-check.ts'), 'if (this.hasPassed) return true;', 'if (this.flushes >= 0) return true;'),
     ],
@@ -153,8 +153,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p12-later-flush-vouches',
-    title: 'a flush that is done counts for those before it, which may still be under way',
-    quietBecause: 'most disks finish in order',
+    title: 'a completed flush also counts for earlier flushes, which may still be in progress',
+    quietBecause: 'most disks complete flushes in order',
     edits: [
       edit(
         consensus('outbox.ts'),
@@ -166,8 +166,8 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p13-disk-answers-first',
-    title: 'the simulated disk says done when a batch is queued, and not when it is durable',
-    quietBecause: 'a batch that is queued gets durable, unless there is a crash',
+    title: 'the simulated disk acknowledges a batch when it is queued, before it is durable',
+    quietBecause: 'a queued batch becomes durable unless there is a crash',
     edits: [
       edit(
         DISK,
@@ -179,7 +179,7 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p13-disk-keeps-all',
-    title: 'a crash of the simulated disk keeps what was queued: no run loses anything, and simulations prove nothing',
+    title: 'a crash of the simulated disk keeps queued writes, so no run loses data and simulations prove nothing',
     quietBecause: 'nothing crashes',
     edits: [
       edit(
@@ -192,7 +192,7 @@ export const FLUSH_MUTANTS = [
   }),
   mutant({
     id: 'p16-failed-flush-ignored',
-    title: 'after a failed flush a replica goes on as if it had been done',
+    title: 'a replica treats a failed flush as successful',
     quietBecause: 'no flush fails',
     edits: [
       edit(

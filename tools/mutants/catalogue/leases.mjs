@@ -1,4 +1,4 @@
-// P8: worker leases, of deposed leaders, under pauses and drift.
+// P8: bugs in worker leases that show with deposed leaders, pauses and clock drift.
 import { edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SCHEDULER, SCHEDULER, tests, testsNamed } from '../places.mjs';
 
@@ -26,8 +26,8 @@ const QUIET_AGENT = [FAULT_FREE_SCHEDULER];
 export const LEASE_MUTANTS = [
   mutant({
     id: 'p8-newest-heartbeat-acknowledged',
-    title: 'a round of confirmation acknowledges the newest heartbeat, which may have come after the round began',
-    quietBecause: 'there is one leader, so that an old confirmation is as good as a new one',
+    title: 'a confirmation round acknowledges the newest heartbeat, which may have arrived after the round started',
+    quietBecause: 'with a single leader, an old confirmation is as good as a new one',
     edits: [
       edit(
         HUB,
@@ -44,15 +44,15 @@ export const LEASE_MUTANTS = [
   mutant({
     id: 'p8-lost-without-confirmation',
     title: 'a leader declares attempts lost without being confirmed by a quorum',
-    quietBecause: 'there is one leader, and what it did not hear nobody heard',
+    quietBecause: 'a single leader receives every heartbeat',
     edits: [edit(DECLARER, 'await this.modules.confirm();', '')],
     dies: IN_GROUP,
     quiet: QUIET_GROUP,
   }),
   mutant({
     id: 'p8-old-verdict-stands',
-    title: 'what was silent before the confirmation is declared lost, though it was heard meanwhile',
-    quietBecause: 'who is silent for so long stays silent',
+    title: 'attempts are declared lost although a heartbeat arrived while the leader was being confirmed',
+    quietBecause: 'a worker that has been silent until its timeout stays silent',
     edits: [
       edit(
         DECLARER,
@@ -66,7 +66,7 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-paused-leader-blames',
-    title: 'a leader that was paused counts its own absence as the silence of its workers',
+    title: 'a leader that was paused counts the pause as missed heartbeats of its workers',
     quietBecause: 'no leader is paused',
     edits: [
       edit(
@@ -80,8 +80,8 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-lease-from-the-newest-sent',
-    title: 'an acknowledgement extends the lease from the newest heartbeat, not from the one that it answers',
-    quietBecause: 'an answer comes before the next heartbeat is sent',
+    title: 'an acknowledgement extends the lease from the newest heartbeat instead of the acknowledged heartbeat',
+    quietBecause: 'each acknowledgement arrives before the next heartbeat is sent',
     edits: [
       edit(
         HEARTBEATS,
@@ -94,8 +94,8 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-lease-of-a-deposed-leader',
-    title: 'an acknowledgement of a lower ballot than one that was seen extends the lease',
-    quietBecause: 'there is one leader',
+    title: 'an acknowledgement extends the lease although the worker has seen a higher ballot',
+    quietBecause: 'there is only one leader',
     edits: [
       edit(
         HEARTBEATS,
@@ -108,17 +108,15 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-lease-without-margin',
-    title:
-      'a worker goes on to the last moment of its lease: drift, and the time that ending takes, are the next one’s',
-    quietBecause: 'no lease lapses',
+    title: 'a worker uses its whole lease, with no margin for clock drift and for stopping its attempts',
+    quietBecause: 'no lease expires',
     edits: [edit(LEASE, 'return Math.max(1, lostAfterMs - marginMs);', 'return Math.max(1, lostAfterMs);')],
     dies: IN_WORKER,
     quiet: QUIET_WORKER,
   }),
   mutant({
     id: 'p8-guard-revives-a-lapsed-lease',
-    title:
-      'a guard that was frozen takes a heartbeat that was told late for a renewal of leases that have lapsed meanwhile',
+    title: 'a guard that was frozen lets a delayed heartbeat renew leases that have already expired',
     quietBecause: 'no guard is frozen',
     edits: [edit(GUARD, 'this.#endLapsed(Math.max(atMs, this.modules.clock.monotonicMs()));', '')],
     dies: IN_AGENT,
@@ -126,8 +124,8 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-late-order-runs',
-    title: 'a guard launches an order whose lease has lapsed while it lay in the socket',
-    quietBecause: 'no order lies in the socket for so long',
+    title: 'a guard launches an order whose lease expired while the order waited in the socket',
+    quietBecause: 'no order waits in the socket until its lease expires',
     edits: [
       edit(GUARD, 'this.#endLapsed(this.modules.clock.monotonicMs());\n    for (const lease of', 'for (const lease of'),
     ],
@@ -136,7 +134,7 @@ export const LEASE_MUTANTS = [
   }),
   mutant({
     id: 'p8-gap-forgotten',
-    title: 'an agent starts what was assigned before a gap in its heartbeats that was as long as the lease',
+    title: 'an agent starts an attempt that was assigned before a heartbeat gap as long as the lease',
     quietBecause: 'heartbeats have no such gap',
     edits: [
       edit(

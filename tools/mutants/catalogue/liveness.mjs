@@ -1,10 +1,10 @@
-// P17, P18, P19, P20: what no longer moves.
+// P17, P18, P19, P20: liveness bugs, where the cluster stops making progress.
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 export const LIVENESS_MUTANTS = [
   mutant({
     id: 'p17-unwell-leader-stays',
-    title: 'a leader whose disk hangs keeps the lead',
+    title: 'a leader whose disk hangs stays leader',
     quietBecause: 'no disk hangs',
     edits: [
       edit(
@@ -17,7 +17,7 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p17-unwell-node-stands',
-    title: 'a node whose disk hangs stands for election',
+    title: 'a node whose disk hangs runs for election',
     quietBecause: 'no disk hangs',
     edits: [
       edit(
@@ -30,8 +30,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p18-deposes-a-happy-leader',
-    title: 'who cannot hear the leader takes over, though others say that it serves them',
-    quietBecause: 'all hear the leader',
+    title: 'a node that cannot reach the leader takes over, although other nodes report a working leader',
+    quietBecause: 'every node reaches the leader',
     edits: [
       edit(consensus('election.ts'), 'for (const reply of this.replies.values()) if (reply.happy) return false;', ''),
     ],
@@ -39,8 +39,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p18-happy-by-hearsay',
-    title: 'a follower is happy when anybody who follows the same leader is happy',
-    quietBecause: 'all hear the leader; else the orphans keep each other happy for ever',
+    title: 'a follower considers its leader alive if any other follower of that leader does',
+    quietBecause: 'every node reaches the leader; only followers that lose it keep reassuring each other forever',
     edits: [
       edit(
         consensus('election.ts'),
@@ -52,8 +52,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p18-stands-without-a-quorum',
-    title: 'a node stands though it hears too few',
-    quietBecause: 'all hear all',
+    title: 'a node runs for election although it reaches less than a quorum',
+    quietBecause: 'all nodes reach each other',
     edits: [
       edit(
         consensus('election.ts'),
@@ -65,8 +65,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p19-fetch-never-asked-again',
-    title: 'a fetch whose answer is lost is waited for, for ever',
-    quietBecause: 'no answer is lost',
+    title: 'a fetch whose response is lost is never retried',
+    quietBecause: 'no response is lost',
     edits: [
       edit(
         consensus('catchup.ts'),
@@ -77,21 +77,21 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p19-one-chunk-a-lag',
-    title: 'a replica that lags fetches one chunk, and the next when it has lagged for a while again',
-    quietBecause: 'nobody lags by more than a chunk',
+    title: 'a lagging replica fetches one chunk, and waits for the lag timeout again before the next',
+    quietBecause: 'no replica lags by more than one chunk',
     edits: [edit(consensus('catchup.ts'), 'if (progressed) return this.start(from);', 'if (progressed) return;')],
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
     id: 'p19-always-the-same-peer',
-    title: 'a fetch that got no answer is sent to the same peer again',
+    title: 'an unanswered fetch is always retried at the same peer',
     quietBecause: 'every peer answers',
     edits: [edit(consensus('catchup.ts'), 'return able[this.nextPeer % Math.max(1, able.length)];', 'return able[0];')],
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
     id: 'p20-prepare-sent-once',
-    title: 'a Prepare that gets no answer is not sent again, and the candidate waits for ever',
+    title: 'an unanswered Prepare is not resent, and the candidate waits forever',
     quietBecause: 'no message is lost',
     edits: [
       edit(
@@ -103,7 +103,7 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p20-accept-sent-once',
-    title: 'an accept that gets no answer is not sent again',
+    title: 'an unanswered Accept is not resent',
     quietBecause: 'no message is lost',
     edits: [
       edit(
@@ -115,7 +115,7 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p20-confirm-sent-once',
-    title: 'a question for confirmation that gets no answer is not sent again: no read is answered any more',
+    title: 'an unanswered confirmation request is not resent, so all later reads hang',
     quietBecause: 'no message is lost',
     edits: [
       edit(
@@ -139,7 +139,7 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p20-gone-peers-stay-gone',
-    title: 'an unhappy node waits for nobody whose connection ever broke, and never counts them again',
+    title: 'elections permanently ignore any peer whose connection has ever broken',
     quietBecause: 'no connection breaks',
     edits: [
       edit(
@@ -152,8 +152,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p20-transfer-never-ends',
-    title: 'a leader whose successor does not take over takes no proposals any more',
-    quietBecause: 'who is asked to take over does',
+    title: 'a leader whose successor does not take over refuses proposals forever',
+    quietBecause: 'every leadership transfer succeeds',
     edits: [
       edit(
         consensus('leader/transfer.ts'),
@@ -165,9 +165,8 @@ export const LIVENESS_MUTANTS = [
   }),
   mutant({
     id: 'p20-trimmed-slots-not-acknowledged',
-    title:
-      'an acceptor says nothing of slots that it has trimmed, and a leader that needs its vote for them waits for ever',
-    quietBecause: 'no leader proposes again what others have trimmed',
+    title: 'an acceptor does not acknowledge trimmed slots, so a leader that needs its vote for them waits forever',
+    quietBecause: 'no leader proposes a slot again after others have trimmed it',
     edits: [edit(consensus('acceptor.ts'), 'slots.push(slot);', 'if (slot > this.trimmed) slots.push(slot);')],
   }),
 ];

@@ -1,14 +1,14 @@
-// P11: changes of who is in the group.
+// P11: bugs in membership changes.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } from '../places.mjs';
 
 const TESTS = tests('libs/consensus', 'members.spec', 'members.properties.spec');
-/** No member comes or goes where nothing is injected: the test of growing and shrinking does it without faults. */
+/** A fault-free simulation never changes members, so the test of growing and shrinking is the quiet check. */
 const MEMBERS = {
   dies: [SIMULATOR, TESTS],
   quiet: [FAULT_FREE_SIMULATOR, testsNamed('libs/consensus', 'members grow from one to five', 'members.spec')],
 };
-/** What takes several coincidences, which a test arranges. */
+/** For bugs that need several coincidences. The unit tests arrange those, so they run before the simulator. */
 const COINCIDENCES = { ...MEMBERS, dies: [TESTS, SIMULATOR] };
 const MEMBERSHIP_SYNC = consensus('membership-sync.ts');
 const MEMBERSHIP = consensus('membership.ts');
@@ -21,8 +21,8 @@ const NOTHING_ABOVE =
 export const MEMBER_MUTANTS = [
   mutant({
     id: 'p11-new-members-promise-nothing',
-    title: 'a leader goes on with new members before they have promised: what one of them had accepted is lost',
-    quietBecause: 'none of them was with another leader before',
+    title: 'a leader continues with new members before they have promised, and loses values that they had accepted',
+    quietBecause: 'no new member has accepted values from another leader',
     ...MEMBERS,
     edits: [
       edit(
@@ -34,8 +34,8 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-former-members-let-go-at-once',
-    title: 'who has left ends before the present members know for good that they are it',
-    quietBecause: 'no member forgets in a crash',
+    title: 'a removed member exits before a quorum of the new members has durably stored the change',
+    quietBecause: 'no member loses the change in a crash',
     ...MEMBERS,
     edits: [
       edit(
@@ -48,7 +48,7 @@ export const MEMBER_MUTANTS = [
   mutant({
     id: 'p11-goes-on-above-a-change',
     title:
-      'a leader goes on proposing while other members are not chosen yet: votes that are open are counted by the wrong ones',
+      'a leader keeps proposing before a membership change is chosen, so votes are counted in the wrong member set',
     quietBecause: 'nothing is proposed in those milliseconds, or all members vote for it',
     ...MEMBERS,
     edits: [
@@ -59,8 +59,7 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-recovers-above-a-change',
-    title:
-      'a new leader takes what was accepted above a set of members for its own to propose, as if those before were still the members',
+    title: 'a new leader proposes recovered values above a membership change, using the old member set',
     quietBecause: 'no leader dies while it changes the members',
     ...COINCIDENCES,
     edits: [
@@ -71,8 +70,8 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-votes-without-a-state',
-    title: 'who joins a restored group gets its vote before it has anything of what the group began with',
-    quietBecause: 'a group that began with nothing has all of it in the log',
+    title: 'a node that joins a restored group becomes a voter before it has the restored state',
+    quietBecause: 'a group that started empty has its whole state in the log',
     ...MEMBERS,
     dies: [tests('libs/consensus', 'learners.spec')],
     edits: [
@@ -85,8 +84,8 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-hearsay-is-in-force',
-    title: 'a member counts by a set that it has only heard of, before its log has reached it',
-    quietBecause: 'everybody has the log by then',
+    title: 'a member uses a member set that a peer reported, before its own log has reached that change',
+    quietBecause: 'every member has the log entry by then',
     ...MEMBERS,
     edits: [
       edit(
@@ -98,8 +97,8 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-known-before-flush',
-    title: 'a member says that it knows who the members are before that is on its disk',
-    quietBecause: 'no process dies in that moment',
+    title: 'a member reports that it knows the member set before that set is flushed',
+    quietBecause: 'no process dies at that moment',
     ...MEMBERS,
     edits: [
       edit(
@@ -111,15 +110,15 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-snapshot-without-members',
-    title: 'who installs a snapshot goes on with the members that it knew before',
-    quietBecause: 'nothing is installed',
+    title: 'a node that installs a snapshot keeps its old member set',
+    quietBecause: 'no snapshot is installed',
     ...MEMBERS,
     edits: [edit(REPLICA, 'if (input.members !== undefined) this.env.membership.install(input.members);', '')],
   }),
   mutant({
     id: 'p11-promise-of-a-former-member',
-    title: 'a candidate counts the promises of those who were members when it began to stand',
-    quietBecause: 'nobody stands with a log that lacks a change of members',
+    title: 'a candidate counts promises from nodes that stopped being voters during its candidacy',
+    quietBecause: 'no candidate’s log lacks a membership change',
     ...COINCIDENCES,
     edits: [
       edit(
@@ -131,29 +130,29 @@ export const MEMBER_MUTANTS = [
   }),
   mutant({
     id: 'p11-former-members-confirm-reads',
-    title: 'reads that were asked before a change of members are confirmed by those before it',
+    title: 'reads requested before a membership change are confirmed by the old members',
     quietBecause: 'no leader is deposed meanwhile',
     ...COINCIDENCES,
     edits: [edit(REPLICA, 'reads.restart();\n      leading.renewal', 'leading.renewal')],
   }),
   mutant({
     id: 'p11-votes-for-its-predecessor',
-    title: 'who joins under the name of a member that is gone takes itself for that one while it reads the log',
-    quietBecause: 'it is a learner again before anybody asks for its vote',
+    title: 'a node that joins under a removed member’s id takes itself for that member while it replays the log',
+    quietBecause: 'it is a learner again before its vote is requested',
     ...COINCIDENCES,
     edits: [edit(MEMBERSHIP, 'this.indexes.has(this.self) && !this.hasPredecessor;', 'this.indexes.has(this.self);')],
   }),
   mutant({
     id: 'p11-successor-is-counted',
-    title: 'a leader that lags counts the vote of a node that joined under the name of a member that is gone',
+    title: 'a lagging leader counts the vote of a node that joined under a removed member’s id',
     quietBecause: 'no leader lags',
     ...COINCIDENCES,
     edits: [edit(consensus('admission.ts'), 'if (!VOTES.has(body.type) && membership', 'if (membership')],
   }),
   mutant({
     id: 'p11-successor-ends',
-    title: 'who joined under the name of a member that is gone ends when one that was away takes it for a stranger',
-    quietBecause: 'nobody is away',
+    title: 'a node that joined under a removed member’s id exits when an outdated member does not recognize it',
+    quietBecause: 'no member misses a membership change',
     ...MEMBERS,
     edits: [
       edit(

@@ -6,8 +6,8 @@ const READS = consensus('leader/reads.ts');
 export const READ_MUTANTS = [
   mutant({
     id: 'p7-confirmed-by-a-minority',
-    title: 'a read is confirmed by one member less than a quorum',
-    quietBecause: 'there is one leader, so that it needn’t ask anybody',
+    title: 'a read is confirmed by one member fewer than a quorum',
+    quietBecause: 'a single leader is up to date without asking other members',
     edits: [
       edit(
         READS,
@@ -19,8 +19,8 @@ export const READ_MUTANTS = [
   }),
   mutant({
     id: 'p7-joins-the-round-under-way',
-    title: 'a read joins the round of confirmations that was sent before it came',
-    quietBecause: 'there is one leader, so that old confirmations are as good as new ones',
+    title: 'a read joins a confirmation round that started before the read arrived',
+    quietBecause: 'with a single leader, an old confirmation is as good as a new one',
     edits: [
       edit(
         READS,
@@ -32,15 +32,15 @@ export const READ_MUTANTS = [
   }),
   mutant({
     id: 'p7-confirmation-of-any-round',
-    title: 'a confirmation counts for the present round, whichever round it answers',
-    quietBecause: 'there is one leader, so that old confirmations are as good as new ones',
+    title: 'a confirmation counts for the current round, whichever round it answers',
+    quietBecause: 'with a single leader, an old confirmation is as good as a new one',
     edits: [edit(READS, 'this.round?.number === confirmRound', 'this.round !== undefined')],
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
     id: 'p7-confirmed-below-promise',
     title: 'an acceptor confirms a leader though it has promised a higher ballot',
-    quietBecause: 'a deposed leader hears of its successor before it asks for a confirmation',
+    quietBecause: 'a deposed leader learns of its successor before it requests a confirmation',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -52,8 +52,8 @@ export const READ_MUTANTS = [
   }),
   mutant({
     id: 'p7-promise-above-the-ballot',
-    title: 'the promise of the follower that asks for a read counts though a higher leader has it',
-    quietBecause: 'there is one leader, so that nobody has promised more',
+    title: 'a follower that requests a read counts as confirming the leader, although it has promised a higher ballot',
+    quietBecause: 'with a single leader, no node has promised a higher ballot',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -65,8 +65,8 @@ export const READ_MUTANTS = [
   }),
   mutant({
     id: 'p7-new-leader-answers-at-once',
-    title: 'a new leader confirms reads before all that it recovered is chosen',
-    quietBecause: 'without a change of leaders nothing has to be recovered',
+    title: 'a new leader confirms reads before all its recovered slots are chosen',
+    quietBecause: 'without a leader change nothing has to be recovered',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -77,8 +77,9 @@ export const READ_MUTANTS = [
   }),
   mutant({
     id: 'p7-read-at-applied',
-    title: 'a read is answered from what is applied when it is confirmed, not from what was chosen when it was asked',
-    quietBecause: 'what is acknowledged is applied, but for a new leader that still applies what it recovered',
+    title: 'a confirmed read is answered without waiting until its read index is applied',
+    quietBecause:
+      'acknowledged writes are already applied, except on a new leader that is still applying recovered slots',
     edits: [
       edit(
         READS,

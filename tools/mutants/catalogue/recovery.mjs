@@ -1,11 +1,11 @@
-// P4, P5, P6: phase 1, votes, and what a follower takes for chosen.
+// P4, P5, P6: bugs in phase 1, in counting votes, and in how a follower learns chosen values.
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 export const RECOVERY_MUTANTS = [
   mutant({
     id: 'p4-part-of-a-promise',
-    title: 'a promise in several chunks counts with its first one',
-    quietBecause: 'promises have one chunk, unless much was open when the leader died',
+    title: 'a promise in several chunks counts as soon as one chunk has arrived',
+    quietBecause: 'a promise has one chunk, unless many slots were open when the leader died',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -16,8 +16,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p4-fills-below-chosen',
-    title: 'a candidate recovers from what it knows chosen itself, not from the highest that its quorum knows',
-    quietBecause: 'without loss all know the same slots chosen, or nearly',
+    title: 'a candidate recovers from its own highest chosen slot instead of the highest in its quorum',
+    quietBecause: 'without message loss all members know nearly the same chosen slots',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -28,8 +28,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p4-most-reported-wins',
-    title: 'the value that more acceptors report wins over the one of the highest ballot',
-    quietBecause: 'two values for a slot take two leaders that both got it only to some',
+    title: 'the value that more acceptors report wins over the value with the highest ballot',
+    quietBecause: 'a slot has two values only if two leaders each reached just some acceptors',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -42,7 +42,7 @@ export const RECOVERY_MUTANTS = [
   mutant({
     id: 'p4-first-reported-wins',
     title: 'the value that is reported first wins, whatever its ballot',
-    quietBecause: 'two values for a slot take two leaders that both got it only to some',
+    quietBecause: 'a slot has two values only if two leaders each reached just some acceptors',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -53,7 +53,7 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p4-recovery-ends-at-a-hole',
-    title: 'what was accepted above a hole is not recovered',
+    title: 'values accepted above a hole in the log are not recovered',
     quietBecause: 'holes come from accepts that were lost as the leader died',
     edits: [
       edit(
@@ -65,8 +65,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p4-own-log-not-asked',
-    title: 'a candidate recovers from the promises of others, without its own log',
-    quietBecause: 'without loss the others hold the same',
+    title: 'a candidate recovers from its peers’ promises and ignores its own log',
+    quietBecause: 'without message loss the peers hold the same entries',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -78,7 +78,7 @@ export const RECOVERY_MUTANTS = [
   mutant({
     id: 'p5-votes-of-any-ballot',
     title: 'a leader counts votes that were given to an earlier ballot of its own',
-    quietBecause: 'a node has to lose the lead and win it again while a vote for its old ballot is still on its way',
+    quietBecause: 'a node has to lose leadership and win it again while a vote for its old ballot is in flight',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -91,7 +91,7 @@ export const RECOVERY_MUTANTS = [
   mutant({
     id: 'p5-promises-of-any-ballot',
     title: 'a candidate counts promises that were given to an earlier ballot of its own',
-    quietBecause: 'a node has to stand twice while a promise for its old ballot is still on its way',
+    quietBecause: 'a node has to run for election twice while a promise for its old ballot is in flight',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -103,8 +103,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p5-accepts-below-promise',
-    title: 'an acceptor takes an accept of a ballot below its promise, when it holds nothing there',
-    quietBecause: 'accepts of an old leader have to arrive after the promise to a new one',
+    title: 'an acceptor accepts a ballot below its promise if the slot is empty',
+    quietBecause: 'an old leader’s Accept has to arrive after the promise to a new leader',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -125,8 +125,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p6-own-value-is-the-chosen-one',
-    title: 'a follower that hears that a slot is chosen applies what it holds there, of whatever ballot',
-    quietBecause: 'without a change of leaders nobody holds an old value',
+    title: 'a follower that learns that a slot is chosen applies its own value for that slot, whatever its ballot',
+    quietBecause: 'without a leader change no follower holds an old value',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -138,8 +138,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p6-fetched-value-ignored',
-    title: 'a fetched entry is not written where something is held already',
-    quietBecause: 'without a change of leaders what is held is the same',
+    title: 'a fetched entry is not written if the slot already holds a value',
+    quietBecause: 'without a leader change the two values are the same',
     edits: [
       edit(
         consensus('acceptor.ts'),
@@ -151,8 +151,8 @@ export const RECOVERY_MUTANTS = [
   mutant({
     id: 'p4-those-ahead-counted',
     title:
-      'a candidate that goes on without what those ahead know chosen counts them all the same, though they report less',
-    quietBecause: 'nobody lacks what all others have trimmed',
+      'a candidate that cannot catch up with acceptors ahead of it still counts their promises, which omit chosen slots',
+    quietBecause: 'no node lacks slots that all others have trimmed',
     edits: [
       edit(
         consensus('leader/phase1.ts'),
@@ -163,7 +163,7 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p4-chunks-of-two-promises',
-    title: 'chunks of two promises of one acceptor, cut in different places, are put together',
+    title: 'chunks from two differently split promises of one acceptor are combined',
     quietBecause: 'promises have one chunk, and are sent once',
     edits: [
       edit(
@@ -175,8 +175,8 @@ export const RECOVERY_MUTANTS = [
   }),
   mutant({
     id: 'p5-learner-votes',
-    title: 'what a learner acknowledged counts as a vote',
-    quietBecause: 'voters acknowledge the same',
+    title: 'a learner’s acknowledgement counts as a vote',
+    quietBecause: 'the voters acknowledge the same entries',
     edits: [
       edit(
         consensus('leader/phase2.ts'),

@@ -1,4 +1,4 @@
-// P21: what is due when. P22: limits of queues.
+// P21: bugs in delays, deadlines and retries. P22: bugs in queue limits.
 import { edit, mutant } from '../mutant.mjs';
 import { testsNamed, tests } from '../places.mjs';
 
@@ -20,7 +20,7 @@ const STAMPS = {
 export const SCHEDULER_RULE_MUTANTS = [
   mutant({
     id: 'p21-deadline-after-the-start',
-    title: 'a deadline for the start also ends a job that had started and was lost',
+    title: 'the start deadline also expires a job that had started and was lost',
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
@@ -33,8 +33,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-wait-before-deadline',
-    title: 'a job that is due for its start and past its deadline starts',
-    quietBecause: 'the log is told of each time as it comes, unless there was no leader for a while',
+    title: 'a waiting job becomes ready although its start deadline has also passed',
+    quietBecause: 'the log’s time advances promptly, unless there was no leader for a while',
     edits: [
       edit(
         jobs('features/jobs/transitions.ts'),
@@ -46,8 +46,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-expired-job-assigned',
-    title: 'a job is assigned after its deadline, as long as the log was not told of it',
-    quietBecause: 'it is told within milliseconds',
+    title: 'a job is assigned after its deadline if the log has not expired it yet',
+    quietBecause: 'the log expires the job within milliseconds',
     edits: [
       edit(
         jobs('features/placement/assign-jobs.ts'),
@@ -59,8 +59,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-one-try-too-many',
-    title: 'a job fails one time more than its policy allows',
-    quietBecause: 'no job fails so often',
+    title: 'a job gets one more attempt than its retry policy allows',
+    quietBecause: 'no job uses up its attempts',
     edits: [
       edit(
         jobs('features/jobs/transitions.ts'),
@@ -73,7 +73,7 @@ export const SCHEDULER_RULE_MUTANTS = [
   mutant({
     id: 'p21-cancelled-job-retried',
     title: 'a job that is being cancelled runs again when its attempt fails',
-    quietBecause: 'what is cancelled ends as cancelled, unless it fails on its own in that moment',
+    quietBecause: 'a cancelled attempt ends as cancelled, unless it fails by itself at that moment',
     edits: [
       edit(
         jobs('features/jobs/transitions.ts'),
@@ -85,15 +85,15 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-jitter-beyond-the-longest-wait',
-    title: 'jitter is added to a wait, beyond the longest that was allowed',
-    quietBecause: 'nobody measures waits so exactly',
+    title: 'jitter is added to a backoff instead of subtracted, which exceeds the maximum delay',
+    quietBecause: 'ordinary tests do not measure delays that precisely',
     edits: [edit(jobs('features/jobs/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
     ...TIME,
   }),
   mutant({
     id: 'p21-timer-outlives-its-wait',
     title: 'a job that is cancelled while it waits keeps its timer',
-    quietBecause: 'it only fires when its time comes',
+    quietBecause: 'the stale timer has no effect until it is due',
     edits: [
       edit(
         jobs('features/jobs/state/job-table.ts'),
@@ -106,8 +106,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-one-more-than-the-limit',
-    title: 'a queue runs one more than it may',
-    quietBecause: 'it is seldom full, and one more is not noticed',
+    title: 'a queue runs one job more than its limit',
+    quietBecause: 'a queue is rarely full, and one extra job goes unnoticed',
     edits: [
       edit(
         jobs('features/queues/queue-entry.ts'),
@@ -119,7 +119,7 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-lost-attempt-holds-its-key',
-    title: 'an attempt that is lost holds the limit of its key for ever',
+    title: 'a lost attempt counts against its key’s limit forever',
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
@@ -132,7 +132,7 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-bucket-full-too-soon',
-    title: 'a bucket that lacks a part of a millisecond counts as full',
+    title: 'a token bucket counts as full a fraction of a millisecond early',
     quietBecause: 'rates divide seconds evenly',
     edits: [
       edit(
@@ -145,7 +145,7 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-new-rate-fills-the-bucket',
-    title: 'whoever changes a rate gives the queue a burst',
+    title: 'changing a queue’s rate refills its token bucket',
     quietBecause: 'rates are set once',
     edits: [
       edit(
@@ -158,8 +158,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-no-displacement-within-a-key',
-    title: 'a higher priority waits behind what of its key came before and has not started',
-    quietBecause: 'jobs of a key have one priority',
+    title: 'a job waits behind earlier, unstarted jobs of its key although it has a higher priority',
+    quietBecause: 'all jobs of a key have the same priority',
     edits: [
       edit(
         jobs('features/queues/key-groups.ts'),
@@ -184,8 +184,8 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-plan-forgets-what-is-proposed',
-    title: 'the planner proposes more of a queue than its limit lets start, as long as the log has not answered',
-    quietBecause: 'apply refuses what is too much',
+    title: 'the planner ignores its pending proposals and so exceeds a queue’s limit',
+    quietBecause: 'the state machine refuses the excess assignments',
     edits: [
       edit(
         'libs/scheduling/src/planner.ts',
@@ -198,8 +198,9 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-stamps-follow-a-clock-set-ahead',
-    title: 'a leader whose wall clock is set an hour ahead stamps an hour ahead, and no wait ends for an hour',
-    quietBecause: 'nobody sets a clock',
+    title:
+      'a leader whose wall clock is set an hour ahead stamps that time into the log, and no delay ends for an hour',
+    quietBecause: 'no clock is changed',
     edits: [
       edit(
         'apps/coordinator/src/kernel/leadership/stamp-clock.ts',
@@ -211,15 +212,15 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p21-a-jump-confirmed-by-old-words',
-    title: 'what peers said before a clock jumped counts as their agreement',
-    quietBecause: 'nobody sets a clock',
+    title: 'times that peers reported before a clock jump count as confirming the jump',
+    quietBecause: 'no clock is changed',
     edits: [edit('apps/coordinator/src/kernel/leadership/stamp-clock.ts', ' && heardAtMs > sinceMs', '')],
     ...STAMPS,
   }),
   mutant({
     id: 'p22-remedy-by-the-limit',
-    title: 'the limit by key that explain names is one more than the limit, not one more than runs',
-    quietBecause: 'limits are never lowered below what runs',
+    title: 'explain suggests a per-key limit of the old limit plus one, instead of the running jobs plus one',
+    quietBecause: 'limits are never lowered below the number of running jobs',
     edits: [
       edit(
         'libs/scheduling/src/explain/queue-reasons.ts',
@@ -232,7 +233,7 @@ export const SCHEDULER_RULE_MUTANTS = [
   }),
   mutant({
     id: 'p22-nobody-is-ahead',
-    title: 'explain leaves out that others of the queue would take the room that its remedy makes',
+    title: 'explain omits that jobs ahead in the queue would take the room that its remedy creates',
     quietBecause: 'one job waits at a time',
     edits: [
       edit(

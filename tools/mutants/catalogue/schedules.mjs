@@ -1,4 +1,4 @@
-// P23: a nominal time that is lost, or decided twice; jobs of a schedule side by side.
+// P23: bugs that lose or duplicate a schedule's firing, or let its jobs overlap.
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -20,28 +20,28 @@ export const SCHEDULE_MUTANTS = [
   }),
   mutant({
     id: 'p23-proposal-of-another-definition',
-    title: 'times of a definition that was replaced are decided by the new one',
-    quietBecause: 'nobody changes a schedule in the moment at which it is due',
+    title: 'times computed from a replaced schedule definition are decided under the new one',
+    quietBecause: 'no schedule is changed at the moment it is due',
     edits: [edit(FIRE, 'schedule.revision === due.revision && ', '')],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-ahead-of-time',
-    title: 'a leader whose clock is ahead decides times that have not come',
+    title: 'a leader whose clock is ahead fires a schedule before its time',
     quietBecause: 'clocks agree',
     edits: [edit(FIRE, 'if (firingTimeMs(schedule.scheduleId, schedule.rules, time) > timeMs) return false;', '')],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-latest-in-each-portion',
-    title: 'of a long past, the newest time of each portion is caught up with, not the newest of all',
-    quietBecause: 'a leader is never away for so long that its past has two portions',
+    title: 'after a long outage, catch-up fires the newest time of each batch instead of only the newest of all',
+    quietBecause: 'no outage is long enough to need two batches',
     edits: [edit(FIRE, 'at === due.nominalMs.length - 1 && !due.more', 'at === due.nominalMs.length - 1')],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-retry-is-no-run',
-    title: 'a job that failed and waits for its next try does not count as one that runs',
+    title: 'a job that is waiting for a retry does not count as running for the overlap policy',
     quietBecause: 'no job fails',
     edits: [
       edit(
@@ -54,15 +54,15 @@ export const SCHEDULE_MUTANTS = [
   }),
   mutant({
     id: 'p23-next-beside-another',
-    title: 'what waits begins at the end of any job of its schedule, though another still runs',
-    quietBecause: 'there is never more than one, unless somebody triggers one beside it',
+    title: 'a buffered job starts when any job of its schedule finishes, although another is still running',
+    quietBecause: 'only one job runs at a time, unless a second is triggered by hand',
     edits: [edit(jobs('features/jobs/transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-active-ended-first',
-    title: 'a newer firing ends what runs before what waits, which so begins',
-    quietBecause: 'nothing waits where firings end each other, unless the policy was another before',
+    title: 'a new firing cancels the running job before the buffered job, which therefore starts',
+    quietBecause: 'a policy that cancels older jobs buffers none, unless the policy was changed',
     edits: [
       edit(
         jobs('features/schedules/firing.ts'),
@@ -94,7 +94,7 @@ export const SCHEDULE_MUTANTS = [
   }),
   mutant({
     id: 'p23-skipped-times-together',
-    title: 'of several times that one jump skips, cron runs one',
+    title: 'when a clock jump skips several times of a cron schedule, only one of them fires',
     quietBecause: 'no clock jumps',
     edits: [edit('libs/cron/src/cron-times.ts', 'atMs - startMs < minutes + own', 'atMs === startMs')],
     ...IN_CRON,

@@ -1,4 +1,4 @@
-// P9: what is applied twice.
+// P9: bugs that apply a command twice.
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -9,8 +9,8 @@ const QUIET_JOBS = [tests('libs/jobs', 'submit-jobs.spec', 'assign-jobs.spec', '
 export const SESSION_MUTANTS = [
   mutant({
     id: 'p9-forgotten-reply-applies-again',
-    title: 'a command whose reply was forgotten is applied again when its copy comes late',
-    quietBecause: 'no copy comes that late',
+    title: 'a command whose reply was evicted is applied again when a late duplicate arrives',
+    quietBecause: 'no duplicate arrives that late',
     edits: [edit(SESSIONS, 'if (sequence < session.forgottenBelow) return EVICTED;', '')],
     dies: IN_JOBS,
     quiet: QUIET_JOBS,
@@ -18,7 +18,7 @@ export const SESSION_MUTANTS = [
   mutant({
     id: 'p9-evicted-session-goes-on',
     title: 'a command of an older incarnation of a node is applied',
-    quietBecause: 'no coordinator restarts while its commands are under way',
+    quietBecause: 'no coordinator restarts while its commands are in flight',
     edits: [
       edit(SESSIONS, 'if (session !== undefined && origin.incarnation < session.incarnation) return undefined;', ''),
     ],
@@ -27,7 +27,7 @@ export const SESSION_MUTANTS = [
   }),
   mutant({
     id: 'p9-refusals-not-remembered',
-    title: 'a reply that refuses is not stored, so that its copy may be granted',
+    title: 'a refusal is not stored, so a duplicate of the command may succeed',
     quietBecause: 'no command is in the log twice',
     edits: [
       edit(
@@ -42,11 +42,11 @@ export const SESSION_MUTANTS = [
   mutant({
     id: 'p9-image-without-replies',
     title:
-      'an image of the state holds the sessions and none of their replies: what comes again after a restart is applied again',
-    quietBecause: 'nothing restarts from an image',
+      'a checkpoint holds the sessions but not their replies, so a command resent after a restart is applied again',
+    quietBecause: 'no node restarts from a checkpoint',
     edits: [edit(SESSIONS, 'lastUsedSlot, replies: [...this.replies.values()] };', 'lastUsedSlot, replies: [] };')],
     dies: IN_JOBS,
-    // Not submit-jobs.spec, which restores an image.
+    // submit-jobs.spec is left out, because it restores a checkpoint and would notice this mutant.
     quiet: [tests('libs/jobs', 'assign-jobs.spec', 'report-attempts.spec')],
   }),
   mutant({

@@ -1,4 +1,4 @@
-// P10: snapshots, trims, installs and prepares that meet.
+// P10: races between snapshots, log trimming, snapshot installation and elections.
 import { consensus, CORE_TESTS_FIRST, edit, mutant } from '../mutant.mjs';
 
 const ACCEPTOR = consensus('acceptor.ts');
@@ -7,8 +7,8 @@ const ORDER_OF_TRIM = "assert(ordered, 'I7 trim <= flushed image <= applied',";
 export const SNAPSHOT_MUTANTS = [
   mutant({
     id: 'p10-trims-what-no-image-holds',
-    title: 'the log is trimmed through what is applied, not through what the durable image holds',
-    quietBecause: 'the image is written a moment later, unless the process dies in between',
+    title: 'the log is trimmed through the applied slot instead of the durable checkpoint’s slot',
+    quietBecause: 'the checkpoint is written a moment later, unless the process dies first',
     edits: [
       edit(
         ACCEPTOR,
@@ -20,8 +20,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p10-old-values-below-a-snapshot',
-    title: 'an installed snapshot does not trim the log: what was accepted below it is still served as chosen',
-    quietBecause: 'nothing is installed, and what was accepted below is mostly what was chosen',
+    title: 'installing a snapshot does not trim the log, so values accepted below it are still served as chosen',
+    quietBecause: 'no snapshot is installed, and the accepted values are usually the chosen ones',
     edits: [
       edit(
         ACCEPTOR,
@@ -32,14 +32,14 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p10-install-forgets-what-is-above',
-    title: 'installing a snapshot forgets what was accepted above it',
-    quietBecause: 'nothing is installed, and others hold what is above',
+    title: 'installing a snapshot drops the entries accepted above it',
+    quietBecause: 'no snapshot is installed, and other members hold those entries',
     edits: [edit(consensus('log.ts'), 'if (old > slot) continue;', '')],
   }),
   mutant({
     id: 'p10-install-while-leading',
     title: 'a candidate becomes leader while its snapshot is being installed',
-    quietBecause: 'nothing is installed',
+    quietBecause: 'no snapshot is installed',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -56,8 +56,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p10-applies-while-installing',
-    title: 'a replica goes on applying while a snapshot takes the place of its state',
-    quietBecause: 'nothing is installed',
+    title: 'a replica keeps applying entries while a snapshot replaces its state',
+    quietBecause: 'no snapshot is installed',
     edits: [
       edit(ACCEPTOR, 'if (this.installing !== undefined) return;\n    while (this.applied', 'while (this.applied'),
     ],
@@ -66,7 +66,7 @@ export const SNAPSHOT_MUTANTS = [
   mutant({
     id: 'p10-overtaken-snapshot-installed',
     title: 'a snapshot is installed though the log has overtaken it meanwhile',
-    quietBecause: 'nothing is installed',
+    quietBecause: 'no snapshot is installed',
     edits: [
       edit(
         consensus('snapshot-fetch.ts'),
@@ -82,14 +82,14 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p4-trimmed-is-unknown',
-    title: 'an acceptor that lost its image reports the slots that it trimmed as if it had never heard of them',
-    quietBecause: 'no image is lost',
+    title: 'an acceptor that lost its checkpoint reports its trimmed slots as empty instead of chosen',
+    quietBecause: 'no checkpoint is lost',
     edits: [edit(ACCEPTOR, 'return Math.max(this.chosenThrough, this.trimmed);', 'return this.chosenThrough;')],
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
     id: 'p3-blank-twin-admitted',
-    title: 'a node that lost its disk is heard again under its old name',
+    title: 'a node that lost its disk is admitted again under its old id',
     quietBecause: 'no disk is lost',
     edits: [
       edit(
@@ -101,7 +101,7 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p3-identity-not-durable',
-    title: 'a peer counts before it is written down who it is',
+    title: 'a peer’s messages count before its identity is flushed',
     quietBecause: 'no disk is lost',
     edits: [
       edit(
@@ -114,7 +114,7 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p15-writes-without-room',
-    title: 'an acceptor without room on its disk promises and accepts all the same',
+    title: 'an acceptor whose disk is full still promises and accepts',
     quietBecause: 'no disk is full',
     edits: [
       edit(
@@ -131,8 +131,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p18-candidate-waits-for-a-snapshot',
-    title: 'a candidate that lacks what everybody trimmed holds on to its candidacy while it fetches a snapshot',
-    quietBecause: 'nobody lags behind the trim',
+    title: 'a candidate that lacks slots which all others have trimmed stays a candidate while it fetches a snapshot',
+    quietBecause: 'no node lags behind the trimmed log',
     edits: [
       edit(
         consensus('paxos-replica.ts'),
@@ -144,8 +144,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p19-broken-transfer-awaited',
-    title: 'a snapshot whose transfer broke off is waited for, for ever',
-    quietBecause: 'no transfer breaks off',
+    title: 'a replica waits forever for a snapshot whose transfer failed',
+    quietBecause: 'no transfer fails',
     edits: [
       edit(
         consensus('snapshot-fetch.ts'),
@@ -156,8 +156,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p10-gap-not-closed',
-    title: 'after a crash between install and trim, what the log holds below the image counts as chosen',
-    quietBecause: 'no process dies in that moment',
+    title: 'after a crash between install and trim, log entries below the checkpoint count as chosen',
+    quietBecause: 'no process dies at that moment',
     edits: [
       edit(
         ACCEPTOR,
@@ -169,8 +169,8 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p10-trims-while-installing',
-    title: 'the log is trimmed while a snapshot takes the place of the image that allowed it',
-    quietBecause: 'nothing is installed',
+    title: 'the log is trimmed while a snapshot replaces the checkpoint that allowed the trim',
+    quietBecause: 'no snapshot is installed',
     edits: [
       edit(
         ACCEPTOR,
@@ -182,7 +182,7 @@ export const SNAPSHOT_MUTANTS = [
   }),
   mutant({
     id: 'p3-learns-from-a-stranger',
-    title: 'what a peer says is chosen is believed before it is written down who it is',
+    title: 'a peer’s report of chosen slots is believed before the peer’s identity is recorded',
     quietBecause: 'no disk is lost',
     edits: [
       edit(

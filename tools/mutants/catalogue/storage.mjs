@@ -1,4 +1,4 @@
-// P14, P15, P16, P17 on the disk's side: records that are corrupt, a disk that is full, fails, hangs.
+// P14, P15, P16, P17: bugs in handling corrupt records and disks that fill up, fail or hang.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -23,7 +23,7 @@ const IN_HEALTH = [tests('apps/coordinator', 'replica/')];
 export const STORAGE_MUTANTS = [
   mutant({
     id: 'p14-checksum-not-computed',
-    title: 'a record is taken for valid when it says the checksum that the digest says; nobody computes it',
+    title: 'a record counts as valid if its stored checksum matches the digest, without recomputing the checksum',
     quietBecause: 'no bit flips',
     edits: [
       edit(
@@ -42,7 +42,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p14-vanished-record-is-a-hole',
-    title: 'a record that should be there and is not counts as never accepted',
+    title: 'a missing record counts as never accepted',
     quietBecause: 'no record vanishes',
     edits: [
       edit(storage('log-scan.ts'), 'if (fits) continue;', 'if (fits || bytes === undefined) continue;'),
@@ -57,7 +57,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p14-vanished-digest-is-empty',
-    title: 'a digest that is gone counts as a block of holes',
+    title: 'a missing digest counts as a block of holes',
     quietBecause: 'no digest vanishes',
     edits: [
       edit(
@@ -71,8 +71,8 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p14-old-page-not-noticed',
-    title: 'digests that are all valid are believed, though their sum says that an old page came back',
-    quietBecause: 'no old page comes back',
+    title: 'individually valid digests are trusted, although their sum shows that a page is stale',
+    quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
         storage('log-scan.ts'),
@@ -85,8 +85,8 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p14-old-promise-believed',
-    title: 'a promise record of an older commit is believed',
-    quietBecause: 'no old page comes back',
+    title: 'a promise record from an older commit is trusted',
+    quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
         storage('lmdb-log-open.ts'),
@@ -117,7 +117,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p15-writes-on-a-full-disk',
-    title: 'a node whose disk is full gives up the lead and writes on, until a commit fails',
+    title: 'a node whose disk is full gives up leadership but keeps writing until a commit fails',
     quietBecause: 'no disk is full',
     edits: [
       edit(
@@ -131,7 +131,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p15-leads-on-a-low-disk',
-    title: 'a node with little room left keeps the lead',
+    title: 'a node that is low on disk space stays leader',
     quietBecause: 'no disk is full',
     edits: [
       edit(
@@ -145,7 +145,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p16-commit-tried-again',
-    title: 'a commit that failed is tried once more, and its success believed',
+    title: 'a failed commit is retried, and the retry’s success is trusted',
     quietBecause: 'no commit fails',
     edits: [
       edit(
@@ -159,7 +159,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p17-hung-flush-not-seen',
-    title: 'the age of a flush counts what waits for it and not the flush itself',
+    title: 'the age of pending writes covers only queued writes, not the flush in progress',
     quietBecause: 'no flush hangs',
     edits: [
       edit(
@@ -173,7 +173,7 @@ export const STORAGE_MUTANTS = [
   }),
   mutant({
     id: 'p17-fit-with-a-hung-disk',
-    title: 'a node whose flush hangs says that it is well',
+    title: 'a node whose flush hangs reports itself healthy',
     quietBecause: 'no flush hangs',
     edits: [
       edit(

@@ -1,4 +1,4 @@
-// P25 and P26: the order of steps and indexes, and the resources of workers.
+// P25 and P26: bugs in the order of workflow steps and array tasks, and in counting workers' resources.
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed, WORKFLOWS } from '../places.mjs';
 
@@ -9,8 +9,8 @@ const quiet = [testsNamed('libs/jobs', 'runs a chain in order', 'workflows/')];
 export const WORKFLOW_MUTANTS = [
   mutant({
     id: 'p25-first-need-is-enough',
-    title: 'a step begins when one of its needs has ended',
-    quietBecause: 'in a chain each step has one need',
+    title: 'a step starts as soon as one of its dependencies has finished',
+    quietBecause: 'in a chain each step has one dependency',
     edits: [
       edit(
         jobs('features/workflows/children-entry.ts'),
@@ -23,7 +23,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p25-skipped-counts-as-failed',
-    title: 'steps that need a skipped one are cancelled',
+    title: 'steps that depend on a skipped step are cancelled',
     quietBecause: 'nothing is skipped',
     edits: [edit(jobs('features/workflows/decide-step.ts'), " || state === 'skipped';", ';')],
     dies: [WORKFLOWS, UNIT],
@@ -31,7 +31,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p25-failure-reaches-one-step',
-    title: 'a step runs although one that it needs was cancelled',
+    title: 'a step runs although one of its dependencies was cancelled',
     quietBecause: 'no step fails',
     edits: [
       edit(
@@ -45,8 +45,8 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p25-retry-leaves-steps-behind',
-    title: 'a retry does not run the steps behind those that failed',
-    quietBecause: 'nobody retries',
+    title: 'a retry does not run the steps that depend on the failed steps',
+    quietBecause: 'no workflow is retried',
     edits: [edit(jobs('features/workflows/children-entry.ts'), 'reachable(graphOf(steps).behind, first)', 'first')],
     dies: [WORKFLOWS, UNIT],
     quiet,
@@ -67,7 +67,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p25-max-failed-one-late',
-    title: 'an array goes on after maxFailed',
+    title: 'an array keeps running after reaching maxFailed',
     quietBecause: 'no index fails',
     edits: [
       edit(jobs('features/workflows/advance-parents.ts'), 'failedBefore >= maxFailed', 'failedBefore > maxFailed'),
@@ -77,7 +77,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p26-proposals-hold-nothing',
-    title: 'resources count only from when an assignment is applied, and apply trusts the planner',
+    title: 'the planner does not reserve resources for proposed assignments, and apply trusts the planner',
     quietBecause: 'one job is planned at a time',
     edits: [
       edit(jobs('features/placement/assign-jobs.ts'), ', worker.held)', ')'),
@@ -88,7 +88,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p26-image-holds-nothing',
-    title: 'attempts of a restored image hold no resources',
+    title: 'attempts restored from a checkpoint hold no resources',
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
@@ -102,7 +102,7 @@ export const WORKFLOW_MUTANTS = [
   }),
   mutant({
     id: 'p26-gpus-by-count',
-    title: 'an attempt gets the GPU behind as many as are taken',
+    title: 'an attempt’s GPU index is the number of GPUs in use, whether or not that GPU is free',
     quietBecause: 'attempts end in the reverse order of their starts',
     edits: [edit(jobs('features/workers/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
     dies: [WORKFLOWS, UNIT],
