@@ -113,7 +113,7 @@ export function wordsModule(root) {
   );
   return `${HEADER}
 /** For each enum, maps the user-facing words to the wire names. The unspecified value has no word. */
-export const WORDS = {
+export const ENUM_NAMES = {
 ${tables.join('')}} as const;
 
 /** The fields that use all 64 bits, which a JavaScript number can't hold. They are always decimal strings. */
@@ -143,16 +143,16 @@ export function convertersModule(root) {
   return `${HEADER}
 import type {
 ${names.map((name) => `  ${name},\n`).join('')}} from './types.js';
-import { WORDS } from './words.js';
+import { ENUM_NAMES } from './words.js';
 
-type Word<Enum extends keyof typeof WORDS> = keyof (typeof WORDS)[Enum];
+type Word<Enum extends keyof typeof ENUM_NAMES> = keyof (typeof ENUM_NAMES)[Enum];
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 /** Inverts an enum's table, to look up words by wire name. Values from a newer version are not found. */
 function wordsByName<Name extends string>(names: Readonly<Record<Name, string>>): Readonly<Record<string, Name>> {
   return Object.fromEntries(Object.entries(names).map(([word, name]) => [name as string, word as Name]));
 }
-${[...enums].map(({ name }) => `const ${snakeCase(name)} = /* @__PURE__ */ wordsByName(WORDS.${name});\n`).join('')}
+${[...enums].map(({ name }) => `const ${snakeCase(name)} = /* @__PURE__ */ wordsByName(ENUM_NAMES.${name});\n`).join('')}
 /** Accepts bytes or base64 text. An empty value is treated as unset. */
 function bytes(given: Uint8Array | string | undefined): Uint8Array | undefined {
   if (given === undefined || given.length === 0) return undefined;
@@ -300,7 +300,7 @@ function writtenValue(field) {
     return field.repeated ? `${value}?.map(${writer})` : `${value} && ${writer}(${value})`;
   }
   if (isEnum(field)) {
-    const names = `WORDS.${field.resolvedType.name}`;
+    const names = `ENUM_NAMES.${field.resolvedType.name}`;
     return field.repeated ? `${value}?.map((word) => ${names}[word])` : `${value} && ${names}[${value}]`;
   }
   return field.type === 'bytes' ? `bytes(${value})` : value;

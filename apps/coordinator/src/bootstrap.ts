@@ -1,5 +1,5 @@
 import { VERSION } from '@synod/base';
-import { backupPassphrase, closeDirectory, rpcSecurity } from '@synod/config';
+import { backupPassphrase, restrictDirectory, rpcSecurity } from '@synod/config';
 import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { createLogger, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
@@ -56,7 +56,7 @@ export async function bootstrap(
   const clock = systemClock;
   const timers = systemTimers;
   const { id, data: directory, clusterName } = options;
-  const problem = closeDirectory(directory);
+  const problem = restrictDirectory(directory);
   if (problem !== undefined) logger.warn({ problem }, 'the data directory is open to others');
   const featureLevel = Math.max(FIRST_FEATURE_LEVEL, Math.min(options.featureLevelMax, MAX_FEATURE_LEVEL));
   const durable = await openMember({

@@ -1,7 +1,7 @@
 import { availableParallelism, freemem, hostname, loadavg } from 'node:os';
 import { VERSION } from '@synod/base';
 import type { Logger } from '@synod/base';
-import { closeDirectory, rpcSecurity } from '@synod/config';
+import { restrictDirectory, rpcSecurity } from '@synod/config';
 import { SECRETS_LABELS } from '@synod/jobs';
 import { createLogger, systemClock, systemRandom, systemTimers, type RunningApp } from '@synod/observability';
 import {
@@ -59,7 +59,7 @@ export async function bootstrap(
   const directory = dataDirectory(options.data);
   const host = hostResources(options, env);
   const rules = await workerRules(options, security, log);
-  const problem = closeDirectory(directory.root);
+  const problem = restrictDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
   createDataDirectory(directory);
   const lock = lockDirectory(directory.root);
@@ -135,7 +135,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       spool,
       guard: guardPort(() => guard),
       health,
-      hinder: (problem) => session.hinder(problem),
+      reportUnhealthy: (problem) => session.reportUnhealthy(problem),
       endOrphans: (orphans) => endOrphans(orphans, { directory, log }),
       onDoubt: () => session.renew(),
       onReports: () => session.flush(),
@@ -202,7 +202,7 @@ function heartbeatsOf(
     clock,
     timers,
     coordinators,
-    onHeard: (sentAtMs: number) => agent.heard(sentAtMs),
+    onAcknowledged: (sentAtMs: number) => agent.heard(sentAtMs),
     load: () => loadOf(agent),
     shortestLeaseMs: () => agent.shortestLeaseMs,
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),

@@ -1,4 +1,4 @@
-import { identityIn, identityUri, isIdentityName, mayBe, NOBODY } from './identity.js';
+import { identityIn, identityUri, isIdentityName, mayActAs, ANONYMOUS } from './identity.js';
 
 describe('the identity in a certificate', () => {
   it.each([
@@ -31,8 +31,8 @@ describe('the identity in a certificate', () => {
     ['capitals', 'URI:SYNOD://agent/w1'],
     ['quotes', 'URI:"synod://agent/w1,x"'],
   ])('%s is nobody', (_, names) => {
-    expect(identityIn(names)).toBe(NOBODY);
-    expect(mayBe(NOBODY, '')).toBe(false);
+    expect(identityIn(names)).toBe(ANONYMOUS);
+    expect(mayActAs(ANONYMOUS, '')).toBe(false);
   });
 
   it('is written as it is read', () => {
@@ -42,13 +42,13 @@ describe('the identity in a certificate', () => {
   });
 
   it('matches its own name; an agent’s wildcard matches all names with that prefix', () => {
-    expect(['w1', 'w10', 'w', ''].map((name) => mayBe({ role: 'agent', name: 'w1' }, name))).toEqual([
+    expect(['w1', 'w10', 'w', ''].map((name) => mayActAs({ role: 'agent', name: 'w1' }, name))).toEqual([
       true,
       false,
       false,
       false,
     ]);
-    expect(['web-1', 'web-', 'we'].map((name) => mayBe({ role: 'agent', name: 'web-*' }, name))).toEqual([
+    expect(['web-1', 'web-', 'we'].map((name) => mayActAs({ role: 'agent', name: 'web-*' }, name))).toEqual([
       true,
       true,
       false,

@@ -32,7 +32,7 @@ export function identityUri({ role, name }: Identity): string {
 }
 
 /** The identity given to a certificate with a malformed Synod URI, or several. Its empty name matches no caller. */
-export const NOBODY: Identity = { role: 'client', name: '' };
+export const ANONYMOUS: Identity = { role: 'client', name: '' };
 
 /**
  * Extracts the identity from a certificate's subject alternative names, in Node's format. Returns undefined if there is
@@ -48,11 +48,11 @@ export function identityIn(subjectAltNames: string | undefined): Identity | unde
   if (uri === undefined) return undefined;
   const [, role, name = ''] = /^synod:\/\/([a-z]+)\/([^/]+)$/.exec(uri) ?? [];
   const identity = { role: role as ProcessRole, name };
-  return uris.length === 1 && PROCESS_ROLES.includes(identity.role) && isIdentityName(identity) ? identity : NOBODY;
+  return uris.length === 1 && PROCESS_ROLES.includes(identity.role) && isIdentityName(identity) ? identity : ANONYMOUS;
 }
 
 /** Whether a process with this identity may act as `name`. */
-export function mayBe(identity: Identity, name: string): boolean {
+export function mayActAs(identity: Identity, name: string): boolean {
   if (identity.role === 'agent' && identity.name.endsWith('*')) return name.startsWith(identity.name.slice(0, -1));
   return identity.name !== '' && identity.name === name;
 }

@@ -11,9 +11,9 @@ export {
   isHostName,
   isIdentityName,
   isServerRole,
-  mayBe,
+  mayActAs,
   MEMBER_ID,
-  NOBODY,
+  ANONYMOUS,
   PROCESS_ROLES,
 } from './identity.js';
 export type { Identity, ProcessRole } from './identity.js';

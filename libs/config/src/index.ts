@@ -1,5 +1,5 @@
 export { BACKUP_KEY_OPTIONS, backupPassphrase } from './backup-key.js';
-export { closeDirectory } from './close-directory.js';
+export { restrictDirectory } from './restrict-directory.js';
 export { UsageCommand } from './command.js';
 export { readConfigFile } from './config-file.js';
 export { CONFIG_OPTIONS, defineOptions } from './define-options.js';
@@ -9,7 +9,7 @@ export { addFlags, checkedValue, resolveFlags } from './flags.js';
 export type { Environment } from './flags.js';
 export { kebabCase, optionName } from './names.js';
 export { nearestName, suggestionText } from './nearest-name.js';
-export { chosenValue, option } from './option.js';
+export { matchChoice, option } from './option.js';
 export type { OptionDefinition, ResolvedOptions } from './option.js';
 export {
   CONSUL_OPTIONS,

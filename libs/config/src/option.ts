@@ -170,12 +170,12 @@ function choice<const C extends string, const S extends ChoiceSettings<C>>(
     expectation: `one of ${settings.choices.join(', ')}`,
     range: settings.choices.join(', '),
     decode: asIs,
-    schema: z.preprocess((word) => chosenValue(word, settings.choices), z.enum(settings.choices)),
+    schema: z.preprocess((word) => matchChoice(word, settings.choices), z.enum(settings.choices)),
   });
 }
 
 /** Returns the choice that matches the word case-insensitively, or the word itself if none does. */
-export function chosenValue(word: unknown, choices: readonly string[]): unknown {
+export function matchChoice(word: unknown, choices: readonly string[]): unknown {
   return choices.find((choice) => choice.toLowerCase() === String(word).toLowerCase()) ?? word;
 }
 

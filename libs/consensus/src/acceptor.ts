@@ -259,7 +259,7 @@ export class Acceptor {
    * Records that the checkpoint is durable through `slot`. Also persists the chosen-through hint if it is behind,
    * because a restart would otherwise distrust the log below the checkpoint (see `closeGap`).
    */
-  imageFlushed(slot: Slot): void {
+  checkpointFlushed(slot: Slot): void {
     assert(
       slot <= this.applied,
       'I7 trim <= flushed image <= applied',

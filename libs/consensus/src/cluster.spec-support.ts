@@ -329,7 +329,7 @@ export class TestCluster {
     const node = this.node(nodeId);
     if (!node.alive || node.installing || slot <= node.disk.image.slot || slot > node.applied.length) return;
     node.disk.image = { slot, entries: node.applied.slice(0, slot) };
-    this.input(nodeId, { type: 'imageFlushed', slot });
+    this.input(nodeId, { type: 'checkpointFlushed', slot });
   }
 
   trim(nodeId: NodeId, throughSlot: Slot): void {

@@ -118,7 +118,7 @@ export type Input =
       readonly damagedSlot?: Slot | undefined;
     }
   /** The checkpoint is durable through `slot`, which is at most the applied slot and never decreases. */
-  | { readonly type: 'imageFlushed'; readonly slot: Slot }
+  | { readonly type: 'checkpointFlushed'; readonly slot: Slot }
   /** Asks to trim the log through `throughSlot`. Slots above the checkpoint are kept (I7). */
   | { readonly type: 'trim'; readonly throughSlot: Slot }
   /** Answers `fetchSnapshot`: the complete snapshot at `slot` is downloaded and verified, but not yet installed. */

@@ -124,8 +124,8 @@ export class PaxosReplica implements Replica {
         return this.outbox.persisted(input.token);
       case 'entriesLoaded':
         return this.components.fetchServer.onEntriesLoaded(input.token, input.entries, input.damagedSlot);
-      case 'imageFlushed':
-        return this.acceptor.imageFlushed(input.slot);
+      case 'checkpointFlushed':
+        return this.acceptor.checkpointFlushed(input.slot);
       case 'trim':
         return this.acceptor.trim(input.throughSlot);
       case 'snapshotReceived':

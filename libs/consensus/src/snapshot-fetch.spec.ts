@@ -355,7 +355,7 @@ describe('a start with a checkpoint above what the log knows chosen', () => {
     solo.flush();
     solo.receive('c2', chosen(1));
     expect(solo.take('apply').map(({ entry }) => text(entry))).toEqual(['a']);
-    solo.input({ type: 'imageFlushed', slot: 1 });
+    solo.input({ type: 'checkpointFlushed', slot: 1 });
     solo.flush();
     expect(solo.disk.chosenThroughSlot).toBe(1);
   });

@@ -65,7 +65,7 @@ export class Solo {
   }
 
   input(input: Input): readonly Effect[] {
-    if (input.type === 'imageFlushed' || input.type === 'snapshotInstalled') {
+    if (input.type === 'checkpointFlushed' || input.type === 'snapshotInstalled') {
       this.disk.image = { slot: Math.max(input.slot, this.disk.image.slot), entries: [] };
     }
     const effects = this.replica.step(input);

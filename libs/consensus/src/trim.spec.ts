@@ -18,7 +18,7 @@ describe('trim', () => {
     const solo = follower(5);
     solo.input({ type: 'trim', throughSlot: 4 });
     expect(solo.status.trimmedThroughSlot).toBe(0);
-    solo.input({ type: 'imageFlushed', slot: 3 });
+    solo.input({ type: 'checkpointFlushed', slot: 3 });
     solo.input({ type: 'trim', throughSlot: 4 });
     solo.flush();
     expect(solo.disk.trimmedThroughSlot).toBe(3);
@@ -28,7 +28,7 @@ describe('trim', () => {
   it('forgets in memory what it trims, and reports the trim to a peer that fetches', () => {
     const solo = follower(5);
     const before = solo.status.cachedBytes;
-    solo.input({ type: 'imageFlushed', slot: 5 });
+    solo.input({ type: 'checkpointFlushed', slot: 5 });
     solo.input({ type: 'trim', throughSlot: 3 });
     expect(solo.status.cachedBytes).toBe((before / 5) * 2);
     solo.flush();
@@ -41,7 +41,7 @@ describe('trim', () => {
 
   it('never falls, and is written once', () => {
     const solo = follower(5);
-    solo.input({ type: 'imageFlushed', slot: 5 });
+    solo.input({ type: 'checkpointFlushed', slot: 5 });
     solo.input({ type: 'trim', throughSlot: 4 });
     solo.input({ type: 'trim', throughSlot: 2 });
     solo.input({ type: 'trim', throughSlot: 4 });
@@ -51,7 +51,7 @@ describe('trim', () => {
 
   it('passes a load under way: the answer that comes late is served, or found empty', () => {
     const solo = follower(5, { maxCachedBytes: 0 });
-    solo.input({ type: 'imageFlushed', slot: 5 });
+    solo.input({ type: 'checkpointFlushed', slot: 5 });
     for (const peer of ['c2', 'c3']) solo.receive(peer, { type: 'fetch', fromSlot: 2, throughSlot: 3 });
     const [first, second] = solo.take('loadEntries');
     solo.input({ type: 'trim', throughSlot: 5 });
@@ -68,7 +68,7 @@ describe('trim', () => {
 
   it('is not done on a full disk', () => {
     const solo = follower(5);
-    solo.input({ type: 'imageFlushed', slot: 5 });
+    solo.input({ type: 'checkpointFlushed', slot: 5 });
     solo.tick(0, { ...HEALTHY, mayWrite: false });
     solo.input({ type: 'trim', throughSlot: 5 });
     expect(solo.status.trimmedThroughSlot).toBe(0);
@@ -76,20 +76,20 @@ describe('trim', () => {
 
   it('a checkpoint above what is applied is a broken host (I7)', () => {
     const solo = follower(2);
-    expect(() => solo.input({ type: 'imageFlushed', slot: 3 })).toThrow('I7');
+    expect(() => solo.input({ type: 'checkpointFlushed', slot: 3 })).toThrow('I7');
   });
 
   it('a checkpoint reported late does not lower the checkpoint slot', () => {
     const solo = follower(3);
-    solo.input({ type: 'imageFlushed', slot: 3 });
-    solo.input({ type: 'imageFlushed', slot: 2 });
+    solo.input({ type: 'checkpointFlushed', slot: 3 });
+    solo.input({ type: 'checkpointFlushed', slot: 2 });
     expect(solo.status.imageSlot).toBe(3);
   });
 
   it('outlives a restart', () => {
     const solo = follower(5);
     solo.disk.image = { slot: 5, entries: [] };
-    solo.input({ type: 'imageFlushed', slot: 5 });
+    solo.input({ type: 'checkpointFlushed', slot: 5 });
     solo.input({ type: 'trim', throughSlot: 4 });
     solo.flush();
     const again = new Solo({ durable: solo.disk.load() });

@@ -1,6 +1,6 @@
 import { tokenState } from '@synod/jobs';
 import type { AccessMode, AuditRecord, AuditSubject, NewToken, TokenRecord, TokenRole } from '@synod/jobs';
-import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, WORDS, writeAccessToken, writeQueueSettings } from '@synod/wire';
+import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, ENUM_NAMES, writeAccessToken, writeQueueSettings } from '@synod/wire';
 import type {
   WireAccessTokenInput,
   WireAuditRecordInput,
@@ -18,9 +18,9 @@ import { Violations } from './violations.js';
 // Validates AccessService requests and converts its responses. Each `…FromWire` function throws `invalidRequest` with
 // all violations.
 
-export const accessModes = enumCodec(WORDS.AccessMode);
-const tokenRoles = enumCodec(WORDS.TokenRole);
-const auditSubjects = enumCodec(WORDS.AuditSubject);
+export const accessModes = enumCodec(ENUM_NAMES.AccessMode);
+const tokenRoles = enumCodec(ENUM_NAMES.TokenRole);
+const auditSubjects = enumCodec(ENUM_NAMES.AuditSubject);
 
 const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.@-]+$/, form: 'letters, digits and . _ @ -' };
 const ID_RULE = {
@@ -36,7 +36,7 @@ export type TokenRequest = Omit<NewToken, 'tokenId' | 'hash'>;
 export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: number): TokenRequest {
   const violations = new Violations();
   const role = tokenRoles.fromWire(request.role);
-  if (role === undefined) violations.add('', 'role', `must be one of ${Object.keys(WORDS.TokenRole).join(', ')}`);
+  if (role === undefined) violations.add('', 'role', `must be one of ${Object.keys(ENUM_NAMES.TokenRole).join(', ')}`);
   const name = violations.text('', 'name', request.name, NAME_RULE);
   const queues = [...new Set(request.queues)].map((it) =>
     violations.text('', 'queues', it, { ...QUEUE_RULE, required: true }),

@@ -1,6 +1,6 @@
 import { graphOf, ChildStates, stagesOf } from '@synod/jobs';
 import type { ChildrenRecord, Step } from '@synod/jobs';
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 
 const MAX_RANGES = 100;
@@ -19,7 +19,7 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map(({ name, needs }, index) => {
     const { jobId, reason } = notes.get(index) ?? {};
-    return { name, state: WORDS.PartState[states.get(index)], needs, stage: stages.get(index), jobId, reason };
+    return { name, state: ENUM_NAMES.PartState[states.get(index)], needs, stage: stages.get(index), jobId, reason };
   });
 }
 

@@ -12,7 +12,7 @@ import type {
   JobSpec,
   NodeRecord,
   PlacementPolicy,
-  PlacementWish,
+  PlacementRequest,
   Task,
   Ulimit,
   WorkerDescription,
@@ -151,7 +151,7 @@ const anyTask: fc.Arbitrary<Task> = fc.oneof(
   plainRecord({ kind: fc.constant('handler' as const), handler: name, payload: base64 }),
 );
 
-const anyPlacement: fc.Arbitrary<PlacementWish> = fc.oneof(
+const anyPlacement: fc.Arbitrary<PlacementRequest> = fc.oneof(
   fc
     .constantFrom<PlacementPolicy>(
       ...(['leastLoaded', 'consistentHash', 'random', 'roundRobin', 'weightedRoundRobin'] as const),
@@ -164,7 +164,7 @@ const anyPlacement: fc.Arbitrary<PlacementWish> = fc.oneof(
     .integer({ min: 101, max: 1_000 })
     .map((loadFactorPercent) => ({ placement: 'boundedHash', placementOptions: { loadFactorPercent } })),
   name.map((spreadLabel) => ({ placement: 'spread', placementOptions: { spreadLabel } })),
-) as fc.Arbitrary<PlacementWish>;
+) as fc.Arbitrary<PlacementRequest>;
 
 export const anySpec: fc.Arbitrary<JobSpec> = fc
   .tuple(plainRecord(specFields()), anyPlacement)

@@ -1,18 +1,18 @@
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 
 // Converts between wire enums and domain strings, so that wire names don't leak beyond this library. A wire value with
 // no domain equivalent (unspecified, or sent by a newer version) becomes undefined, and the caller decides what to do.
 
-export type MemberRole = keyof typeof WORDS.MemberRole | undefined;
+export type MemberRole = keyof typeof ENUM_NAMES.MemberRole | undefined;
 
 /** The health of a coordinator's disk. `low`: free space is below the watermark. `slow`: a write is taking too long. */
-export type DiskState = keyof typeof WORDS.DiskState;
+export type DiskState = keyof typeof ENUM_NAMES.DiskState;
 
 /** Why the planner would choose or skip a worker for a job. */
-export type PlacementVerdict = keyof typeof WORDS.PlacementVerdict;
+export type PlacementVerdict = keyof typeof ENUM_NAMES.PlacementVerdict;
 
 /** How a placement simulation affects a worker. */
-export type WorkerChange = keyof typeof WORDS.WorkerChange;
+export type WorkerChange = keyof typeof ENUM_NAMES.WorkerChange;
 
 export interface EnumCodec<Wire extends string, Domain extends string> {
   readonly toWire: Readonly<Record<Domain, Wire>>;
@@ -27,19 +27,19 @@ export function enumCodec<Wire extends string, Domain extends string>(
   return { toWire, fromWire: (value) => byWire.get(value) };
 }
 
-const { succeeded, failed, timedOut, cancelled, lost } = WORDS.AttemptState;
+const { succeeded, failed, timedOut, cancelled, lost } = ENUM_NAMES.AttemptState;
 
 export const attemptOutcomes = enumCodec({ succeeded, failed, timedOut, cancelled, lost });
-export const attemptStates = enumCodec(WORDS.AttemptState);
-export const executionModes = enumCodec(WORDS.ExecutionMode);
-export const firingOutcomes = enumCodec(WORDS.FiringOutcome);
-export const jobViews = enumCodec(WORDS.JobView);
-export const jobStates = enumCodec(WORDS.JobState);
-export const limitsPolicies = enumCodec(WORDS.LimitsPolicy);
-export const nodeKinds = enumCodec(WORDS.NodeKind);
-export const overlapPolicies = enumCodec(WORDS.OverlapPolicy);
-export const placementPolicies = enumCodec(WORDS.PlacementPolicy);
-export const placementVerdicts = enumCodec(WORDS.PlacementVerdict);
-export const waitReasons = enumCodec(WORDS.WaitReason);
-export const workerChanges = enumCodec(WORDS.WorkerChange);
-export const workerSchedulings = enumCodec(WORDS.WorkerScheduling);
+export const attemptStates = enumCodec(ENUM_NAMES.AttemptState);
+export const executionModes = enumCodec(ENUM_NAMES.ExecutionMode);
+export const firingOutcomes = enumCodec(ENUM_NAMES.FiringOutcome);
+export const jobViews = enumCodec(ENUM_NAMES.JobView);
+export const jobStates = enumCodec(ENUM_NAMES.JobState);
+export const limitsPolicies = enumCodec(ENUM_NAMES.LimitsPolicy);
+export const nodeKinds = enumCodec(ENUM_NAMES.NodeKind);
+export const overlapPolicies = enumCodec(ENUM_NAMES.OverlapPolicy);
+export const placementPolicies = enumCodec(ENUM_NAMES.PlacementPolicy);
+export const placementVerdicts = enumCodec(ENUM_NAMES.PlacementVerdict);
+export const waitReasons = enumCodec(ENUM_NAMES.WaitReason);
+export const workerChanges = enumCodec(ENUM_NAMES.WorkerChange);
+export const workerSchedulings = enumCodec(ENUM_NAMES.WorkerScheduling);

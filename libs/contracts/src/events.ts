@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobEvent, JobState } from '@synod/jobs';
-import { partName } from '@synod/jobs';
+import { childName } from '@synod/jobs';
 import type { WireEventInput } from '@synod/wire';
 import { attemptStates, jobStates } from './enums.js';
 import { fencingTokenToWire } from './integers.js';
@@ -42,7 +42,7 @@ export function eventToWire(
   at: { readonly cursor: string; readonly timeMs: number },
 ): WireEventInput | undefined {
   const wire: WireEventInput = { cursor: at.cursor, timeMs: at.timeMs, type: event.type };
-  if (event.part !== undefined) Object.assign(wire, { parent: event.part.parent, part: partName(event.part) });
+  if (event.part !== undefined) Object.assign(wire, { parent: event.part.parent, part: childName(event.part) });
   return withDetails(wire, event);
 }
 

@@ -1,4 +1,4 @@
-import { LINES_MAX, WORDS } from '@synod/wire';
+import { LINES_MAX, ENUM_NAMES } from '@synod/wire';
 import type { WireGetJobLinesRequest } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import { FILTER_VALUE_RULE } from './job-filter.js';
@@ -6,7 +6,7 @@ import { enumValue } from './reader.js';
 import { JOB_ID_RULE } from './rules.js';
 import { Violations } from './violations.js';
 
-export type StreamName = keyof typeof WORDS.LogStream;
+export type StreamName = keyof typeof ENUM_NAMES.LogStream;
 
 export interface LinesQuery {
   readonly jobId: string;
@@ -23,7 +23,7 @@ export interface LinesQuery {
 }
 
 const DEFAULT_LINES = 200;
-const readStream = enumValue(enumCodec(WORDS.LogStream), undefined);
+const readStream = enumValue(enumCodec(ENUM_NAMES.LogStream), undefined);
 
 /** Throws `invalidRequest`. */
 export function jobLinesFromWire(request: WireGetJobLinesRequest): LinesQuery {

@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, Task } from '@synod/jobs';
-import { partName, stepsOf, withoutSecrets } from '@synod/jobs';
+import { childName, stepsOf, withoutSecrets } from '@synod/jobs';
 import type { WireJobInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
@@ -29,7 +29,7 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
   if (record.finishedAtMs !== undefined) wire.finishedAtMs = record.finishedAtMs;
   const { part, parts, skipped } = record;
   const { task } = record.spec;
-  if (part !== undefined) Object.assign(wire, { parent: part.parent, part: partName(part), skipped });
+  if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });
   if (parts !== undefined) wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined);
   return Object.assign(wire, originToWire(record));
 }

@@ -1,5 +1,5 @@
 import type { ChangeJob, JobFilter } from '@synod/jobs';
-import { BULK_MAX_JOBS, WORDS } from '@synod/wire';
+import { BULK_MAX_JOBS, ENUM_NAMES } from '@synod/wire';
 import type {
   WireCancelJobsRequest,
   WireChangeJobsRequest,
@@ -20,11 +20,11 @@ import { Violations } from './violations.js';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-const readGrouping = enumValue(enumCodec(WORDS.JobGrouping), undefined);
+const readGrouping = enumValue(enumCodec(ENUM_NAMES.JobGrouping), undefined);
 
 export interface CountQuery {
   readonly filter: JobFilter;
-  readonly groupBy: keyof typeof WORDS.JobGrouping | undefined;
+  readonly groupBy: keyof typeof ENUM_NAMES.JobGrouping | undefined;
 }
 
 export function countJobsFromWire(request: WireCountJobsRequest): CountQuery {

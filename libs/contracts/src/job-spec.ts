@@ -1,5 +1,5 @@
 import type { HandlerTask, JobSpec, Task } from '@synod/jobs';
-import { namesSecrets, PARTS_LABEL, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
+import { namesSecrets, CHILD_JOBS_LABEL, SECRETS_LABEL, SECRETS_LABELS } from '@synod/jobs';
 import { NEEDS_PARTS_LABEL, writeExecTask, writeHandlerTask, writeHttpTask, writeJobSpec } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import { constraints, wantedResources } from './demands.js';
@@ -228,7 +228,7 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   else if (task.kind === 'http') wire.http = writeHttpTask(task);
   else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
   if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
-  wire.workerLabels = without(PARTS_LABEL, wire.workerLabels);
+  wire.workerLabels = without(CHILD_JOBS_LABEL, wire.workerLabels);
   if (isPlacementOpen(spec)) wire.placement = undefined;
   if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
   return wire;

@@ -1,4 +1,4 @@
-import type { Placement, PlacementOptions, PlacementPolicy, PlacementWish } from '@synod/jobs';
+import type { Placement, PlacementOptions, PlacementPolicy, PlacementRequest } from '@synod/jobs';
 import type { WireJobSpec } from '@synod/wire';
 import { placementPolicies } from './enums.js';
 import { LABEL_NAME_MAX_CHARACTERS } from '@synod/wire';
@@ -34,7 +34,7 @@ const WIRE_NAMES: Readonly<Record<keyof PlacementOptions, string>> = {
  * Reads a job's placement. If no policy is given, the queue's policy applies later. `ownPlacement` distinguishes an
  * explicit `leastLoaded` from that case.
  */
-export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementWish {
+export function readPlacement(wire: WirePlacement, prefix: string, violations: Violations): PlacementRequest {
   const policy = readPolicy(wire.placement, violations, prefix, 'placement');
   const options = readOptions(wire.placementOptions, policy ?? 'leastLoaded', prefix, violations);
   return {
@@ -88,6 +88,6 @@ function readOptions(
 }
 
 /** Whether the job names no policy and so uses its queue's placement. */
-export function isPlacementOpen({ placement, ownPlacement }: PlacementWish): boolean {
+export function isPlacementOpen({ placement, ownPlacement }: PlacementRequest): boolean {
   return placement === 'leastLoaded' && ownPlacement !== true;
 }

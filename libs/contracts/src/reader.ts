@@ -1,4 +1,4 @@
-import { messageShape, WORDS } from '@synod/wire';
+import { messageShape, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { base64FromBytes } from './base64.js';
 import { enumCodec } from './enums.js';
@@ -137,7 +137,9 @@ const RULES: Readonly<Record<string, Rule<unknown>>> = {
 
 function ruleOf(message: string, { name, type, kind, repeated, isMap, optional }: FieldShape): Rule<unknown> {
   const rule =
-    kind === 'enum' ? enumValue(enumCodec<string, string>(WORDS[type as keyof typeof WORDS]), '') : RULES[type];
+    kind === 'enum'
+      ? enumValue(enumCodec<string, string>(ENUM_NAMES[type as keyof typeof ENUM_NAMES]), '')
+      : RULES[type];
   if (rule === undefined || repeated || isMap) throw new TypeError(`${message}.${name} needs a rule`);
   return optional ? whenSet(rule, undefined) : orNone(rule);
 }

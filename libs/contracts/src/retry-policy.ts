@@ -1,5 +1,5 @@
 import type { RetryPolicy } from '@synod/jobs';
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import {
   BACKOFF_INITIAL_DEFAULT_MS,
@@ -17,7 +17,7 @@ import { ERROR_TYPE_RULE } from './rules.js';
 
 export const readRetryPolicy = messageReader<RetryPolicy>('RetryPolicy', {
   maxAttempts: integer({ min: 1, max: RETRY_ATTEMPTS_MAX, fallback: RETRY_ATTEMPTS_DEFAULT }),
-  backoff: enumValue(enumCodec(WORDS.Backoff), 'exponential'),
+  backoff: enumValue(enumCodec(ENUM_NAMES.Backoff), 'exponential'),
   initialMs: whenSet(integer({ min: 0, max: BACKOFF_INITIAL_MAX_MS, unit: 'ms' }), BACKOFF_INITIAL_DEFAULT_MS),
   maxMs: integer({ min: 1, max: BACKOFF_MAX_MS, fallback: BACKOFF_MAX_DEFAULT_MS, unit: 'ms' }),
   jitterPercent: whenSet(integer({ min: 0, max: 100 }), BACKOFF_JITTER_DEFAULT_PERCENT),

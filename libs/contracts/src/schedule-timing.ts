@@ -1,4 +1,4 @@
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import type { WireScheduleSpec, WireTiming } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import { enumValue } from './reader.js';
@@ -10,7 +10,7 @@ export type TimingFields =
       readonly kind: 'cron';
       readonly expression: string;
       readonly timeZone: string;
-      readonly dst: keyof typeof WORDS.DstRule;
+      readonly dst: keyof typeof ENUM_NAMES.DstRule;
     }
   | { readonly kind: 'every'; readonly everyMs: number; readonly offsetMs: number };
 
@@ -26,7 +26,7 @@ export interface TimingQuery {
 type Given = Pick<WireScheduleSpec, 'timing' | 'cron' | 'timeZone' | 'dst' | 'everyMs' | 'offsetMs'>;
 
 const UNSPECIFIED = 'DST_RULE_UNSPECIFIED';
-const readDst = enumValue(enumCodec(WORDS.DstRule), 'cron');
+const readDst = enumValue(enumCodec(ENUM_NAMES.DstRule), 'cron');
 
 const MAX_EXPRESSION_CHARACTERS = 1_000;
 const MAX_ZONE_CHARACTERS = 100;

@@ -10,7 +10,7 @@ import type {
   TriggerSchedule,
 } from '@synod/jobs';
 import { withoutSecrets } from '@synod/jobs';
-import { WORDS, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
+import { ENUM_NAMES, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
 import type {
   GivenTiming,
   WireBackfillScheduleRequest,
@@ -37,7 +37,7 @@ import { Violations } from './violations.js';
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`
 // with all violations. A timing is only split into fields here; the code that computes firing times validates it.
 
-const readCatchUp = enumValue(enumCodec(WORDS.CatchUpPolicy), 'latest');
+const readCatchUp = enumValue(enumCodec(ENUM_NAMES.CatchUpPolicy), 'latest');
 const readOverlap = enumValue(overlapPolicies, undefined);
 
 const DAY_MS = 86_400_000;

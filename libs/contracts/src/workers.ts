@@ -1,5 +1,5 @@
 import type { AttemptRef, NodeRecord, SetWorkerScheduling, WorkerDescription, WorkerRecord } from '@synod/jobs';
-import { offeredResources, offerLabels, PARTS_LABEL, visibleLabels } from '@synod/jobs';
+import { offeredResources, offerLabels, CHILD_JOBS_LABEL, visibleLabels } from '@synod/jobs';
 import { writeNode, writeWorker } from '@synod/wire';
 import type {
   WireHello,
@@ -39,7 +39,7 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
     labels: {
       ...readLabels(violations, 'hello', 'labels', hello.labels),
       ...offerLabels(workerResources(hello.resources, violations, 'hello', 'resources') ?? {}),
-      ...(hello.runsParts ? { [PARTS_LABEL]: '' } : {}),
+      ...(hello.runsParts ? { [CHILD_JOBS_LABEL]: '' } : {}),
     },
     capacity: violations.integer('hello', 'capacity', hello.capacity, { min: 1, max: CAPACITY_MAX, unit: 'attempts' }),
     runsExec: violations.flag('hello', 'runs_exec', hello.runsExec),

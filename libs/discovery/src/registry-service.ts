@@ -1,7 +1,7 @@
 import { nodeKinds, nodeToWire, registerNodeFromWire, unsignedFromWire } from '@synod/contracts';
 import type { NodeRecord } from '@synod/jobs';
 import {
-  checkSpeaksAs,
+  checkCallerName,
   closed,
   invalidArgument,
   onlyFor,
@@ -11,7 +11,7 @@ import {
   unavailable,
   writeWithBackpressure,
 } from '@synod/rpc';
-import type { CallContext, Guard, Handlers, RpcSecurity } from '@synod/rpc';
+import type { CallContext, CallGuard, Handlers, RpcSecurity } from '@synod/rpc';
 import type { services } from '@synod/wire';
 import type { NodeKind, NodeStore } from './node-store.js';
 import { toRpc } from './remote/remote-errors.js';
@@ -65,7 +65,7 @@ const CHANGES = ['/synod.v1.RegistryService/RegisterNode', '/synod.v1.RegistrySe
  * Returns the access guard for a RegistryService method path. Anyone may read, but only cluster processes may register
  * or deregister.
  */
-export function registryGuard(security: RpcSecurity): (path: string) => Guard | undefined {
+export function registryGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guard = onlyFor(['coordinator', 'agent', 'registry'], security);
   return (path) => (CHANGES.includes(path) ? guard : undefined);
 }
@@ -74,7 +74,7 @@ export function registryGuard(security: RpcSecurity): (path: string) => Guard | 
  * A caller may only register or deregister itself. Registries are exempt, because they relay requests for other nodes.
  */
 function checkOwnNode(nodeId: string, call: CallContext): void {
-  if (call.identity?.role !== 'registry') checkSpeaksAs(nodeId, call);
+  if (call.identity?.role !== 'registry') checkCallerName(nodeId, call);
 }
 
 async function answered(action: () => Promise<void>): Promise<void> {

@@ -126,7 +126,7 @@ export { areDifferentStates } from './state-machine/state-hash.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';
 export { PLACEMENT_POLICIES, placementOf } from './features/placement/placement.js';
-export type { Placement, PlacementOptions, PlacementPolicy, PlacementWish } from './features/placement/placement.js';
+export type { Placement, PlacementOptions, PlacementPolicy, PlacementRequest } from './features/placement/placement.js';
 export type {
   ActiveAttempt,
   AppliedEntry,
@@ -149,7 +149,7 @@ export type {
 export { matchesFilter } from './features/jobs/job-filter.js';
 export { NOTIFICATIONS_LEVEL } from './state-machine/feature-levels.js';
 export type { ReviewIncidents, SetNotification } from './features/notifications/commands.js';
-export { incidentDueMs, isCalming } from './features/notifications/incidents.js';
+export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
 export { ALERTS } from './features/notifications/records.js';
 export type {
   FailedJob,
@@ -185,11 +185,11 @@ export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './features/pl
 export type { InnerSpec, Step, WorkflowTask } from './features/jobs/job.js';
 export { parseCondition, parseResultPath } from './features/workflows/conditions.js';
 export type { PartInput } from './features/workflows/child-input.js';
-export { indexSpec, stepSpec } from './features/workflows/child-specs.js';
+export { arrayTaskSpec, stepSpec } from './features/workflows/child-specs.js';
 export { hasEnded, ChildStates } from './features/workflows/child-states.js';
 export type { PartState } from './features/workflows/child-states.js';
 export { isParent } from './features/workflows/children-entry.js';
-export { MAX_ITEMS, childGroupOf, partName, PARTS_LABEL } from './features/workflows/records.js';
+export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './features/workflows/records.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './features/workflows/records.js';
 export { asJson } from './features/workflows/result-values.js';
 export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './features/workflows/step-graph.js';

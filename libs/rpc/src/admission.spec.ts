@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STEPPED_TIME } from '@synod/testkit';
-import { callUnary, checkOwnIdentity, checkSpeaksAs, onlyFor, refreshTlsFiles, unary } from './index.js';
+import { callUnary, checkOwnIdentity, checkCallerName, onlyFor, refreshTlsFiles, unary } from './index.js';
 import type { RpcSecurity } from './index.js';
 import { Bench, failure, hasOpenssl, PLAIN, TestAuthority, withCode } from './rpc.spec-support.js';
 import type { MutualTls } from './rpc.spec-support.js';
@@ -19,7 +19,7 @@ function serve(security: RpcSecurity): Promise<string> {
     {
       getJob: unary((_, { identity }) => ({ job: { jobId: identity?.name ?? '' } })),
       cancelJob: unary(({ jobId }, call) => {
-        checkSpeaksAs(jobId, call);
+        checkCallerName(jobId, call);
         return {};
       }),
     },

@@ -1,4 +1,4 @@
-import { mayBe } from '@synod/base';
+import { mayActAs } from '@synod/base';
 import type { ProcessRole } from '@synod/base';
 import type { CallContext } from './call-context.js';
 import { clusterKeyIn } from './cluster-key.js';
@@ -8,7 +8,7 @@ import type { RpcSecurity } from './security.js';
 import { tlsFilesOf } from './tls-files.js';
 
 /** A check that runs before a call's handler. It refuses the call by throwing or rejecting with a status. */
-export type Guard = (call: CallContext) => void | Promise<void>;
+export type CallGuard = (call: CallContext) => void | Promise<void>;
 
 /**
  * Creates a guard that admits only these roles. A server with a role in its certificate, or with a cluster key,
@@ -44,7 +44,7 @@ export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?
   const own = usesTls(security) ? tlsFilesOf(security).material.own : undefined;
   if (own?.identity === undefined) return;
   const { identity, file } = own;
-  if (identity.role === role && (name === undefined || mayBe(identity, name))) return;
+  if (identity.role === role && (name === undefined || mayActAs(identity, name))) return;
   throw new RpcSetupError(
     { code: 'tlsForAnother', path: file },
     `The certificate "${file}" is that of the ${identity.role} ${JSON.stringify(identity.name)}, and this is the ${role} ${name ?? ''}: give it its own.`,
@@ -52,8 +52,8 @@ export function checkOwnIdentity(security: RpcSecurity, role: ProcessRole, name?
 }
 
 /** Refuses a caller whose claimed name doesn't match its certificate. A caller without an identity may use any name. */
-export function checkSpeaksAs(name: string, { identity }: Pick<CallContext, 'identity'>): void {
-  if (identity === undefined || mayBe(identity, name)) return;
+export function checkCallerName(name: string, { identity }: Pick<CallContext, 'identity'>): void {
+  if (identity === undefined || mayActAs(identity, name)) return;
   const message = `The caller says it is ${JSON.stringify(name)}, and its certificate is that of the ${identity.role} ${JSON.stringify(identity.name)}.`;
   throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', message);
 }

@@ -1,6 +1,6 @@
 export { isLoopback, parseAddress } from './address.js';
-export { checkOwnIdentity, checkSpeaksAs, onlyFor } from './admission.js';
-export type { Guard } from './admission.js';
+export { checkOwnIdentity, checkCallerName, onlyFor } from './admission.js';
+export type { CallGuard } from './admission.js';
 export { CallContext } from './call-context.js';
 export { peerIdentity } from './caller.js';
 export { followCertificate, ownCertificate } from './follow-certificate.js';

@@ -9,7 +9,7 @@ import type {
 } from '@grpc/grpc-js';
 import type { Logger } from '@synod/base';
 import type { StatusDescription } from '@synod/wire';
-import type { Guard } from './admission.js';
+import type { CallGuard } from './admission.js';
 import { CallContext } from './call-context.js';
 import type { AnyHandler, BidiHandler, ClientStreamHandler, ServerStreamHandler, UnaryHandler } from './handlers.js';
 import { isUnanswered, RpcError } from './rpc-error.js';
@@ -19,7 +19,7 @@ export interface MethodSettings {
   readonly describe: ((error: unknown) => StatusDescription | undefined) | undefined;
   readonly logger: Logger | undefined;
   /** The check that runs before the handler. */
-  readonly guard: Guard | undefined;
+  readonly guard: CallGuard | undefined;
   readonly failed: ((call: CallContext, status: StatusDescription) => void) | undefined;
 }
 

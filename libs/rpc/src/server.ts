@@ -6,7 +6,7 @@ import { formatAddress } from '@synod/base';
 import type { Logger } from '@synod/base';
 import type { StatusDescription } from '@synod/wire';
 import { parseAddress } from './address.js';
-import type { Guard } from './admission.js';
+import type { CallGuard } from './admission.js';
 import { quietGrpc } from './grpc-logging.js';
 import type { AnyHandler, Handlers, ServiceConstructor } from './handlers.js';
 import { onHandshakeRefused } from './handshakes.js';
@@ -34,7 +34,7 @@ export interface RpcServerOptions {
    * Returns the guard for a method path such as `/synod.v1.JobService/GetJob`, or undefined for no check. Called once
    * per method.
    */
-  readonly guard?: (path: string) => Guard | undefined;
+  readonly guard?: (path: string) => CallGuard | undefined;
   /** Called for each call that ends with an error. */
   readonly failed?: MethodSettings['failed'];
   readonly handshakeRefused?: HandshakeRefused;

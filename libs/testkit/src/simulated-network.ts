@@ -129,15 +129,15 @@ export class SimulatedNetwork<M> {
   }
 
   /** Restores one direction of a cut or clogged link, and releases any messages that it held. */
-  mend(from: string, to: string): void {
+  restoreLink(from: string, to: string): void {
     const link = this.link(from, to);
     link.cut = false;
     link.clogged = false;
     for (const encoded of link.held.splice(0)) this.schedule(from, to, link, encoded);
   }
 
-  mendAll(): void {
-    for (const [from, row] of this.links) for (const to of row.keys()) this.mend(from, to);
+  restoreAllLinks(): void {
+    for (const [from, row] of this.links) for (const to of row.keys()) this.restoreLink(from, to);
   }
 
   private replay(from: string, to: string, link: Link, encoded: Uint8Array | string): void {

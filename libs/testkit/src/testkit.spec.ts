@@ -228,7 +228,7 @@ describe('simulated network', () => {
     clock.advance(10);
     expect(arrived).toEqual([2]);
     expect(net.isCut('a', 'b')).toBe(true);
-    net.mend('a', 'b');
+    net.restoreLink('a', 'b');
     net.send('a', 'b', { number: 3 });
     clock.advance(10);
     expect(arrived).toEqual([2, 3]);
@@ -240,7 +240,7 @@ describe('simulated network', () => {
     for (const number of [1, 2, 3]) net.send('a', 'b', { number });
     clock.advance(1_000);
     expect(arrived).toEqual([]);
-    net.mendAll();
+    net.restoreAllLinks();
     clock.advance(1_000);
     expect(arrived).toEqual([1, 2, 3]);
   });

@@ -172,7 +172,7 @@ export const VIOLATIONS_MAX = 20;
 /**
  * How long a lost worker stays in the health summary and the worker list. After that, it counts as permanently gone.
  */
-export const LOSS_IS_NEWS_MS = 24 * 3_600_000;
+export const RECENT_LOSS_MS = 24 * 3_600_000;
 
 /** The maximum number of queues that one token can be restricted to. */
 export const TOKEN_MAX_QUEUES = 100;

@@ -85,8 +85,8 @@ export const LEASE_MUTANTS = [
     edits: [
       edit(
         HEARTBEATS,
-        'this.modules.onHeard(sentAtMs);',
-        'this.modules.onHeard(Math.max(sentAtMs, ...this.#sentAtMs.values()));',
+        'this.modules.onAcknowledged(sentAtMs);',
+        'this.modules.onAcknowledged(Math.max(sentAtMs, ...this.#sentAtMs.values()));',
       ),
     ],
     dies: IN_WORKER,

@@ -1,6 +1,6 @@
 import { SynodClientError, type AuditFilter, type AuditRecord, type AuditSubject } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { pastTimeFlag } from '../flags/time-flags.js';
@@ -11,7 +11,7 @@ import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { printable } from '../text/printable.js';
 
-const SUBJECTS = Object.keys(WORDS.AuditSubject) as [AuditSubject, ...AuditSubject[]];
+const SUBJECTS = Object.keys(ENUM_NAMES.AuditSubject) as [AuditSubject, ...AuditSubject[]];
 const number = option.integer({ summary: '', min: 1, max: 2 ** 48, unit: 'records' });
 /** How many audit events `job show` and `schedule show` print below the job or schedule. */
 const SHOWN_CHANGES = 5;

@@ -2,7 +2,7 @@ import { hostname, userInfo } from 'node:os';
 import { basename } from 'node:path';
 import { SynodClientError, type OverlapPolicy, type Schedule, type ScheduleSpec } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { LABEL_VALUE_MAX_CHARACTERS, RETRY_ATTEMPTS_MAX, TIMEOUT_MAX_MS, WORDS } from '@synod/wire';
+import { LABEL_VALUE_MAX_CHARACTERS, RETRY_ATTEMPTS_MAX, TIMEOUT_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option } from 'commander';
 import { safeId, shortened } from '../crontab/crontab-ids.js';
 import { crontabSchedules, type CrontabImport, type ImportedSchedule } from '../crontab/crontab-schedules.js';
@@ -83,7 +83,7 @@ export function addImportCommand(root: UsageCommand, session: CliSession): void 
     new Option(
       '--overlap <policy>',
       "what to do if a line's previous job is still running (default allowAll, like cron)",
-    ).choices(Object.keys(WORDS.OverlapPolicy)),
+    ).choices(Object.keys(ENUM_NAMES.OverlapPolicy)),
   );
   command.addOption(
     new Option(

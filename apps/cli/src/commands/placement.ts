@@ -1,7 +1,7 @@
 import type { KeyMove, KeyPlacement, PlacementPolicy, PlacementSimulation, WorkerEffect } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { CAPACITY_MAX, WORDS } from '@synod/wire';
+import { CAPACITY_MAX, ENUM_NAMES } from '@synod/wire';
 import { checked, keyValue, withExamples, words } from '../flags/flags.js';
 import { placementOptions, type PlacementOptionFlags } from '../job-options/job-options.js';
 import { renderTable } from '../output/table.js';
@@ -110,7 +110,7 @@ function addSimulate(placement: UsageCommand, session: CliSession): void {
 }
 
 function addPolicyFlags(command: UsageCommand, what: string): void {
-  command.addOption(new Option('--policy <policy>', what).choices(Object.keys(WORDS.PlacementPolicy)));
+  command.addOption(new Option('--policy <policy>', what).choices(Object.keys(ENUM_NAMES.PlacementPolicy)));
   command
     .option(
       '--choices <count>',

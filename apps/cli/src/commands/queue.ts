@@ -1,7 +1,7 @@
 import type { Job, PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
 import { formatDuration, option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { MAX_RUNNING_MAX, MAX_RUNNING_PER_KEY_MAX, WORDS } from '@synod/wire';
+import { MAX_RUNNING_MAX, MAX_RUNNING_PER_KEY_MAX, ENUM_NAMES } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { rateFlag } from '../flags/time-flags.js';
 import { lostAfter } from '../job-options/job-options.js';
@@ -147,7 +147,7 @@ function addSet(queue: UsageCommand, session: CliSession): void {
       new Option(
         '--placement <policy>',
         "default placement policy for the queue's jobs; none resets it to leastLoaded",
-      ).choices([...Object.keys(WORDS.PlacementPolicy), 'none']),
+      ).choices([...Object.keys(ENUM_NAMES.PlacementPolicy), 'none']),
     );
   withExamples(command, [
     ['synod queue set mail --max-running 4 --rate 100/1m', 'run four jobs at a time, and start at most 100 per minute'],

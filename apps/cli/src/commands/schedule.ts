@@ -1,7 +1,7 @@
 import type { FiringDecision, OverlapPolicy, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { timeFlag } from '../flags/time-flags.js';
 import { taskText } from '../output/job-text.js';
@@ -201,7 +201,7 @@ function condition({ ifRevision }: RevisionFlags): { ifRevision?: number } {
 function addOverlap(command: UsageCommand, what: string): void {
   command.addOption(
     new Option('--overlap <policy>', `what to do if an earlier job is still running; ${what}`).choices(
-      Object.keys(WORDS.OverlapPolicy),
+      Object.keys(ENUM_NAMES.OverlapPolicy),
     ),
   );
 }

@@ -1,12 +1,12 @@
 import type { AccessToken, NewToken, TokenRole } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { TOKEN_TTL_MAX_MS, WORDS } from '@synod/wire';
+import { TOKEN_TTL_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { checked, withExamples, words } from '../flags/flags.js';
 import type { Column } from '../output/table.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 
-const role = option.choice({ summary: '', choices: Object.keys(WORDS.TokenRole) as [TokenRole, ...TokenRole[]] });
+const role = option.choice({ summary: '', choices: Object.keys(ENUM_NAMES.TokenRole) as [TokenRole, ...TokenRole[]] });
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: TOKEN_TTL_MAX_MS });
 
 interface CreateFlags {
@@ -36,7 +36,7 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
         'schedules. An operator can also configure queues, drain workers and read the audit log. An admin can also ' +
         'manage tokens, members and backups. A worker can only run handlers.',
     )
-    .requiredOption('--role <role>', Object.keys(WORDS.TokenRole).join(', '), checked('--role', role))
+    .requiredOption('--role <role>', Object.keys(ENUM_NAMES.TokenRole).join(', '), checked('--role', role))
     .option('--name <name>', 'name of the token in the audit log (default: its role)')
     .option('--queue <name,…>', 'restrict the token to these queues (default: all queues)', words)
     .option(

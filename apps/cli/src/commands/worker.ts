@@ -1,6 +1,6 @@
 import type { Worker } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { LOSS_IS_NEWS_MS } from '@synod/wire';
+import { RECENT_LOSS_MS } from '@synod/wire';
 import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
 import { lastSeenText, runs, workerText } from '../output/worker-text.js';
@@ -37,7 +37,7 @@ export function addWorkerCommand(root: UsageCommand, session: CliSession): void 
  * fetch lost workers without `--all`.
  */
 function isShown({ state, lostAtMs = 0 }: Worker): boolean {
-  return state === 'online' || (state === 'lost' && Date.now() - lostAtMs < LOSS_IS_NEWS_MS);
+  return state === 'online' || (state === 'lost' && Date.now() - lostAtMs < RECENT_LOSS_MS);
 }
 
 function addShow(worker: UsageCommand, session: CliSession): void {

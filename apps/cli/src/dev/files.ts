@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { closeDirectory } from '@synod/config';
+import { restrictDirectory } from '@synod/config';
 import { CliError } from '../errors/failure.js';
 import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
 
@@ -34,8 +34,8 @@ export class DevFiles {
     this.shapeFile = join(directory, 'dev.json');
     try {
       // Ignore the warning if permissions can't be restricted: each process also restricts its own subdirectory.
-      closeDirectory(directory);
-      closeDirectory(join(directory, 'logs'));
+      restrictDirectory(directory);
+      restrictDirectory(join(directory, 'logs'));
     } catch (error) {
       const why = (error as NodeJS.ErrnoException).code ?? String(error);
       throw new CliError('fileUnreadable', `${directory} can't be made or written to (${why}); choose another --data`);

@@ -1,4 +1,4 @@
-import { checkedValue, chosenValue, UsageError, type OptionDefinition } from '@synod/config';
+import { checkedValue, matchChoice, UsageError, type OptionDefinition } from '@synod/config';
 import type { Command } from 'commander';
 
 /** Creates a commander argument parser that validates the value against an option definition. */
@@ -59,6 +59,6 @@ export function ignoreChoiceCase({ options }: Command): void {
   for (const option of options) {
     const { argChoices, parseArg } = option;
     if (argChoices === undefined || parseArg === undefined) continue;
-    option.parseArg = (text, previous) => parseArg(String(chosenValue(text, argChoices)), previous);
+    option.parseArg = (text, previous) => parseArg(String(matchChoice(text, argChoices)), previous);
   }
 }

@@ -11,7 +11,7 @@ import {
   PRIORITY_MAX,
   RETRY_ATTEMPTS_MAX,
   TIMEOUT_MAX_MS,
-  WORDS,
+  ENUM_NAMES,
 } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { CliError, EXIT } from '../errors/failure.js';
@@ -89,12 +89,12 @@ export function addJobFlags(command: Command): Command {
   );
   command.addOption(
     new Option('--mode <mode>', "execution mode: what happens if the job's worker is lost (default oneLiveHolder)")
-      .choices(Object.keys(WORDS.ExecutionMode))
+      .choices(Object.keys(ENUM_NAMES.ExecutionMode))
       .helpGroup(GROUP),
   );
   command.addOption(
     new Option('--placement <policy>', "how the worker is chosen (default: the queue's policy, otherwise leastLoaded)")
-      .choices(Object.keys(WORDS.PlacementPolicy))
+      .choices(Object.keys(ENUM_NAMES.PlacementPolicy))
       .helpGroup(GROUP),
   );
   add('--placement-key <key>', 'jobs with the same key run on the same worker, as long as it has room');
@@ -177,7 +177,7 @@ function addTimingFlags(command: Command): void {
   add('--retries <count>', 'number of retries after a failure (default 0)', checked('--retries', retries));
   command.addOption(
     new Option('--backoff <kind>', 'how the delay between retries grows (default exponential)')
-      .choices(Object.keys(WORDS.Backoff))
+      .choices(Object.keys(ENUM_NAMES.Backoff))
       .helpGroup('Timing and retries:'),
   );
   add('--retry-initial <duration>', 'delay before the first retry (default 1s)', checked('--retry-initial', anyDelay));

@@ -1,6 +1,6 @@
 import type { ExecLimits, LimitsPolicy, Ulimit } from '@synod/client';
 import { decodeSize, option } from '@synod/config';
-import { PIDS_MAX, UMASK_MAX, WORDS } from '@synod/wire';
+import { PIDS_MAX, UMASK_MAX, ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked, flagParser, InvalidValue } from '../flags/flags.js';
 
@@ -38,7 +38,7 @@ export function addLimitFlags(command: Command): Command {
       '--limits-policy <policy>',
       'on a host without cgroups: require fails the attempt (default), prefer runs it without the limits',
     )
-      .choices(Object.keys(WORDS.LimitsPolicy))
+      .choices(Object.keys(ENUM_NAMES.LimitsPolicy))
       .helpGroup(GROUP),
   );
 }

@@ -1,6 +1,6 @@
 import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleTiming } from '@synod/client';
 import { option, UsageError } from '@synod/config';
-import { DELAY_MAX_MS, JITTER_MAX_MS, WORDS } from '@synod/wire';
+import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked } from '../flags/flags.js';
 import { anyDelay, timeFlag } from '../flags/time-flags.js';
@@ -50,7 +50,7 @@ export function addTimingFlags(command: Command): void {
   add(command, '--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default UTC)');
   const dst =
     "how to treat times that daylight saving skips or repeats: like Debian's cron (default), skip, once or both";
-  command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(WORDS.DstRule)).helpGroup(GROUP));
+  command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(ENUM_NAMES.DstRule)).helpGroup(GROUP));
   add(
     command,
     '--every <duration>',
@@ -68,7 +68,7 @@ export function addTimingFlags(command: Command): void {
 export function addRulesFlags(command: Command): void {
   command.addOption(
     new Option('--overlap <policy>', 'what to do if an earlier job is still running (default skip)')
-      .choices(Object.keys(WORDS.OverlapPolicy))
+      .choices(Object.keys(ENUM_NAMES.OverlapPolicy))
       .helpGroup(GROUP),
   );
   command.addOption(
@@ -76,7 +76,7 @@ export function addRulesFlags(command: Command): void {
       '--catch-up <policy>',
       'which firings to catch up that are over 10 s late because there was no leader (default latest)',
     )
-      .choices(Object.keys(WORDS.CatchUpPolicy))
+      .choices(Object.keys(ENUM_NAMES.CatchUpPolicy))
       .helpGroup(GROUP),
   );
   add(

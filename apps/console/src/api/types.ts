@@ -1,6 +1,6 @@
 import type * as Wire from '@synod/wire';
 
-type Words = typeof Wire.WORDS;
+type Words = typeof Wire.ENUM_NAMES;
 type WordOf<Name> = {
   [Enum in keyof Words]: {
     [Word in keyof Words[Enum]]: Words[Enum][Word] extends Name ? Word : never;

@@ -20,7 +20,7 @@ describe('the end of a coordinator that must not go on', () => {
     expect(advice('c2', 'x', 'persistFailed')).toContain('look at the disk');
   });
 
-  it('statuses of causes that a restart does not mend are told apart from any other end', () => {
+  it('statuses of causes that a restart does not fix are told apart from any other end', () => {
     expect(EXIT_STATUS).toEqual({ removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 });
   });
 });

@@ -60,10 +60,10 @@ export const takesDamagedForEmpty: Wrap = (create, durable) => create({ ...durab
 export const trimsBeyondCheckpoint: Wrap = (create, durable) => {
   const replica = create(durable);
   const step = (input: Input): readonly Effect[] => {
-    if (input.type === 'imageFlushed') return [];
+    if (input.type === 'checkpointFlushed') return [];
     const early: Effect[] = [];
     if (input.type === 'trim') {
-      early.push(...replica.step({ type: 'imageFlushed', slot: replica.status().appliedSlot }));
+      early.push(...replica.step({ type: 'checkpointFlushed', slot: replica.status().appliedSlot }));
     }
     return [...early, ...replica.step(input)];
   };

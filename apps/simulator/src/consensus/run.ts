@@ -159,7 +159,7 @@ export class Run {
   private heal(): void {
     this.faults.heal();
     this.network.setFaults(PERFECT_LINK);
-    this.network.mendAll();
+    this.network.restoreAllLinks();
     for (const host of this.fleet.hosts) {
       host.health.unhealthyReason = '';
       host.health.full = false;

@@ -1,10 +1,12 @@
 import type { CommandEnvelope } from '@synod/jobs';
 import { Guard } from '@synod/worker-agent';
-import type { CoordinatorParts } from './coordinator.js';
+import type { CoordinatorComponents } from './coordinator.js';
 import type { SchedulerModules } from './run.js';
 
 /** Breaks the coordinators by altering each command between the log and the state machine. */
-function altered(alter: (envelope: CommandEnvelope, parts: CoordinatorParts) => CommandEnvelope): SchedulerModules {
+function altered(
+  alter: (envelope: CommandEnvelope, parts: CoordinatorComponents) => CommandEnvelope,
+): SchedulerModules {
   return {
     alterCoordinator: (parts) => {
       const { machine } = parts.replication.state;
@@ -19,7 +21,7 @@ function altered(alter: (envelope: CommandEnvelope, parts: CoordinatorParts) => 
 }
 
 /** Broken components that the simulator must detect. Each passes all or nearly all runs that have no faults. */
-export const BROKEN_PARTS: Readonly<Record<string, SchedulerModules>> = {
+export const BROKEN_MODULES: Readonly<Record<string, SchedulerModules>> = {
   'a guard that lets no lease lapse': {
     createGuard: (options, modules) => {
       const guard = new Guard(options, modules);

@@ -72,11 +72,11 @@ export interface CoordinatorModules {
   readonly observer: CoordinatorObserver;
   readonly send: (from: NodeId, message: Message) => void;
   /** A hook with which tests of the simulator insert a broken component. */
-  readonly alter: (parts: CoordinatorParts) => void;
+  readonly alter: (parts: CoordinatorComponents) => void;
 }
 
 /** The real components of one coordinator process. */
-export interface CoordinatorParts {
+export interface CoordinatorComponents {
   readonly nodeId: NodeId;
   readonly kernel: CoordinatorKernel;
   readonly replication: Replication;
@@ -97,7 +97,7 @@ const PATIENCE_MS = 2_900;
 /** One coordinator machine and its process: the product's real code on a simulated disk, clock and network. */
 export class SimulatedCoordinator {
   process: SimulatedProcess | undefined;
-  parts: CoordinatorParts | undefined;
+  parts: CoordinatorComponents | undefined;
   incarnation = 0;
   /** True once the replica is running. Before that, the process is loading its checkpoint and replaying the log. */
   started = false;
@@ -207,7 +207,7 @@ export class SimulatedCoordinator {
   private build(
     process: SimulatedProcess,
     given: Pick<KernelOptions['storage'], 'log' | 'checkpoint' | 'roster'> & Pick<KernelOptions, 'die'>,
-  ): CoordinatorParts {
+  ): CoordinatorComponents {
     const { disk, modules, nodeId } = this;
     const { log, checkpoint, roster, die } = given;
     const { logger, streams } = modules;
@@ -311,7 +311,7 @@ export class SimulatedCoordinator {
     this.modules.observer.died(this, reason, expected);
   }
 
-  private accept(process: SimulatedProcess, parts: CoordinatorParts, method: string, end: CallEnd): void {
+  private accept(process: SimulatedProcess, parts: CoordinatorComponents, method: string, end: CallEnd): void {
     const { replication } = parts;
     switch (method) {
       case 'session':
@@ -357,12 +357,12 @@ export class SimulatedCoordinator {
     }
   }
 
-  private propose({ replication }: CoordinatorParts, command: Command): Promise<CommandReply> {
+  private propose({ replication }: CoordinatorComponents, command: Command): Promise<CommandReply> {
     return replication.propose(command, { sheddable: false, timeoutMs: PATIENCE_MS });
   }
 
   /** Serves an agent session one message at a time, as the coordinator's real handler does. */
-  private session({ replication, workers }: CoordinatorParts, end: CallEnd): void {
+  private session({ replication, workers }: CoordinatorComponents, end: CallEnd): void {
     const session = new AgentSession(
       {
         unsent: 0,
@@ -403,7 +403,7 @@ export class SimulatedCoordinator {
     };
   }
 
-  private forward({ replication, workers }: CoordinatorParts, end: CallEnd): void {
+  private forward({ replication, workers }: CoordinatorComponents, end: CallEnd): void {
     const modules = forwardingOf(replication, workers, () => undefined);
     end.listener = {
       data: (bytes) => {
@@ -417,7 +417,7 @@ export class SimulatedCoordinator {
   }
 }
 
-function heartbeats({ workers }: CoordinatorParts, end: CallEnd): void {
+function heartbeats({ workers }: CoordinatorComponents, end: CallEnd): void {
   end.listener = {
     data: (bytes) => {
       const mark = heartbeatFromWire(METHODS.heartbeat.requestDeserialize(Buffer.from(bytes)));
@@ -435,7 +435,7 @@ function heartbeats({ workers }: CoordinatorParts, end: CallEnd): void {
  * Serves an event watch as the real handler does: a watch without a cursor starts after everything already
  * acknowledged.
  */
-async function* watched({ replication, events }: CoordinatorParts, request: WireWatchEventsRequest, end: CallEnd) {
+async function* watched({ replication, events }: CoordinatorComponents, request: WireWatchEventsRequest, end: CallEnd) {
   const query = watchEventsFromWire(request);
   await replication.reads.pass(PATIENCE_MS);
   const over = new AbortController();

@@ -244,10 +244,10 @@ export class SchedulerFaults {
   private leaderStopped(leader: SimulatedCoordinator, alsoCut: boolean): Repair | undefined {
     const resume = stopped(leader);
     if (resume === undefined || !alsoCut) return resume;
-    const mend = this.isolateNode(leader, false);
+    const heal = this.isolateNode(leader, false);
     return () => {
       resume();
-      this.modules.time.after(ISOLATED_AFTER_RESUME_MS, mend);
+      this.modules.time.after(ISOLATED_AFTER_RESUME_MS, heal);
     };
   }
 
@@ -262,9 +262,9 @@ export class SchedulerFaults {
   }
 
   private cut(links: readonly (readonly [string, string])[], clog: boolean): Repair {
-    const mend = links.map(([from, to]) => this.modules.links.cut(from, to, clog));
+    const heal = links.map(([from, to]) => this.modules.links.cut(from, to, clog));
     return () => {
-      for (const one of mend) one();
+      for (const one of heal) one();
     };
   }
 }

@@ -25,7 +25,7 @@ export class Links<M> {
       const left = (this.cuts.get(link) ?? 1) - 1;
       this.cuts.set(link, left);
       if (left > 0) return;
-      this.network.mend(from, to);
+      this.network.restoreLink(from, to);
       for (const listener of this.restoreListeners) listener();
     };
   }

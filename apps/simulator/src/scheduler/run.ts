@@ -12,7 +12,7 @@ import type { Failure, RunReport } from '../common/world.js';
 import { SchedulerChecker } from './checker.js';
 import { SchedulerClients } from './clients.js';
 import { SimulatedCoordinator } from './coordinator.js';
-import type { CoordinatorObserver, CoordinatorParts } from './coordinator.js';
+import type { CoordinatorObserver, CoordinatorComponents } from './coordinator.js';
 import { SchedulerFaults } from './faults.js';
 import { Links } from './links.js';
 import { CoordinatorDisk } from './memory-log.js';
@@ -24,7 +24,7 @@ import { WorkerMachine } from './worker-machine.js';
 
 /** Hooks with which tests insert broken components, to check that the simulator detects them. */
 export interface SchedulerModules {
-  readonly alterCoordinator?: (parts: CoordinatorParts) => void;
+  readonly alterCoordinator?: (parts: CoordinatorComponents) => void;
   readonly createGuard?: (options: ConstructorParameters<typeof Guard>[0], modules: GuardModules) => Guard;
 }
 

@@ -1,5 +1,5 @@
 import { overridePlan } from '../common/world.js';
-import { BROKEN_PARTS } from './broken-parts.spec-support.js';
+import { BROKEN_MODULES } from './broken-modules.spec-support.js';
 import { schedulerWorld } from './world.js';
 
 const world = schedulerWorld();
@@ -75,11 +75,11 @@ describe('a broken component is found', () => {
   ];
 
   it('each that there is has a test', () => {
-    expect(found.map(([name]) => name).sort()).toEqual(Object.keys(BROKEN_PARTS).sort());
+    expect(found.map(([name]) => name).sort()).toEqual(Object.keys(BROKEN_MODULES).sort());
   });
 
   it.each(found)('%s', async (name, firstSeed, invariant) => {
-    const broken = schedulerWorld(BROKEN_PARTS[name]);
+    const broken = schedulerWorld(BROKEN_MODULES[name]);
     for (let seed = firstSeed; seed < firstSeed + 12; seed += 1) {
       const { failure } = await broken.simulate(broken.plan(seed));
       if (failure === undefined) continue;

@@ -51,12 +51,12 @@ describe('a simulated call', () => {
   it('stalls while a link is cut, and resumes when it is restored', () => {
     const { time, links, received, send } = setUp();
     time.advance(20);
-    const mend = links.cut('a', 'b', false);
+    const heal = links.cut('a', 'b', false);
     send('one');
     send('two');
     time.advance(3_000);
     expect(received).toEqual([]);
-    mend();
+    heal();
     time.advance(20);
     expect(received).toEqual(['one', 'two']);
   });

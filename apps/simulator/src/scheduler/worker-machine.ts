@@ -128,7 +128,7 @@ export class WorkerMachine {
     const heartbeats = new Heartbeats(worker, {
       ...base,
       coordinators: addresses,
-      onHeard: (sentAtMs) => agent.heard(sentAtMs),
+      onAcknowledged: (sentAtMs) => agent.heard(sentAtMs),
       shortestLeaseMs: () => agent.shortestLeaseMs,
       onStranded: (silent, answering) => session.leave(silent, answering),
       connect: (address) => ({ heartbeat: () => this.heartbeatCall(caller, address), close: () => undefined }),

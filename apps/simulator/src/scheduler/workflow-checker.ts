@@ -1,4 +1,4 @@
-import { isParent, partName } from '@synod/jobs';
+import { isParent, childName } from '@synod/jobs';
 import type { JobEvent, JobSpec, ChildPlace } from '@synod/jobs';
 import { isBad, ParentModel } from './parent-model.js';
 import type { JobProcess } from './process-table.js';
@@ -72,7 +72,7 @@ export class WorkflowChecker {
   private childCreated(jobId: string, part: ChildPlace): JobSpec {
     const { expect, event } = this.modules;
     const parent = this.parents.get(part.parent) as ParentModel;
-    const name = partName(part);
+    const name = childName(part);
     const at = (): string => `${part.parent}.${name} is ${parent.standing(name)}`;
     expect(parent.standing(name) === 'due', 'a part runs once, when its needs and its condition allow', at);
     expect(!parent.isStopped, 'nothing begins after a cancellation or maxFailed', at);
@@ -94,10 +94,10 @@ export class WorkflowChecker {
     if (own !== undefined) this.parentFinished(jobId, own, state);
     const parent = part && this.parents.get(part.parent);
     if (part === undefined || parent === undefined) return;
-    parent.known.set(partName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
+    parent.known.set(childName(part), state === 'succeeded' || state === 'cancelled' ? state : 'failed');
     parent.live -= 1;
     // Record skipped steps now, so that a later cancellation doesn't turn them into cancelled steps.
-    if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(partName(part));
+    if (parent.steps.size > 0 && !parent.isStopped) parent.settleBehind(childName(part));
   }
 
   private parentFinished(jobId: string, parent: ParentModel, state: string): void {

@@ -83,7 +83,7 @@ class Bench {
         spool: spool as unknown as AttemptSpool,
         guard: { isConnected: () => this.connected, send: (message) => void this.sent.push(message) },
         health: this,
-        hinder: () => this.canBeHindered,
+        reportUnhealthy: () => this.canBeHindered,
         endOrphans: async (orphans) => void this.orphans.push(...orphans.map((it) => it.key)),
         onDoubt: () => void (this.doubts += 1),
         onReports: noop,

@@ -50,7 +50,7 @@ export interface WorkerAgentModules {
    * Reports to the cluster why this host can't run jobs, or with undefined that it has recovered. The message is
    * delivered ahead of all later attempt reports. Returns false if it can't be sent.
    */
-  hinder?(reason: string | undefined): boolean;
+  reportUnhealthy?(reason: string | undefined): boolean;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
   /** Called when pending assignments may be outdated. Only the Welcome of a new session can settle that. */
   onDoubt(): void;
@@ -276,12 +276,12 @@ export class WorkerAgent {
 
   /** Called when the host becomes unable to run jobs, or recovers. */
   hostChanged(problem: string | undefined): void {
-    this.#hinder(problem);
+    this.#reportUnhealthy(problem);
     this.#startWaiting();
   }
 
-  #hinder(problem: string | undefined): boolean {
-    return this.modules.hinder?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
+  #reportUnhealthy(problem: string | undefined): boolean {
+    return this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
   }
 
   /** Resolves when every assigned attempt has been sent to the guard. */
@@ -334,7 +334,7 @@ export class WorkerAgent {
   #startWaiting(): void {
     if (this.#waiting.size === 0 || this.#stopping) return;
     const problem = this.modules.health?.problem;
-    if (problem !== undefined && this.#hinder(problem)) return this.#giveBackWaiting(problem);
+    if (problem !== undefined && this.#reportUnhealthy(problem)) return this.#giveBackWaiting(problem);
     if (!this.modules.guard.isConnected()) return;
     let free = this.options.capacity - this.#held.withGuard().length;
     const nowMs = this.modules.clock.monotonicMs();

@@ -1,4 +1,4 @@
-import { messageShape, TOKEN_FIELDS, WORDS } from '@synod/wire';
+import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
 
@@ -77,7 +77,7 @@ function checkOfItem({ kind, type }: FieldShape): Check {
   if (kind === 'message')
     return (value, path, name) => void checked(type, required(value as object, `${path}${name}`), `${path}${name}.`);
   if (kind === 'enum') {
-    const words = WORDS[type as keyof typeof WORDS];
+    const words = ENUM_NAMES[type as keyof typeof ENUM_NAMES];
     const form = `is one of ${Object.keys(words).join(', ')}`;
     return (word, path, name) => {
       if (!Object.hasOwn(words, word as string)) throw invalid(`${path}${name}`, `${form}, not ${String(word)}`);

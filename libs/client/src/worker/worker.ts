@@ -114,7 +114,7 @@ export class SynodWorker {
         ...modules,
         shortestLeaseMs: () => this.runner.shortestLeaseMs,
         connect: (address) => connect(service, address, security, { ownConnection: true, keepalive: false }),
-        onHeard: (sentAtMs) => this.lease.heard(sentAtMs, systemTime.monotonicMs()),
+        onAcknowledged: (sentAtMs) => this.lease.heard(sentAtMs, systemTime.monotonicMs()),
         onStranded: (silent, answering) => this.session.leave(silent, answering),
       },
     );

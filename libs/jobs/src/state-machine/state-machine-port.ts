@@ -8,7 +8,7 @@ import type { JobEvent } from './events.js';
 import type { FencingToken, Firing, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
 import type { GroupMembers } from './members.js';
 import type { NotificationsView } from '../features/notifications/records.js';
-import type { Placement, PlacementWish } from '../features/placement/placement.js';
+import type { Placement, PlacementRequest } from '../features/placement/placement.js';
 import type { QueueRecord } from '../features/queues/queue.js';
 import type { Resources } from '../features/placement/resources.js';
 import type { Hold } from '../features/backup/hold-row.js';
@@ -45,7 +45,7 @@ export interface ReadyClass {
   jobs(): IterableIterator<ReadyJob>;
 }
 
-export interface ReadyJob extends PlacementWish {
+export interface ReadyJob extends PlacementRequest {
   readonly jobId: JobId;
   readonly revision: number;
   readonly priority: number;
@@ -97,7 +97,7 @@ export interface JobsView {
   /** Returns the input that a worker receives with an unfinished child job. */
   partInput(part: ChildPlace): PartInput;
   /** Returns the child job at this index if it has been created and has not finished. */
-  livePart(parent: JobId, index: number): JobRecord | undefined;
+  liveChild(parent: JobId, index: number): JobRecord | undefined;
   /** Workers that have active attempts of this queue, and how many. */
   activeInQueue(queue: string): ReadonlyMap<string, number>;
   /**

@@ -259,7 +259,7 @@ class StateMachine implements CheckedJobsStateMachine {
     return partInput(this.state.parents, part);
   }
 
-  livePart(parent: JobId, index: number): JobRecord | undefined {
+  liveChild(parent: JobId, index: number): JobRecord | undefined {
     return this.state.parents.running.get(parent)?.parts.live.get(index)?.toRecord();
   }
 

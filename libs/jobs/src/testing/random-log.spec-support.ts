@@ -1,4 +1,4 @@
-import type { PlacementWish } from '../features/placement/placement.js';
+import type { PlacementRequest } from '../features/placement/placement.js';
 import type { AttemptRef, AttemptReport, Command, CommandEnvelope, CommandOrigin } from '../state-machine/commands.js';
 import type { AttemptOutcome, JobId, JobRecord, JobSpec } from '../features/jobs/job.js';
 import {
@@ -324,7 +324,7 @@ function specOf(shape: number, salt: number): JobSpec {
   });
 }
 
-function placementFor(shape: number): PlacementWish {
+function placementFor(shape: number): PlacementRequest {
   switch (shape % 10) {
     case 6:
       return { placement: 'leastLoaded', ownPlacement: true };

@@ -34,7 +34,7 @@ class Coordinators {
         coordinators,
         shortestLeaseMs: () => this.shortestLeaseMs,
         connect: (address) => ({ heartbeat: () => this.open(address), close: () => undefined }),
-        onHeard: (sentAtMs) => this.heardAtMs.push(sentAtMs),
+        onAcknowledged: (sentAtMs) => this.heardAtMs.push(sentAtMs),
         onStranded: (home, answering) => this.stranded.push(`at ${home}, ${answering} answers`),
       },
     );

@@ -33,7 +33,7 @@ export interface HeartbeatModules {
   /** The shortest lease among the worker's attempts: 0 if any has no lease, Infinity if there are no attempts. */
   readonly shortestLeaseMs: () => number;
   /** Called when a quorum confirmed the leader after the heartbeat sent at this time (CLOCK_MONOTONIC). */
-  onHeard(sentAtMs: number): void;
+  onAcknowledged(sentAtMs: number): void;
   /** Called when the session's coordinator failed to answer twice, while `answering` answered after each failure. */
   onStranded(home: string, answering: string): void;
   onInterrupted?(error: unknown, address: string): void;
@@ -244,7 +244,7 @@ export class Heartbeats {
       if (older > Number(sequence)) break;
       this.#sentAtMs.delete(older);
     }
-    this.modules.onHeard(sentAtMs);
+    this.modules.onAcknowledged(sentAtMs);
     this.#answeredAt(address);
   }
 

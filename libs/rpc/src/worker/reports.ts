@@ -23,7 +23,7 @@ export class ReportOutbox {
   /** Reports not yet sent, in order. */
   #waiting: Reports = new Map();
   /** Unacknowledged batches, by sequence number. */
-  readonly #underWay = new Map<number, Reports>();
+  readonly #inFlight = new Map<number, Reports>();
   #sequence = 0;
 
   constructor(
@@ -32,12 +32,12 @@ export class ReportOutbox {
   ) {}
 
   get isEmpty(): boolean {
-    return this.#waiting.size === 0 && this.#underWay.size === 0;
+    return this.#waiting.size === 0 && this.#inFlight.size === 0;
   }
 
   /** The number of batches sent but not yet acknowledged. */
-  get underWay(): number {
-    return this.#underWay.size;
+  get inFlight(): number {
+    return this.#inFlight.size;
   }
 
   add(key: string, report: WireAttemptReportInput): void {
@@ -47,12 +47,12 @@ export class ReportOutbox {
   /** Discards an attempt's reports, because the cluster no longer needs them. */
   drop(key: string): void {
     this.#waiting.delete(key);
-    for (const reports of this.#underWay.values()) reports.delete(key);
+    for (const reports of this.#inFlight.values()) reports.delete(key);
   }
 
   /** Takes the next batch to send. Undefined if there are no reports, or too many batches are unacknowledged. */
   next(): ReportBatch | undefined {
-    if (this.#waiting.size === 0 || this.#underWay.size >= MAX_UNDER_WAY) return undefined;
+    if (this.#waiting.size === 0 || this.#inFlight.size >= MAX_UNDER_WAY) return undefined;
     const batch: Reports = new Map();
     let bytes = 0;
     for (const [key, report] of this.#waiting) {
@@ -72,20 +72,20 @@ export class ReportOutbox {
   }
 
   acknowledged(sequence: number): void {
-    const reports = this.#underWay.get(sequence);
-    this.#underWay.delete(sequence);
+    const reports = this.#inFlight.get(sequence);
+    this.#inFlight.delete(sequence);
     for (const [key, { end }] of reports ?? []) if (end) this.onEndAcknowledged(key);
   }
 
   /** Requeues the unacknowledged reports after the session has ended. */
   sessionLost(): void {
-    this.#waiting = new Map([...this.#underWay.values(), this.#waiting].flatMap((reports) => [...reports]));
-    this.#underWay.clear();
+    this.#waiting = new Map([...this.#inFlight.values(), this.#waiting].flatMap((reports) => [...reports]));
+    this.#inFlight.clear();
   }
 
   #send(reports: Reports): number {
     this.#sequence += 1;
-    this.#underWay.set(this.#sequence, reports);
+    this.#inFlight.set(this.#sequence, reports);
     return this.#sequence;
   }
 }

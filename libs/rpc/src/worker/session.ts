@@ -153,7 +153,7 @@ export class WorkerSession {
    * and is repeated in each new session. Attempts that the worker then reports as lost don't count against their jobs.
    * Returns false, and sends nothing, if the coordinator is of an early release that can't undo a drain.
    */
-  hinder(reason: string | undefined): boolean {
+  reportUnhealthy(reason: string | undefined): boolean {
     this.#unhealthyReason = reason;
     if (this.#open) this.#sendHealth();
     return this.#knowsReady;
@@ -297,7 +297,7 @@ export class WorkerSession {
   }
 
   #awaitAcknowledgement(): void {
-    if (this.modules.outbox.underWay === 0) return;
+    if (this.modules.outbox.inFlight === 0) return;
     this.#silence ??= this.modules.timers.after(ACKNOWLEDGE_TIMEOUT_MS, () =>
       this.#giveUp(unavailable('NOT_ACKNOWLEDGED', 'the coordinator acknowledges no reports')),
     );

@@ -25,10 +25,10 @@ export function representativeChild(
 ): JobRecord | undefined {
   let running: number | undefined;
   for (const { from, state } of new ChildStates(size, states).runs()) {
-    if (state === 'ready') return view.livePart(jobId, from);
+    if (state === 'ready') return view.liveChild(jobId, from);
     if (state === 'running') running ??= from;
   }
-  return running === undefined ? undefined : view.livePart(jobId, running);
+  return running === undefined ? undefined : view.liveChild(jobId, running);
 }
 
 /** Explains why a workflow step or array task has not been created as a job yet. */

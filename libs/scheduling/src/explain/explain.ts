@@ -1,5 +1,5 @@
 import type { JobRecord, JobsView, JobState } from '@synod/jobs';
-import { partName } from '@synod/jobs';
+import { childName } from '@synod/jobs';
 import { orderReasons } from './order-reasons.js';
 import { progressText, representativeChild } from './child-job-reasons.js';
 import { limitReasons, pauseReasons } from './queue-reasons.js';
@@ -36,7 +36,7 @@ export function explainJob(
     const part = representativeChild(view, jobId, job.parts);
     const { hindrances = [], summary = '' } = (part && explainJob(view, part.jobId, isReachable)) ?? {};
     const held =
-      part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${partName(part.part)}: ${summary}`;
+      part?.part === undefined || hindrances.length === 0 ? '' : `; ${jobId}.${childName(part.part)}: ${summary}`;
     return { state: job.state, jobsBefore: undefined, summary: progressText(job.parts) + held, hindrances };
   }
   const hindrances = pendingReasonsOf(view, job, isReachable);

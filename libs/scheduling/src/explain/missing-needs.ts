@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
-import { offeredResources, PARTS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
+import { offeredResources, CHILD_JOBS_LABEL, SECRETS_LABEL, visibleLabels, workerFits } from '@synod/jobs';
 import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
 
 /** Describes the job's requirements that none of these workers meets, or that no single worker meets together. */
@@ -11,8 +11,8 @@ export function missingNeeds(
   const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
-  if (spec.resources !== undefined || spec.constraints !== undefined || PARTS_LABEL in workerLabels) {
-    const areOld = PARTS_LABEL in workerLabels && able.every(({ labels }) => !(PARTS_LABEL in labels));
+  if (spec.resources !== undefined || spec.constraints !== undefined || CHILD_JOBS_LABEL in workerLabels) {
+    const areOld = CHILD_JOBS_LABEL in workerLabels && able.every(({ labels }) => !(CHILD_JOBS_LABEL in labels));
     return {
       message: `no online worker could hold it: ${rejectionsText(workers, spec)}`,
       remedy: `start ${areOld ? 'an upgraded' : 'a'} worker${flagsOf(labelsFor(spec))}`,

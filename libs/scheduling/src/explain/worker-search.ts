@@ -4,7 +4,7 @@ import {
   meetsConstraint,
   offerLabels,
   parseConstraint,
-  PARTS_LABEL,
+  CHILD_JOBS_LABEL,
   WORKER_ID_LABEL,
   workerFits,
 } from '@synod/jobs';
@@ -62,7 +62,7 @@ function eachNeed({ task, queue = '', workerLabels, constraints = [], resources 
     ],
     [`queue ${queue}`, ({ token }) => token === undefined || token.queues.length === 0 || token.queues.includes(queue)],
     ...Object.entries(workerLabels).map(([name, value]): Need => [
-      name === PARTS_LABEL ? 'support for workflows and arrays' : `${name}=${value}`,
+      name === CHILD_JOBS_LABEL ? 'support for workflows and arrays' : `${name}=${value}`,
       ({ labels }) => labels[name] === value,
     ]),
     ...constraints.map((text): Need => [text, (worker) => meetsConstraint(worker, text)]),

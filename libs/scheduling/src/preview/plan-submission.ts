@@ -1,4 +1,4 @@
-import { indexSpec, isParent, stepSpec, workerFits } from '@synod/jobs';
+import { arrayTaskSpec, isParent, stepSpec, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, Step, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
@@ -110,7 +110,7 @@ function* subjectsOf(whole: JobSpec): Generator<Subject> {
 }
 
 function attemptSpec(spec: JobSpec): JobSpec {
-  return isParent(spec) ? indexSpec(spec) : spec;
+  return isParent(spec) ? arrayTaskSpec(spec) : spec;
 }
 
 function keyOf(spec: JobSpec): string {

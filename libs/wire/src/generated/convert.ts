@@ -125,40 +125,40 @@ import type {
   WireWorkflowTask,
   WireWorkflowTaskInput,
 } from './types.js';
-import { WORDS } from './words.js';
+import { ENUM_NAMES } from './words.js';
 
-type Word<Enum extends keyof typeof WORDS> = keyof (typeof WORDS)[Enum];
+type Word<Enum extends keyof typeof ENUM_NAMES> = keyof (typeof ENUM_NAMES)[Enum];
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 /** Inverts an enum's table, to look up words by wire name. Values from a newer version are not found. */
 function wordsByName<Name extends string>(names: Readonly<Record<Name, string>>): Readonly<Record<string, Name>> {
   return Object.fromEntries(Object.entries(names).map(([word, name]) => [name as string, word as Name]));
 }
-const LOG_STREAM = /* @__PURE__ */ wordsByName(WORDS.LogStream);
-const JOB_STATE = /* @__PURE__ */ wordsByName(WORDS.JobState);
-const FIRING_ORIGIN = /* @__PURE__ */ wordsByName(WORDS.FiringOrigin);
-const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(WORDS.FiringOutcome);
-const WAIT_REASON = /* @__PURE__ */ wordsByName(WORDS.WaitReason);
-const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(WORDS.PlacementPolicy);
-const EXECUTION_MODE = /* @__PURE__ */ wordsByName(WORDS.ExecutionMode);
-const LIMITS_POLICY = /* @__PURE__ */ wordsByName(WORDS.LimitsPolicy);
-const BACKOFF = /* @__PURE__ */ wordsByName(WORDS.Backoff);
-const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(WORDS.AttemptState);
-const PART_STATE = /* @__PURE__ */ wordsByName(WORDS.PartState);
-const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(WORDS.OverlapPolicy);
-const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(WORDS.CatchUpPolicy);
-const DST_RULE = /* @__PURE__ */ wordsByName(WORDS.DstRule);
-const WORKER_STATE = /* @__PURE__ */ wordsByName(WORDS.WorkerState);
-const WORKER_SCHEDULING = /* @__PURE__ */ wordsByName(WORDS.WorkerScheduling);
-const MEMBER_ROLE = /* @__PURE__ */ wordsByName(WORDS.MemberRole);
-const DISK_STATE = /* @__PURE__ */ wordsByName(WORDS.DiskState);
-const TRANSFER_OUTCOME = /* @__PURE__ */ wordsByName(WORDS.TransferOutcome);
-const PLACEMENT_VERDICT = /* @__PURE__ */ wordsByName(WORDS.PlacementVerdict);
-const WORKER_CHANGE = /* @__PURE__ */ wordsByName(WORDS.WorkerChange);
-const ACCESS_MODE = /* @__PURE__ */ wordsByName(WORDS.AccessMode);
-const TOKEN_ROLE = /* @__PURE__ */ wordsByName(WORDS.TokenRole);
-const TOKEN_STATE = /* @__PURE__ */ wordsByName(WORDS.TokenState);
-const AUDIT_SUBJECT = /* @__PURE__ */ wordsByName(WORDS.AuditSubject);
+const LOG_STREAM = /* @__PURE__ */ wordsByName(ENUM_NAMES.LogStream);
+const JOB_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.JobState);
+const FIRING_ORIGIN = /* @__PURE__ */ wordsByName(ENUM_NAMES.FiringOrigin);
+const FIRING_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.FiringOutcome);
+const WAIT_REASON = /* @__PURE__ */ wordsByName(ENUM_NAMES.WaitReason);
+const PLACEMENT_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.PlacementPolicy);
+const EXECUTION_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ExecutionMode);
+const LIMITS_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.LimitsPolicy);
+const BACKOFF = /* @__PURE__ */ wordsByName(ENUM_NAMES.Backoff);
+const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AttemptState);
+const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
+const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
+const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
+const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
+const WORKER_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerState);
+const WORKER_SCHEDULING = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerScheduling);
+const MEMBER_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.MemberRole);
+const DISK_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DiskState);
+const TRANSFER_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.TransferOutcome);
+const PLACEMENT_VERDICT = /* @__PURE__ */ wordsByName(ENUM_NAMES.PlacementVerdict);
+const WORKER_CHANGE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerChange);
+const ACCESS_MODE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AccessMode);
+const TOKEN_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenRole);
+const TOKEN_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenState);
+const AUDIT_SUBJECT = /* @__PURE__ */ wordsByName(ENUM_NAMES.AuditSubject);
 
 /** Accepts bytes or base64 text. An empty value is treated as unset. */
 function bytes(given: Uint8Array | string | undefined): Uint8Array | undefined {
@@ -1776,7 +1776,7 @@ export interface GivenJobFilter {
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
   return {
-    states: given.states?.map((word) => WORDS.JobState[word]),
+    states: given.states?.map((word) => ENUM_NAMES.JobState[word]),
     queue: given.queue,
     labels: given.labels,
     schedule: given.schedule,
@@ -1796,7 +1796,7 @@ export interface GivenCountJobsRequest {
 export function writeCountJobsRequest(given: GivenCountJobsRequest): WireCountJobsRequestInput {
   return {
     filter: given.filter && writeJobFilter(given.filter),
-    groupBy: given.groupBy && WORDS.JobGrouping[given.groupBy],
+    groupBy: given.groupBy && ENUM_NAMES.JobGrouping[given.groupBy],
   };
 }
 
@@ -1816,7 +1816,7 @@ export function writeGetJobLinesRequest(given: GivenGetJobLinesRequest): WireGet
   return {
     jobId: given.jobId,
     attempt: given.attempt,
-    stream: given.stream && WORDS.LogStream[given.stream],
+    stream: given.stream && ENUM_NAMES.LogStream[given.stream],
     stdoutPosition: given.stdoutPosition,
     stderrPosition: given.stderrPosition,
     limit: given.limit,
@@ -1866,10 +1866,10 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     queue: given.queue,
     labels: given.labels,
     workerLabels: given.workerLabels,
-    placement: given.placement && WORDS.PlacementPolicy[given.placement],
+    placement: given.placement && ENUM_NAMES.PlacementPolicy[given.placement],
     placementKey: given.placementKey,
     placementOptions: given.placementOptions && writePlacementOptions(given.placementOptions),
-    mode: given.mode && WORDS.ExecutionMode[given.mode],
+    mode: given.mode && ENUM_NAMES.ExecutionMode[given.mode],
     lostAfterMs: given.lostAfterMs,
     startToCloseTimeoutMs: given.startToCloseTimeoutMs,
     killGraceMs: given.killGraceMs,
@@ -1936,7 +1936,7 @@ export function writeExecLimits(given: GivenExecLimits): WireExecLimitsInput {
     memoryMaxBytes: given.memoryMaxBytes,
     cpuMaxPercent: given.cpuMaxPercent,
     pidsMax: given.pidsMax,
-    policy: given.policy && WORDS.LimitsPolicy[given.policy],
+    policy: given.policy && ENUM_NAMES.LimitsPolicy[given.policy],
   };
 }
 
@@ -2073,7 +2073,7 @@ export interface GivenRetryPolicy {
 export function writeRetryPolicy(given: GivenRetryPolicy): WireRetryPolicyInput {
   return {
     maxAttempts: given.maxAttempts,
-    backoff: given.backoff && WORDS.Backoff[given.backoff],
+    backoff: given.backoff && ENUM_NAMES.Backoff[given.backoff],
     initialMs: given.initialMs,
     maxMs: given.maxMs,
     jitterPercent: given.jitterPercent,
@@ -2117,7 +2117,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
   return {
     pageSize: given.pageSize,
     pageToken: given.pageToken,
-    states: given.states?.map((word) => WORDS.JobState[word]),
+    states: given.states?.map((word) => ENUM_NAMES.JobState[word]),
     queue: given.queue,
     labels: given.labels,
     text: given.text,
@@ -2125,7 +2125,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     worker: given.worker,
     sinceMs: given.sinceMs,
     untilMs: given.untilMs,
-    view: given.view && WORDS.JobView[given.view],
+    view: given.view && ENUM_NAMES.JobView[given.view],
     parent: given.parent,
   };
 }
@@ -2146,7 +2146,7 @@ export function writeShowPlacementRequest(given: GivenShowPlacementRequest): Wir
   return {
     key: given.key,
     queue: given.queue,
-    placement: given.placement && WORDS.PlacementPolicy[given.placement],
+    placement: given.placement && ENUM_NAMES.PlacementPolicy[given.placement],
     placementOptions: given.placementOptions && writePlacementOptions(given.placementOptions),
     workerLabels: given.workerLabels,
     handler: given.handler,
@@ -2173,7 +2173,7 @@ export function writeSimulatePlacementRequest(given: GivenSimulatePlacementReque
     addCapacity: given.addCapacity,
     addLabels: given.addLabels,
     remove: given.remove,
-    placement: given.placement && WORDS.PlacementPolicy[given.placement],
+    placement: given.placement && ENUM_NAMES.PlacementPolicy[given.placement],
     placementOptions: given.placementOptions && writePlacementOptions(given.placementOptions),
   };
 }
@@ -2189,7 +2189,7 @@ export interface GivenSetWorkerSchedulingRequest {
 export function writeSetWorkerSchedulingRequest(given: GivenSetWorkerSchedulingRequest): WireSetWorkerSchedulingRequestInput {
   return {
     workerId: given.workerId,
-    scheduling: given.scheduling && WORDS.WorkerScheduling[given.scheduling],
+    scheduling: given.scheduling && ENUM_NAMES.WorkerScheduling[given.scheduling],
     evictAfterMs: given.evictAfterMs,
     reason: given.reason,
   };
@@ -2238,15 +2238,15 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
   return {
     timing: given.timing && writeTiming(given.timing),
     job: given.job && writeJobSpec(given.job),
-    overlap: given.overlap && WORDS.OverlapPolicy[given.overlap],
-    catchUp: given.catchUp && WORDS.CatchUpPolicy[given.catchUp],
+    overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
+    catchUp: given.catchUp && ENUM_NAMES.CatchUpPolicy[given.catchUp],
     catchUpWindowMs: given.catchUpWindowMs,
     jitterMs: given.jitterMs,
     startAtMs: given.startAtMs,
     endAtMs: given.endAtMs,
     cron: given.cron,
     timeZone: given.timeZone,
-    dst: given.dst && WORDS.DstRule[given.dst],
+    dst: given.dst && ENUM_NAMES.DstRule[given.dst],
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
     lateMs: given.lateMs,
@@ -2277,7 +2277,7 @@ export function writeCronTiming(given: GivenCronTiming): WireCronTimingInput {
   return {
     expression: given.expression,
     timeZone: given.timeZone,
-    dst: given.dst && WORDS.DstRule[given.dst],
+    dst: given.dst && ENUM_NAMES.DstRule[given.dst],
   };
 }
 
@@ -2303,7 +2303,7 @@ export interface GivenTriggerScheduleRequest {
 export function writeTriggerScheduleRequest(given: GivenTriggerScheduleRequest): WireTriggerScheduleRequestInput {
   return {
     scheduleId: given.scheduleId,
-    overlap: given.overlap && WORDS.OverlapPolicy[given.overlap],
+    overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
   };
 }
 
@@ -2320,7 +2320,7 @@ export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest
     scheduleId: given.scheduleId,
     fromMs: given.fromMs,
     toMs: given.toMs,
-    overlap: given.overlap && WORDS.OverlapPolicy[given.overlap],
+    overlap: given.overlap && ENUM_NAMES.OverlapPolicy[given.overlap],
   };
 }
 
@@ -2345,7 +2345,7 @@ export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest):
     afterMs: given.afterMs,
     cron: given.cron,
     timeZone: given.timeZone,
-    dst: given.dst && WORDS.DstRule[given.dst],
+    dst: given.dst && ENUM_NAMES.DstRule[given.dst],
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
   };
@@ -2381,7 +2381,7 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
     maxRunning: given.maxRunning,
     maxRunningPerKey: given.maxRunningPerKey,
     rate: given.rate && writeRateLimit(given.rate),
-    placement: given.placement && WORDS.PlacementPolicy[given.placement],
+    placement: given.placement && ENUM_NAMES.PlacementPolicy[given.placement],
     lostAfterMs: given.lostAfterMs,
     placementOptions: given.placementOptions && writePlacementOptions(given.placementOptions),
   };
@@ -2434,7 +2434,7 @@ export function writeJob(given: GivenJob): WireJobInput {
   return {
     jobId: given.jobId,
     spec: given.spec && writeJobSpec(given.spec),
-    state: given.state && WORDS.JobState[given.state],
+    state: given.state && ENUM_NAMES.JobState[given.state],
     revision: given.revision,
     submittedAtMs: given.submittedAtMs,
     finishedAtMs: given.finishedAtMs,
@@ -2445,7 +2445,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     attempts: given.attempts?.map(writeAttempt),
     drainedAttempts: given.drainedAttempts,
     failedAttempts: given.failedAttempts,
-    waitReason: given.waitReason && WORDS.WaitReason[given.waitReason],
+    waitReason: given.waitReason && ENUM_NAMES.WaitReason[given.waitReason],
     waitsUntilMs: given.waitsUntilMs,
     retriedAtMs: given.retriedAtMs,
     scheduleId: given.scheduleId,
@@ -2484,7 +2484,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     fencingToken: given.fencingToken,
     workerId: given.workerId,
     workerIncarnation: given.workerIncarnation,
-    state: given.state && WORDS.AttemptState[given.state],
+    state: given.state && ENUM_NAMES.AttemptState[given.state],
     assignedAtMs: given.assignedAtMs,
     startedAtMs: given.startedAtMs,
     finishedAtMs: given.finishedAtMs,
@@ -2542,7 +2542,7 @@ export interface GivenStepStatus {
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
   return {
     name: given.name,
-    state: given.state && WORDS.PartState[given.state],
+    state: given.state && ENUM_NAMES.PartState[given.state],
     needs: given.needs,
     stage: given.stage,
     jobId: given.jobId,
@@ -2585,7 +2585,7 @@ export interface GivenAttemptEnd {
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
   return {
-    outcome: given.outcome && WORDS.AttemptState[given.outcome],
+    outcome: given.outcome && ENUM_NAMES.AttemptState[given.outcome],
     exitCode: given.exitCode,
     signal: given.signal,
     message: given.message,
@@ -2626,7 +2626,7 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
   return {
     workerId: given.workerId,
     incarnation: given.incarnation,
-    state: given.state && WORDS.WorkerState[given.state],
+    state: given.state && ENUM_NAMES.WorkerState[given.state],
     labels: given.labels,
     capacity: given.capacity,
     activeAttempts: given.activeAttempts,
@@ -2638,7 +2638,7 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
     registeredAtMs: given.registeredAtMs,
     heardAgoMs: given.heardAgoMs,
     runsHttp: given.runsHttp,
-    scheduling: given.scheduling && WORDS.WorkerScheduling[given.scheduling],
+    scheduling: given.scheduling && ENUM_NAMES.WorkerScheduling[given.scheduling],
     evictAtMs: given.evictAtMs,
     schedulingReason: given.schedulingReason,
     load: given.load && writeWorkerLoad(given.load),
@@ -2766,8 +2766,8 @@ export interface GivenFiringDecision {
 
 export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecisionInput {
   return {
-    origin: given.origin && WORDS.FiringOrigin[given.origin],
-    outcome: given.outcome && WORDS.FiringOutcome[given.outcome],
+    origin: given.origin && ENUM_NAMES.FiringOrigin[given.origin],
+    outcome: given.outcome && ENUM_NAMES.FiringOutcome[given.outcome],
     reason: given.reason,
     fromMs: given.fromMs,
     throughMs: given.throughMs,
@@ -2787,7 +2787,7 @@ export interface GivenScheduleResult {
 export function writeScheduleResult(given: GivenScheduleResult): WireScheduleResultInput {
   return {
     jobId: given.jobId,
-    state: given.state && WORDS.JobState[given.state],
+    state: given.state && ENUM_NAMES.JobState[given.state],
     finishedAtMs: given.finishedAtMs,
   };
 }
@@ -2806,7 +2806,7 @@ export interface GivenNode {
 export function writeNode(given: GivenNode): WireNodeInput {
   return {
     nodeId: given.nodeId,
-    kind: given.kind && WORDS.NodeKind[given.kind],
+    kind: given.kind && ENUM_NAMES.NodeKind[given.kind],
     address: given.address,
     incarnation: given.incarnation,
     labels: given.labels,
@@ -2825,7 +2825,7 @@ export interface GivenCreateTokenRequest {
 
 export function writeCreateTokenRequest(given: GivenCreateTokenRequest): WireCreateTokenRequestInput {
   return {
-    role: given.role && WORDS.TokenRole[given.role],
+    role: given.role && ENUM_NAMES.TokenRole[given.role],
     name: given.name,
     queues: given.queues,
     ttlMs: given.ttlMs,
@@ -2845,7 +2845,7 @@ export interface GivenListAuditRequest {
 export function writeListAuditRequest(given: GivenListAuditRequest): WireListAuditRequestInput {
   return {
     sinceMs: given.sinceMs,
-    subject: given.subject && WORDS.AuditSubject[given.subject],
+    subject: given.subject && ENUM_NAMES.AuditSubject[given.subject],
     target: given.target,
     principal: given.principal,
     before: given.before,
@@ -2860,7 +2860,7 @@ export interface GivenSetAccessRequest {
 
 export function writeSetAccessRequest(given: GivenSetAccessRequest): WireSetAccessRequestInput {
   return {
-    access: given.access && WORDS.AccessMode[given.access],
+    access: given.access && ENUM_NAMES.AccessMode[given.access],
   };
 }
 
@@ -2880,9 +2880,9 @@ export function writeAccessToken(given: GivenAccessToken): WireAccessTokenInput 
   return {
     id: given.id,
     name: given.name,
-    role: given.role && WORDS.TokenRole[given.role],
+    role: given.role && ENUM_NAMES.TokenRole[given.role],
     queues: given.queues,
-    state: given.state && WORDS.TokenState[given.state],
+    state: given.state && ENUM_NAMES.TokenState[given.state],
     createdAtMs: given.createdAtMs,
     createdBy: given.createdBy,
     expiresAtMs: given.expiresAtMs,

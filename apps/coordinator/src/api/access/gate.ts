@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { AccessMode, AccessView } from '@synod/jobs';
 import { clusterKeyIn, onlyFor, rpcError, tokenIn } from '@synod/rpc';
-import type { CallContext, Guard, RpcSecurity } from '@synod/rpc';
+import type { CallContext, CallGuard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { patienceMs } from '../rpc-context.js';
@@ -75,7 +75,7 @@ export class Gate {
   }
 
   /** The check for one RPC or HTTP route. Without a permission, every call is refused. */
-  guard(method: string, permission: Permission | undefined): Guard {
+  guard(method: string, permission: Permission | undefined): CallGuard {
     if (permission === undefined) {
       return () => {
         throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `Nothing says who may call ${method}, so nobody may.`);

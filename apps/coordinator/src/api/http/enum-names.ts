@@ -1,11 +1,11 @@
-import { WORDS } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 
 /** The words of an enum, with their names on the wire. What is unspecified has none: that is an absent property in JSON. */
 export function wordsOf(enumName: string): Readonly<Record<string, string>> {
-  return WORDS[enumName as keyof typeof WORDS];
+  return ENUM_NAMES[enumName as keyof typeof ENUM_NAMES];
 }
 
-const pairs = Object.values(WORDS).flatMap((words) => Object.entries<string>(words));
+const pairs = Object.values(ENUM_NAMES).flatMap((words) => Object.entries<string>(words));
 
 /** The words of all enums by their names on the wire. */
 export const WORD_OF: ReadonlyMap<unknown, string> = new Map(pairs.map(([word, name]) => [name, word]));

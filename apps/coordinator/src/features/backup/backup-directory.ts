@@ -2,7 +2,7 @@ import { open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TypedError } from '@synod/base';
 import type { Clock, Logger } from '@synod/base';
-import { closeDirectory } from '@synod/config';
+import { restrictDirectory } from '@synod/config';
 import { renameDurably } from '@synod/storage';
 import { beginsAsBackup, BACKUP_START_BYTES } from './backup-file.js';
 import { timeInName } from './backup-store.js';
@@ -119,7 +119,7 @@ export class BackupDirectory implements BackupStore {
   private async closeToOthers(): Promise<void> {
     const { path } = this.options;
     if (!(await readdir(path)).every((name) => /\.backup(\..+\.part)?$/.test(name))) return;
-    const problem = closeDirectory(path);
+    const problem = restrictDirectory(path);
     if (problem !== undefined) this.modules.logger.warn({ problem }, 'the directory of backups is open to others');
   }
 

@@ -1,5 +1,5 @@
 import type { WorkerRecord } from '@synod/jobs';
-import { LOSS_IS_NEWS_MS, type WireMemberInput } from '@synod/wire';
+import { RECENT_LOSS_MS, type WireMemberInput } from '@synod/wire';
 
 /** What the verdict is made of. */
 export interface Standing {
@@ -108,7 +108,7 @@ function problemOf({ problem, diskState }: WireMemberInput): string | undefined 
 
 function troublesOfWork({ workers, isHeld, backupFailed, nowMs }: Standing): string[] {
   const lost = workers
-    .filter(({ lostAtMs }) => lostAtMs !== undefined && nowMs - lostAtMs < LOSS_IS_NEWS_MS)
+    .filter(({ lostAtMs }) => lostAtMs !== undefined && nowMs - lostAtMs < RECENT_LOSS_MS)
     .sort((left, right) => (right.lostAtMs ?? 0) - (left.lostAtMs ?? 0));
   const closed = workers.filter(({ state, closedByItself }) => state === 'online' && closedByItself);
   return [

@@ -3,7 +3,7 @@ import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
-import { LOST_AFTER_DEFAULT_MS, WORDS } from '@synod/wire';
+import { LOST_AFTER_DEFAULT_MS, ENUM_NAMES } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -68,7 +68,7 @@ function retiredToWire(jobId: string, job: JobRecord | undefined) {
 
 function choiceToWire({ attempts }: JobRecord) {
   const choice = attempts.at(-1)?.choice;
-  return choice && { choice: { ...choice, policy: WORDS.PlacementPolicy[choice.policy] } };
+  return choice && { choice: { ...choice, policy: ENUM_NAMES.PlacementPolicy[choice.policy] } };
 }
 
 function pendingReasonToWire({ code, message, remedy, untilMs }: PendingReason) {

@@ -4,7 +4,15 @@ import type { Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { MemberSet } from '@synod/consensus';
 import { memberSetFromWire } from '@synod/contracts';
-import { callUnary, checkSpeaksAs, ClientPool, createRpcServer, failedPrecondition, RpcError, unary } from '@synod/rpc';
+import {
+  callUnary,
+  checkCallerName,
+  ClientPool,
+  createRpcServer,
+  failedPrecondition,
+  RpcError,
+  unary,
+} from '@synod/rpc';
 import type { RpcSecurity, RpcServer } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
 import { services } from '@synod/wire';
@@ -81,7 +89,7 @@ async function answerOthers(modules: FoundingModules, missing: () => readonly Me
       .join(' and ')}`;
   refuseAll(server, why, {
     greet: unary((request: WireGreetRequest, call) => {
-      checkSpeaksAs(request.nodeId, call);
+      checkCallerName(request.nodeId, call);
       checkSame(modules, request);
       return { storageId: first.storageId, base: first.base };
     }),

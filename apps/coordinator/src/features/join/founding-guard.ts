@@ -1,13 +1,13 @@
 import { registryGuard } from '@synod/discovery';
 import { onlyFor } from '@synod/rpc';
-import type { Guard, RpcSecurity } from '@synod/rpc';
+import type { CallGuard, RpcSecurity } from '@synod/rpc';
 import { MEMBERS, WORK } from '../../api/access/permissions.js';
 
 /**
  * Guards the inner RPCs while a group is founded. No feature exists yet to declare permissions, so this goes by the service.
  * A test checks that it agrees with the permissions of the running coordinator.
  */
-export function foundingGuard(security: RpcSecurity): (path: string) => Guard | undefined {
+export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guardRegistry = registryGuard(security);
   return (path) => {
     if (path.startsWith('/synod.v1.PaxosService/')) return onlyFor(MEMBERS.processes, security);

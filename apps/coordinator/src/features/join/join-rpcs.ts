@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import type { MemberSet, NodeId } from '@synod/consensus';
 import { memberSetFromWire } from '@synod/contracts';
-import { callUnary, checkSpeaksAs, invalidArgument, unary } from '@synod/rpc';
+import { callUnary, checkCallerName, invalidArgument, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireInviteMemberRequest, WireInviteMemberRequestInput, WireJoinGroupRequest } from '@synod/wire';
 import type { NoteRequest } from '../../api/access/note-request.js';
@@ -93,7 +93,7 @@ function joinAtLeader(modules: JoinRpcModules, request: WireJoinGroupRequest, ca
   if (member === null) throw invalidArgument([{ field: 'member', description: 'say who joins' }]);
   const { nodeId, address, storageId, replaces } = member;
   const relayed = isRelayed(call);
-  if (!relayed) checkSpeaksAs(nodeId, call);
+  if (!relayed) checkCallerName(nodeId, call);
   const joining = { nodeId, address, storageId, votes: false, ...(replaces === '' ? {} : { replaces }) };
   return atLeader(
     modules.atLeader,

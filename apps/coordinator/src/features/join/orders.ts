@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import { isIP } from 'node:net';
-import { isHostName, isIdentityName, isServerRole, mayBe } from '@synod/base';
+import { isHostName, isIdentityName, isServerRole, mayActAs } from '@synod/base';
 import type { CertificateOrder } from '@synod/base';
 import { rpcError } from '@synod/rpc';
 import type { Grant } from './join-token-store.js';
@@ -22,7 +22,7 @@ export function checkOrder({ name, hosts, publicKey }: CertificateOrder, grant: 
   const { role } = grant;
   if (!isIdentityName({ role, name })) throw badOrder('No certificate can have this name.');
   // A name with a star stands for many workers: whoever gave the word has to have meant that.
-  if (grant.name === '' ? name.endsWith('*') : !mayBe(grant, name)) {
+  if (grant.name === '' ? name.endsWith('*') : !mayActAs(grant, name)) {
     const whom = grant.name === '' ? 'names without a star' : `the ${role} ${grant.name}`;
     throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `The join token is for ${whom}, not for ${name}.`);
   }

@@ -1,6 +1,6 @@
 import type { LinesQuery, StreamName } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
-import { LINES_MAX, WORDS } from '@synod/wire';
+import { LINES_MAX, ENUM_NAMES } from '@synod/wire';
 import type { WireGetJobLinesResponseInput, WireLogSpanInput } from '@synod/wire';
 import type { JobLogs } from './job-logs.js';
 import { StreamLines } from './stream-lines.js';
@@ -52,7 +52,7 @@ export async function readJobLines(
     ended,
     stdout: await spanOf('stdout'),
     stderr: await spanOf('stderr'),
-    lines: lines.map(({ stream, end: _, ...line }) => ({ ...line, stream: WORDS.LogStream[stream] })),
+    lines: lines.map(({ stream, end: _, ...line }) => ({ ...line, stream: ENUM_NAMES.LogStream[stream] })),
     more: wanted.some((stream) => readers[stream].hasMore),
   };
 }
@@ -81,7 +81,7 @@ export async function* wantedLines(
     if (!more) break;
     // Behind a line that may still grow: it is not wanted twice.
     const next = (stream: StreamName, span: WireLogSpanInput | null | undefined): number => {
-      const last = lines.findLast((line) => line.stream === WORDS.LogStream[stream]);
+      const last = lines.findLast((line) => line.stream === ENUM_NAMES.LogStream[stream]);
       return query.backwards
         ? Number(span?.from)
         : Math.max(place[stream], Number(span?.to), Number(last?.position ?? -1) + 1);

@@ -1,5 +1,5 @@
 import type { StreamName } from '@synod/contracts';
-import { LOG_END_BYTES, WORDS } from '@synod/wire';
+import { LOG_END_BYTES, ENUM_NAMES } from '@synod/wire';
 import type { WireGetJobLogsResponseInput } from '@synod/wire';
 import type { JobLogs, JobLogsRequest } from './job-logs.js';
 import { logIncomplete } from './recorded-output.js';
@@ -75,5 +75,5 @@ export async function openStreams(
 }
 
 function streamOf({ stream }: WireGetJobLogsResponseInput): StreamName {
-  return stream === WORDS.LogStream.stderr ? 'stderr' : 'stdout';
+  return stream === ENUM_NAMES.LogStream.stderr ? 'stderr' : 'stdout';
 }

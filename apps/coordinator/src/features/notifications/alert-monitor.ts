@@ -1,6 +1,6 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
-import { incidentDueMs, isCalming } from '@synod/jobs';
+import { incidentDueMs, isRecovering } from '@synod/jobs';
 import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -117,7 +117,7 @@ export class AlertMonitor implements LeaderTask {
     this.toldAway.clear();
     for (const id of away) this.toldAway.add(id);
     const open = incidents.filter(
-      (incident) => incident.subject.kind === 'member' && !incident.isOver && !isCalming(incident),
+      (incident) => incident.subject.kind === 'member' && !incident.isOver && !isRecovering(incident),
     );
     const missed = [...new Set(open.map(({ subject }) => subject.id))];
     return {

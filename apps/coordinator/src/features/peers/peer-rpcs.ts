@@ -5,7 +5,7 @@ import type { MemberSet, Message, NodeId } from '@synod/consensus';
 import { decodePaxosMessage, encodePaxosMessage, memberSetToWire, RequestRefusedError } from '@synod/contracts';
 import {
   bidi,
-  checkSpeaksAs,
+  checkCallerName,
   closed,
   failedPrecondition,
   serverStream,
@@ -68,7 +68,7 @@ export function peerRpcs(modules: PeerRpcModules) {
           try {
             for (const wire of messages) {
               const message = decodePaxosMessage(wire);
-              if (wire.from !== from) checkSpeaksAs(wire.from, call);
+              if (wire.from !== from) checkCallerName(wire.from, call);
               if (from === undefined) {
                 checkVersion(message, modules.logger);
                 if (modules.formerClusterIds.includes(wire.clusterId))
@@ -101,7 +101,7 @@ export function peerRpcs(modules: PeerRpcModules) {
           requestsOf: (request) => [request],
           answer: (request) => {
             const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
-            if (member !== undefined) checkSpeaksAs(member, call);
+            if (member !== undefined) checkCallerName(member, call);
             return answerForwarded(modules.forwarding, request);
           },
           repliesOf: (answers) => answers,
@@ -170,7 +170,7 @@ export function checkMember(
   asker: { readonly clusterId: string; readonly groupId: number; readonly nodeId: string; readonly storageId: string },
   call: CallContext,
 ): void {
-  checkSpeaksAs(asker.nodeId, call);
+  checkCallerName(asker.nodeId, call);
   const { clusterId, groupId, isMember, storageIdOf } = modules;
   if (asker.clusterId !== clusterId || asker.groupId !== groupId || !isMember(asker.nodeId)) {
     throw new RequestRefusedError({ code: 'wrongCluster', clusterId });

@@ -4,7 +4,7 @@ import type { CalendarQuery } from '@synod/contracts';
 import { MAX_KEPT_DECISIONS } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
-import { WORDS, writeFiringDecision } from '@synod/wire';
+import { ENUM_NAMES, writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import type { ScheduleTimes } from './schedule-times.js';
@@ -50,7 +50,7 @@ async function rowOf(
   const within = ledger.filter((decision) => decision.throughMs >= fromMs && decision.fromMs < toMs);
   for (const decision of within.sort((left, right) => left.fromMs - right.fromMs)) {
     const job = decision.jobId === undefined ? undefined : await findJob(decision.jobId);
-    past.push({ decision: writeFiringDecision(decision), jobState: job && WORDS.JobState[job.state] });
+    past.push({ decision: writeFiringDecision(decision), jobState: job && ENUM_NAMES.JobState[job.state] });
   }
   const nominal = times.of(record);
   const comingMs: number[] = [];

@@ -1,6 +1,6 @@
 import { attemptRefFromWire, ballotToWire, heartbeatFromWire, RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandReply } from '@synod/jobs';
-import { bidi, checkSpeaksAs, messagesOf, resourceExhausted, tryWrite, unary } from '@synod/rpc';
+import { bidi, checkCallerName, messagesOf, resourceExhausted, tryWrite, unary } from '@synod/rpc';
 import type { WireHeartbeatRequest } from '@synod/wire';
 import { WORK } from '../../api/access/permissions.js';
 import { patienceMs } from '../../api/rpc-context.js';
@@ -63,7 +63,7 @@ export function agentRpcs(modules: AgentRpcModules) {
       permission: { ...WORK, roles: [] },
       handler: unary(async ({ workerId, incarnation, ended }, call) => {
         const worker = heartbeatFromWire({ workerId, incarnation, sequence: '0' });
-        checkSpeaksAs(workerId, call);
+        checkCallerName(workerId, call);
         ended.forEach((ref) => attemptRefFromWire(ref));
         const { workerId: id } = worker;
         await modules.propose(

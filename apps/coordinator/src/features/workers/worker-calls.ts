@@ -1,5 +1,5 @@
 import type { Command, JobsView, TokenRecord } from '@synod/jobs';
-import { checkSpeaksAs, invalidArgument, rpcError } from '@synod/rpc';
+import { checkCallerName, invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
@@ -61,7 +61,7 @@ function boundTo(token: TokenRecord, command: Command): Command {
 
 /** Refuses a hello under a name that the caller's certificate denies. */
 export function checkHello(workerId: string, call: CallContext): void {
-  if (callerOf(call)?.token === undefined) checkSpeaksAs(workerId, call);
+  if (callerOf(call)?.token === undefined) checkCallerName(workerId, call);
 }
 
 /** Whether a heartbeat counts. One for a worker of another token is dropped, not refused: this replica may not have applied its hello yet. */
@@ -69,6 +69,6 @@ export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<J
   const { token, endedBy } = callerOf(call) ?? {};
   if (endedBy !== undefined) return false;
   if (token !== undefined) return view.worker(workerId)?.token?.tokenId === token.tokenId;
-  checkSpeaksAs(workerId, call);
+  checkCallerName(workerId, call);
   return true;
 }

@@ -4,8 +4,8 @@ import {
   FINAL_JOB_STATES,
   graphOf,
   hasEnded,
-  indexSpec,
-  partName,
+  arrayTaskSpec,
+  childName,
   stepsOf,
   stepSpec,
 } from '@synod/jobs';
@@ -15,7 +15,7 @@ import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface ChildReaderModules {
-  readonly view: Pick<JobsView, 'findJobs' | 'job' | 'livePart'>;
+  readonly view: Pick<JobsView, 'findJobs' | 'job' | 'liveChild'>;
   /** This coordinator's own: it has an index. */
   readonly history: ListJobsModules['history'];
   readonly findJob: FindJob;
@@ -69,7 +69,7 @@ export class ChildReader {
   }
 
   async at(index: number): Promise<JobRecord> {
-    return this.modules.view.livePart(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.standIn(index);
+    return this.modules.view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.standIn(index);
   }
 
   private async recordOf(index: number): Promise<JobRecord | undefined> {
@@ -105,12 +105,12 @@ export class ChildReader {
     const state = this.states.get(index);
     const ofParent = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {
-      jobId: `${parent}.${partName(part)}`,
+      jobId: `${parent}.${childName(part)}`,
       part,
       state: JOB_STATES[state][0],
       submittedAtMs,
       principal,
-      spec: step === undefined ? indexSpec(spec) : stepSpec(spec, step),
+      spec: step === undefined ? arrayTaskSpec(spec) : stepSpec(spec, step),
       cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? ofParent : ''),
       revision: 0,
       finishedAtMs: undefined,

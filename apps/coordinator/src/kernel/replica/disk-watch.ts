@@ -62,7 +62,10 @@ export class DiskWatch {
     try {
       await this.modules.makeBallast(this.directory);
     } catch (error) {
-      this.modules.logger.warn({ error }, 'the ballast file could not be made: a full disk may then hinder a start');
+      this.modules.logger.warn(
+        { error },
+        'the ballast file could not be made: a full disk may then reportUnhealthy a start',
+      );
     } finally {
       this.making = false;
     }

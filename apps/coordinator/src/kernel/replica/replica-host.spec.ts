@@ -214,13 +214,13 @@ describe('replica host', () => {
     host.snapshotReceived(9);
     host.snapshotFailed('c2');
     host.snapshotInstalled(9);
-    host.imageFlushed(9);
+    host.checkpointFlushed(9);
     host.trim(8);
     expect(inputs.slice(2)).toEqual([
       { type: 'snapshotReceived', slot: 9 },
       { type: 'snapshotFailed', peer: 'c2' },
       { type: 'snapshotInstalled', slot: 9 },
-      { type: 'imageFlushed', slot: 9 },
+      { type: 'checkpointFlushed', slot: 9 },
       { type: 'trim', throughSlot: 8 },
     ]);
   });

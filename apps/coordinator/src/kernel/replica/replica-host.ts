@@ -193,8 +193,8 @@ export class ReplicaHost {
   }
 
   /** The image of the state at `slot` is durable. */
-  imageFlushed(slot: Slot): void {
-    this.dispatch({ type: 'imageFlushed', slot });
+  checkpointFlushed(slot: Slot): void {
+    this.dispatch({ type: 'checkpointFlushed', slot });
   }
 
   /** Asks the core to trim the log; it keeps what the image doesn't cover (I7). */

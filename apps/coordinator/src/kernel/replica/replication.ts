@@ -148,7 +148,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     host.start(newReplica(modules, state.view.members, recovered), recovered.peers);
     const flushed = modules.checkpoint.state?.slot ?? 0;
     // Batches that were written while the log was replayed.
-    if (flushed > recovered.imageSlot) host.imageFlushed(flushed);
+    if (flushed > recovered.imageSlot) host.checkpointFlushed(flushed);
     behind.comparison.start();
   };
   const { pacing, checkpointWriter, comparison, featureLevels } = behind;
@@ -279,7 +279,7 @@ function buildBehind(
     mayWrite: () => modules.diskLevel() !== 'full',
     newPacer: () => checkpointPacer(pacing, state),
     flushed: (slot) => {
-      host.imageFlushed(slot);
+      host.checkpointFlushed(slot);
       trimmer.look(slot);
     },
     failed: (error) => {

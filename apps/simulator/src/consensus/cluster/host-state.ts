@@ -94,7 +94,7 @@ export class HostState {
     this.checkpoint.write(slot, this.machine.snapshot(), () => {
       durability.onCheckpoint(this.owner.nodeId, slot, this.applied, this.checkpoint.read()?.hash ?? '');
       events.add('imagesFlushed');
-      this.owner.input({ type: 'imageFlushed', slot });
+      this.owner.input({ type: 'checkpointFlushed', slot });
       this.trimBelow(slot);
     });
   }

@@ -12,8 +12,8 @@ export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], Inject
    */
   recover: (context) => {
     const { clock, lineage, random } = context;
-    const mend = lossyCrash(context);
-    if (mend === undefined) return undefined;
+    const heal = lossyCrash(context);
+    if (heal === undefined) return undefined;
     let isOver = false;
     const strike = (survivors: readonly SimulatedHost[]): void => {
       isOver = true;
@@ -28,7 +28,7 @@ export const DISASTER_FAULTS: Readonly<Record<(typeof DISASTERS)[number], Inject
     watch();
     return () => {
       if (!isOver) strike(lineage.survivors(random));
-      mend();
+      heal();
     };
   },
   /** Takes a backup when the fault starts, and restores the group from it when the fault ends. */

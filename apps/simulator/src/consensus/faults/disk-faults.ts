@@ -116,15 +116,15 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
   }
   surge(leader);
   let repaired = false;
-  const mend = (): void => {
+  const heal = (): void => {
     for (const [left, right] of links) {
-      network.mend(left.nodeId, right.nodeId);
-      network.mend(right.nodeId, left.nodeId);
+      network.restoreLink(left.nodeId, right.nodeId);
+      network.restoreLink(right.nodeId, left.nodeId);
     }
   };
   clock.after(random.between(30, 120), () => {
     if (repaired) return;
-    mend();
+    heal();
     if (!damaged.genuine || !durability.mayImpair(damaged.nodeId)) return;
     for (const host of [damaged, leader, ...others]) host.crash();
     const lacking = [...damaged.log.accepted.keys()].filter((slot) =>
@@ -136,7 +136,7 @@ function flipVotes(context: FaultContext): (() => void) | undefined {
   });
   return () => {
     repaired = true;
-    mend();
+    heal();
     for (const host of [damaged, leader, ...others]) host.start();
   };
 }

@@ -35,7 +35,7 @@ export const NETWORK_FAULTS: Readonly<Record<NetworkKind, InjectFault>> = {
     const links = pairs([host], others(context, [host]));
     if (links.length === 0) return undefined;
     for (const [from, to] of links) network.clog(from.nodeId, to.nodeId);
-    return () => mend(context, links);
+    return () => restoreLinks(context, links);
   },
 };
 
@@ -62,9 +62,9 @@ function cut(context: FaultContext, links: readonly Link[]): (() => void) | unde
     context.network.cut(from.nodeId, to.nodeId);
     context.notice(from, [to]);
   }
-  return () => mend(context, links);
+  return () => restoreLinks(context, links);
 }
 
-function mend({ network }: FaultContext, links: readonly Link[]): void {
-  for (const [from, to] of links) network.mend(from.nodeId, to.nodeId);
+function restoreLinks({ network }: FaultContext, links: readonly Link[]): void {
+  for (const [from, to] of links) network.restoreLink(from.nodeId, to.nodeId);
 }

@@ -7,7 +7,7 @@ import type { ReviewIncidents } from './commands.js';
 import {
   end,
   recordOccurrence,
-  isCalming,
+  isRecovering,
   openIncident,
   QUIET_MS,
   recovered,
@@ -100,7 +100,7 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
  */
 function recordOngoing(state: JobsState, name: string, subject: Subject, facts: Facts): void {
   const known = openIncident(state, name, subject);
-  if (known === undefined || isCalming(known)) recordOccurrence(state, name, subject, facts);
+  if (known === undefined || isRecovering(known)) recordOccurrence(state, name, subject, facts);
 }
 
 /** Stores the job's result on its schedule. Returns the schedule's id, or undefined if nothing was stored. */

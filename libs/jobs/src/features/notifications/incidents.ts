@@ -53,14 +53,14 @@ export function recordOccurrence(state: JobsState, notification: string, subject
  * occurrence.
  */
 export function recovered(state: JobsState, incident: IncidentRecord | undefined): void {
-  if (incident === undefined || isCalming(incident)) return;
+  if (incident === undefined || isRecovering(incident)) return;
   const atMs = incident.lastAtMs + incident.calmMs;
   if (atMs <= state.timeMs) end(state, incident, 'recovered');
   else state.incidents.set({ ...incident, ends: { atMs, ending: 'recovered' } });
 }
 
 /** Whether the incident's subject is healthy again but must stay healthy for longer before the incident ends. */
-export function isCalming({ ends }: IncidentRecord): boolean {
+export function isRecovering({ ends }: IncidentRecord): boolean {
   return ends?.ending === 'recovered';
 }
 

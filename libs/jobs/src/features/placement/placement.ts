@@ -39,14 +39,14 @@ export const placement = record({ policy: placementPolicy, options: optional(pla
 export type Placement = ValueOf<typeof placement>;
 
 /** The placement fields of a job spec. */
-export interface PlacementWish {
+export interface PlacementRequest {
   readonly placement: PlacementPolicy;
   readonly placementOptions?: PlacementOptions;
   readonly ownPlacement?: true;
 }
 
 /** Returns the effective placement: the job's own, else its queue's default, else `leastLoaded`. */
-export function placementOf(job: PlacementWish, queueDefault?: Placement): Placement {
+export function placementOf(job: PlacementRequest, queueDefault?: Placement): Placement {
   const { placement: policy, placementOptions: options } = job;
   if (queueDefault !== undefined && policy === 'leastLoaded' && job.ownPlacement !== true) return queueDefault;
   return options === undefined ? { policy } : { policy, options };

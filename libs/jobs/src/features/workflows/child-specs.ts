@@ -1,6 +1,6 @@
 import { WORKER_ID_LABEL } from '../placement/constraints.js';
 import type { JobSpec, Step } from '../jobs/job.js';
-import { PARTS_LABEL } from './records.js';
+import { CHILD_JOBS_LABEL } from './records.js';
 
 /** Returns the job spec of a step. The step inherits the workflow's labels and priority unless it sets its own. */
 export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobSpec {
@@ -11,7 +11,7 @@ export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobS
     ...(isLoop ? { array: { size: 0, maxRunning: 0, maxFailed: 0 } } : {}),
     ...job,
     labels: { ...workflow.labels, ...job.labels },
-    workerLabels: { ...workflow.workerLabels, ...job.workerLabels, [PARTS_LABEL]: '' },
+    workerLabels: { ...workflow.workerLabels, ...job.workerLabels, [CHILD_JOBS_LABEL]: '' },
   };
 }
 
@@ -19,7 +19,7 @@ export function stepSpec(workflow: JobSpec, { job, forEach, items }: Step): JobS
  * Returns the job spec of one task of an array or broadcast: the parent's spec without the fields that apply to the
  * whole.
  */
-export function indexSpec(parent: JobSpec): JobSpec {
+export function arrayTaskSpec(parent: JobSpec): JobSpec {
   const {
     array: _array,
     broadcast: _broadcast,
@@ -28,7 +28,7 @@ export function indexSpec(parent: JobSpec): JobSpec {
     runAtMs: _runAt,
     ...spec
   } = parent;
-  return { ...spec, workerLabels: { ...spec.workerLabels, [PARTS_LABEL]: '' } };
+  return { ...spec, workerLabels: { ...spec.workerLabels, [CHILD_JOBS_LABEL]: '' } };
 }
 
 /** Adds a constraint so that only this worker can run the job. */

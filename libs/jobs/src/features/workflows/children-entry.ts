@@ -37,7 +37,7 @@ export class ChildrenEntry {
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
   /** The spec that all tasks of an array share, cached when the first task is created. */
-  indexSpec: SharedSpec | undefined = undefined;
+  arrayTaskSpec: SharedSpec | undefined = undefined;
   private readonly notes = new Map<number, ChildNote>();
   private order: StepOrder | undefined = undefined;
 
@@ -93,7 +93,7 @@ export class ChildrenEntry {
   close(): void {
     this.states.replace('waiting', 'cancelled');
     this.resumeAtMs = this.deadlineMs = 0;
-    this.order = this.indexSpec = undefined;
+    this.order = this.arrayTaskSpec = undefined;
   }
 
   /**

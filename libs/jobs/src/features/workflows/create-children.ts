@@ -8,7 +8,7 @@ import { beginJob, failJob } from '../jobs/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
-import { indexSpec, pinnedSpec, stepSpec } from './child-specs.js';
+import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
 import type { ChildStates } from './child-states.js';
 import type { ChildPlace } from './records.js';
 import { MAX_ITEMS } from './records.js';
@@ -85,9 +85,9 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
     const index = parts.states.firstWaiting();
     const workerId = spec.broadcast && parts.items[index];
-    parts.indexSpec ??= state.specs.share(forThisRun(parent, indexSpec(spec)));
+    parts.arrayTaskSpec ??= state.specs.share(forThisRun(parent, arrayTaskSpec(spec)));
     const shared =
-      workerId === undefined ? parts.indexSpec : state.specs.share(pinnedSpec(parts.indexSpec.spec, workerId));
+      workerId === undefined ? parts.arrayTaskSpec : state.specs.share(pinnedSpec(parts.arrayTaskSpec.spec, workerId));
     const place: ChildPlace =
       parts.states.size > MAX_ITEMS ? { parent: jobId, index, quiet: true } : { parent: jobId, index };
     const job = createChild(state, entry, parent, shared, place);
@@ -119,7 +119,7 @@ function gone(workerId: string): string {
 }
 
 function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: ParentEntry): void {
-  const needs = indexSpec(spec);
+  const needs = arrayTaskSpec(spec);
   const workers = state.workers
     .records()
     .filter((worker) => worker.state === 'online' && worker.scheduling === 'active' && workerFits(worker, needs));

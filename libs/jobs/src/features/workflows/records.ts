@@ -9,7 +9,7 @@ import type { ValueOf } from '../../record-declarations/shape.js';
  * The worker label that child jobs require. Users can't set it: a worker gets it when its Hello declares support for
  * child jobs.
  */
-export const PARTS_LABEL = '!parts';
+export const CHILD_JOBS_LABEL = '!parts';
 
 /**
  * The most items of a `forEach`. In an array up to this size, every task leaves a record and the results are joined
@@ -88,6 +88,6 @@ export function childGroupOf(index: number): number {
 }
 
 /** Returns a child's step name or index, which follows the dot in `ID.load` and `ID.17`. */
-export function partName({ step, index }: ChildPlace): string {
+export function childName({ step, index }: ChildPlace): string {
   return step ?? String(index);
 }

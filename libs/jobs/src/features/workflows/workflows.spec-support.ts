@@ -4,9 +4,9 @@ import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-suppor
 import type { JobsOptions } from '../../state-machine/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { ChildStates } from './child-states.js';
-import { PARTS_LABEL } from './records.js';
+import { CHILD_JOBS_LABEL } from './records.js';
 
-export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { labels: { [PARTS_LABEL]: '' } });
+export const aWorkflowWorker = (workerId: string) => aWorker(workerId, { labels: { [CHILD_JOBS_LABEL]: '' } });
 
 export function aStep(name: string, needs: Step['needs'] = {}, more: Partial<Step> = {}): Step {
   return { name, needs, job: aSpec() as InnerSpec, ...more };
@@ -37,7 +37,7 @@ export class WorkflowDriver extends Driver {
   }
 
   part(parent: JobId, index: number): JobId {
-    const part = this.machine.livePart(parent, index);
+    const part = this.machine.liveChild(parent, index);
     if (part === undefined) throw new Error(`${parent}.${index} is no job: ${this.states(parent)}`);
     return part.jobId;
   }

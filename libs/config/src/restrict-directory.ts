@@ -9,7 +9,7 @@ const STICKY = 0o1000;
  * Creates a directory if it is missing, and restricts access to its owner. Returns a warning if access can't be
  * restricted, for example on a volume owned by another user. Throws if the directory can't be created.
  */
-export function closeDirectory(directory: string): string | undefined {
+export function restrictDirectory(directory: string): string | undefined {
   const path = resolve(directory);
   mkdirSync(path, { recursive: true });
   const { mode } = statSync(path);
