@@ -71,7 +71,7 @@ export const LEASE_MUTANTS = [
     edits: [
       edit(
         `${COORDINATOR}/src/features/workers/worker-liveness.ts`,
-        'for (const known of this.heard.values()) known.atMs = Math.min(now, known.atMs + awayMs);',
+        'for (const known of this.records.values()) known.atMs = Math.min(now, known.atMs + gapMs);',
         '',
       ),
     ],

@@ -12,12 +12,12 @@ const submitted = (jobId: string): JobEvent => ({ type: 'jobSubmitted', jobId })
 const entry = (slot: number, ...events: JobEvent[]) => ({ slot, timeMs: slot, replies: [], events, retired: [] });
 const START: EventPosition = { slot: 0, index: 0 };
 
-function jobsOf(log: EventLog, place: EventPosition, limit = 100): string[] {
-  return log.read(place, limit).map(({ event }) => ('jobId' in event ? event.jobId : event.type));
+function jobsOf(log: EventLog, position: EventPosition, limit = 100): string[] {
+  return log.read(position, limit).map(({ event }) => ('jobId' in event ? event.jobId : event.type));
 }
 
 describe('event log', () => {
-  it('a reader gets what is behind its place, in order, so many at a time', () => {
+  it('a reader gets the events after its position, in order, up to its limit', () => {
     const log = new EventLog();
     log.append(entry(1, submitted('a'), submitted('b')));
     log.append(entry(2));
@@ -30,7 +30,7 @@ describe('event log', () => {
     expect(jobsOf(log, log.now())).toEqual([]);
   });
 
-  it('now is behind everything so far, also of entries without events', () => {
+  it('now() is after all entries so far, including those without events', () => {
     const log = new EventLog();
     log.append(entry(1, submitted('a')));
     log.append(entry(2));
@@ -39,20 +39,20 @@ describe('event log', () => {
     expect(jobsOf(log, now)).toEqual(['b']);
   });
 
-  it('a place beyond the end is one of another cluster', () => {
+  it('a position beyond the end is refused, because it belongs to another cluster', () => {
     const log = new EventLog();
     log.append(entry(1, submitted('a')));
     expect(() => log.read({ slot: 2, index: 0 }, 1)).toThrow('cursorOutdated');
   });
 
-  it('no gap: whoever has not read the last dropped event is told so, in the middle of an entry, too', () => {
+  it('a reader that missed a dropped event gets an error, even in the middle of an entry', () => {
     const log = new EventLog(3);
     log.append(entry(1, submitted('a'), submitted('b')));
     const [a, b] = log.read(START, 2).map(({ position }) => position);
     log.append(entry(2, submitted('c'), submitted('d')));
-    const codes = [START, a ?? START].map((place) => {
+    const codes = [START, a ?? START].map((position) => {
       try {
-        return jobsOf(log, place).join();
+        return jobsOf(log, position).join();
       } catch (error) {
         return codeOf(error);
       }
@@ -73,7 +73,7 @@ describe('event log', () => {
     expect(jobsOf(log, cursorFromWire(oldest))).toEqual(['4', '5']);
   });
 
-  it('it keeps so many events, and the newest entry whatever its size, through 100,000 entries', () => {
+  it('keeps at most the configured number of events over 100,000 entries, but always the whole newest entry', () => {
     const log = new EventLog(10);
     for (let slot = 1; slot <= 100_000; slot += 1) log.append(entry(slot, submitted(String(slot))));
     expect(log.size).toBe(10);
@@ -82,7 +82,7 @@ describe('event log', () => {
     expect(log.size).toBe(50);
   });
 
-  it('what an attempt put out is not kept, how it ended is', () => {
+  it('keeps the outcome of an attempt but not its output', () => {
     const log = new EventLog();
     const end = anEnd({ result: 'r'.repeat(1_000), stdoutTail: 'o', stderrTail: 'e', message: 'm', exitCode: 3 });
     const token = { generation: 0, counter: 1 };
@@ -113,7 +113,7 @@ describe('event watch', () => {
   const jobs = (responses: WireWatchEventsResponseInput[]) =>
     responses.flatMap(({ events }) => events?.map(({ jobId }) => jobId) ?? []);
 
-  it('says first where it stands, then what comes, and ends with its reader', async () => {
+  it('sends its cursor first, then new events, and ends when its reader aborts', async () => {
     const log = new EventLog();
     log.append(entry(1, submitted('old')));
     const { responses, abort, done } = start(log);
@@ -130,7 +130,7 @@ describe('event watch', () => {
     expect([done.state, log.readerCount]).toEqual(['resolved', 0]);
   });
 
-  it('another watch goes on behind the last cursor, without loss or repetition', async () => {
+  it('a new watch resumes after the last cursor, without gaps or duplicates', async () => {
     const log = new EventLog();
     const first = start(log);
     await settled();
@@ -146,7 +146,7 @@ describe('event watch', () => {
     await settled();
   });
 
-  it('only the jobs and types asked for are told', async () => {
+  it('sends only the requested jobs and event types', async () => {
     const log = new EventLog();
     const { responses, abort } = start(log, { jobIds: new Set(['a']), types: new Set(['jobFinished']) });
     await settled();
@@ -160,7 +160,7 @@ describe('event watch', () => {
     await settled();
   });
 
-  it('a reader that wants nothing of what it passes gets its place now and then, and lets others run', async () => {
+  it('a watch that matches no events sends its cursor periodically and yields to the event loop', async () => {
     const log = new EventLog();
     log.append(entry(1));
     const after = log.now();
@@ -173,7 +173,7 @@ describe('event watch', () => {
     await settled();
   });
 
-  it('a reader that fell behind what is kept is told so', async () => {
+  it('a reader that fell behind the retained events gets an error', async () => {
     const log = new EventLog(10);
     const { done, responses } = start(log);
     await settled();
@@ -197,7 +197,7 @@ describe('event watch', () => {
 });
 
 describe('job changes', () => {
-  it('a change wakes those who wait for that job, and nobody else', async () => {
+  it('a change wakes only the waiters for that job', async () => {
     const changes = new JobChanges(new VirtualClock());
     const { signal } = new AbortController();
     const waits = ['a', 'a', 'b'].map((jobId) => watched(changes.next(jobId, signal, 1_000)));
@@ -207,7 +207,7 @@ describe('job changes', () => {
     expect(changes.count).toBe(1);
   });
 
-  it('a wait ends by time or by its signal, and is forgotten', async () => {
+  it('a wait ends on timeout or abort, and is then removed', async () => {
     const clock = new VirtualClock();
     const changes = new JobChanges(clock);
     const abort = new AbortController();
@@ -222,7 +222,7 @@ describe('job changes', () => {
     expect(changes.count).toBe(0);
   });
 
-  it('the end of a job is waited for through all other changes, and no longer than asked', async () => {
+  it('waiting for a job to end ignores other changes, and respects the timeout', async () => {
     const clock = new VirtualClock();
     const changes = new JobChanges(clock);
     const { signal } = new AbortController();

@@ -75,32 +75,32 @@ export class EventLog {
    * Up to `limit` events behind `place`; empty at the end. A place beyond the end is that of another cluster, such as the one that was restored from
    * this one's backup: whoever waited there would miss all that happens here.
    */
-  read(place: EventPosition, limit: number): readonly PlacedEvent[] {
-    if (compareEventPositions(place, this.dropped) < 0 || compareEventPositions(place, this.now()) > 0) {
+  read(after: EventPosition, limit: number): readonly PlacedEvent[] {
+    if (compareEventPositions(after, this.dropped) < 0 || compareEventPositions(after, this.now()) > 0) {
       const oldestCursor = cursorToWire(this.dropped);
       throw new RequestRefusedError({ code: 'cursorOutdated', oldestCursor });
     }
     const found: PlacedEvent[] = [];
-    for (let index = this.firstBlockFrom(place.slot); index < this.blocks.length && found.length < limit; index++) {
+    for (let index = this.firstBlockFrom(after.slot); index < this.blocks.length && found.length < limit; index++) {
       const block = this.blocks[index];
-      if (block !== undefined) collect(block, place, limit, found);
+      if (block !== undefined) collect(block, after, limit, found);
     }
     return found;
   }
 
   /** The last `limit` events behind `place`, newest first, and whether those are all. */
-  newest(place: EventPosition, limit: number): { readonly events: readonly PlacedEvent[]; readonly isAll: boolean } {
+  newest(after: EventPosition, limit: number): { readonly events: readonly PlacedEvent[]; readonly isAll: boolean } {
     const events: PlacedEvent[] = [];
     for (let at = this.blocks.length - 1; at >= this.head; at -= 1) {
-      const { slot, timeMs, events: ofBlock } = this.blocks[at] as Block;
-      for (let index = ofBlock.length - 1; index >= 0; index -= 1) {
+      const { slot, timeMs, events: blockEvents } = this.blocks[at] as Block;
+      for (let index = blockEvents.length - 1; index >= 0; index -= 1) {
         const position = { slot, index };
-        if (compareEventPositions(position, place) <= 0) return { events, isAll: true };
+        if (compareEventPositions(position, after) <= 0) return { events, isAll: true };
         if (events.length === limit) return { events, isAll: false };
-        events.push({ position, timeMs, event: ofBlock[index] as JobEvent });
+        events.push({ position, timeMs, event: blockEvents[index] as JobEvent });
       }
     }
-    return { events, isAll: compareEventPositions(place, this.dropped) >= 0 };
+    return { events, isAll: compareEventPositions(after, this.dropped) >= 0 };
   }
 
   /** Calls `wake` whenever there is something new; the result stops it. */
@@ -152,8 +152,8 @@ function endOf(slot: number): EventPosition {
 
 const END_OF_ENTRY = 999_999_999;
 
-function collect(block: Block, behind: EventPosition, limit: number, into: PlacedEvent[]): void {
-  const first = block.slot === behind.slot ? behind.index + 1 : 0;
+function collect(block: Block, after: EventPosition, limit: number, into: PlacedEvent[]): void {
+  const first = block.slot === after.slot ? after.index + 1 : 0;
   for (let index = first; index < block.events.length && into.length < limit; index++) {
     const event = block.events[index];
     if (event !== undefined) into.push({ position: { slot: block.slot, index }, timeMs: block.timeMs, event });

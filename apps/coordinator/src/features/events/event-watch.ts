@@ -37,7 +37,11 @@ export class EventWatch {
   /** What `query` asks for until `signal` aborts. Throws `cursorOutdated` when the reader is behind what is kept. */
   async *watch(query: WatchEventsQuery, signal: AbortSignal): AsyncGenerator<WireWatchEventsResponseInput> {
     if (this.watches >= MAX_WATCHES) {
-      throw resourceExhausted('TOO_MANY_WATCHES', 'too many watch events here; try again later', RETRY_AFTER_MS);
+      throw resourceExhausted(
+        'TOO_MANY_WATCHES',
+        'this coordinator has too many event watches; try again later',
+        RETRY_AFTER_MS,
+      );
     }
     this.watches += 1;
     try {

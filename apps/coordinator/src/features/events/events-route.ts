@@ -26,10 +26,10 @@ export function eventsRoute(modules: EventsRouteModules, { schemas, problem }: R
     path: '/v1/events',
     operationId: 'watchEvents',
     tag: 'events',
-    summary: 'Changes of jobs and workers as they happen',
+    summary: 'Stream changes to jobs and workers as they happen',
     description:
       'Server-sent events: `event` is the type, `data` an Event as JSON, `id` a cursor that every coordinator understands. Without Last-Event-ID ' +
-      'or a cursor the stream begins now. A cursor that is too old is answered with status 410.',
+      'or a cursor the stream starts at the current position. A cursor that is too old is answered with status 410.',
     query: {
       cursor: parameter('cursor'),
       jobIds: parameter('jobIds'),
@@ -40,13 +40,13 @@ export function eventsRoute(modules: EventsRouteModules, { schemas, problem }: R
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
     responses: {
-      200: { description: 'A stream that goes on until it is closed.', content: { [SSE_TYPE]: SSE_SCHEMA } },
+      200: { description: 'A stream that continues until it is closed.', content: { [SSE_TYPE]: SSE_SCHEMA } },
     },
     problems: [410, 429],
     handle: (input) => watchEvents(modules, input, problem),
   };
   const every = duration(
-    'Merges changes, such as 500ms: the last event of each job, worker, queue and schedule in that time, and `changesOmitted` beyond 50.',
+    'Merges changes over this interval, such as 500ms. Only the last event of each job, worker, queue and schedule is sent, at most 50 per interval. A `changesOmitted` event marks that there may be more.',
   );
   return withTimes(route, { every });
 }

@@ -22,6 +22,6 @@ export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOpt
     rpcs: eventRpcs({ eventWatch, findJob, reads: kernel.reads, timers: kernel.timers }),
     exports: { log },
     metrics: (registry) =>
-      addGauge(registry, 'synod_event_watches', 'Watches of events that go on here', () => eventWatch.count),
+      addGauge(registry, 'synod_event_watches', 'Open event watches on this coordinator', () => eventWatch.count),
   } satisfies Feature;
 }

@@ -26,7 +26,7 @@ interface Action {
   /** In which it can be done. */
   readonly states: readonly JobState[];
   /** Those that a filter without states finds; absent: the same. */
-  readonly usualStates?: readonly JobState[];
+  readonly defaultStates?: readonly JobState[];
   /** Why it isn't done to a job in one of them. */
   readonly denial: (job: JobRecord) => string | undefined;
   /** Says why nothing was done after all. */
@@ -34,7 +34,7 @@ interface Action {
 }
 
 /** Commands under way; they share entries of the log. */
-const AT_ONCE = 200;
+const BATCH_SIZE = 200;
 /** Of one job. Any other error would meet the rest too, and ends the call. */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
 
@@ -60,11 +60,11 @@ export function bulkRpcs(modules: BulkModules) {
         return act(modules, selection, call, {
           states: ['waiting', 'ready', 'assigned', 'running'],
           denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
-          async apply(changing, { jobId, revision }) {
+          async apply(jobModules, { jobId, revision }) {
             // Who cancels what waits doesn't mean what has started meanwhile.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
-            const hadEnded = await cancelJob(changing, { type: 'cancelJob', jobId, reason, ...condition });
+            const hadEnded = await cancelJob(jobModules, { type: 'cancelJob', jobId, reason, ...condition });
             return hadEnded ? 'it has ended meanwhile' : undefined;
           },
         });
@@ -79,7 +79,7 @@ export function bulkRpcs(modules: BulkModules) {
             method: 'POST',
             path: '/v1/jobs:retry',
             tag: 'jobs',
-            summary: 'Run many jobs again',
+            summary: 'Retry many jobs',
             bodyRequired: true,
             responseField: 'result',
             problems: [409],
@@ -89,10 +89,10 @@ export function bulkRpcs(modules: BulkModules) {
       handler: unary((request, call) =>
         act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
-          usualStates: ['failed', 'expired'],
+          defaultStates: ['failed', 'expired'],
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          apply: async (changing, { jobId, revision: ifRevision }) =>
-            void (await retryJob(changing, { type: 'retryJob', jobId, ifRevision })),
+          apply: async (jobModules, { jobId, revision: ifRevision }) =>
+            void (await retryJob(jobModules, { type: 'retryJob', jobId, ifRevision })),
         }),
       ),
     },
@@ -117,10 +117,12 @@ export function bulkRpcs(modules: BulkModules) {
         if (queue !== undefined) checkQueue(call, queue);
         return act(modules, selection, call, {
           states: ['waiting', 'ready'],
-          denial: ({ spec: { priority: own = 0, queue: its } }) =>
-            (priority ?? own) === own && (queue ?? its) === its ? 'it has that already' : undefined,
-          apply: async (changing, { jobId, revision: ifRevision }) =>
-            void (await changeJob(changing, { type: 'changeJob', jobId, ifRevision, priority, queue })),
+          denial: ({ spec: { priority: currentPriority = 0, queue: currentQueue } }) =>
+            (priority ?? currentPriority) === currentPriority && (queue ?? currentQueue) === currentQueue
+              ? 'it already has these values'
+              : undefined,
+          apply: async (jobModules, { jobId, revision: ifRevision }) =>
+            void (await changeJob(jobModules, { type: 'changeJob', jobId, ifRevision, priority, queue })),
         });
       }),
     },
@@ -142,15 +144,15 @@ async function act(
   if (byFilter && selection.dryRun) return { result: { jobIds: chosen, more } };
   const jobIds: string[] = [];
   const skipped: WireSkippedJobInput[] = [];
-  for (let at = 0; at < chosen.length; at += AT_ONCE) {
-    checkGoesOn(call);
-    const changing = changingFor(modules, call);
-    const some = chosen.slice(at, at + AT_ONCE);
-    const jobs = await Promise.all(some.map(changing.findJob));
+  for (let at = 0; at < chosen.length; at += BATCH_SIZE) {
+    throwIfAborted(call);
+    const jobModules = changingFor(modules, call);
+    const batch = chosen.slice(at, at + BATCH_SIZE);
+    const jobs = await Promise.all(batch.map(jobModules.findJob));
     const reasons = await Promise.all(
-      jobs.map((job) => actOn(job, wanted, action, changing).catch((error: unknown) => reasonOf(modules, error))),
+      jobs.map((job) => actOn(job, wanted, action, jobModules).catch((error: unknown) => reasonOf(modules, error))),
     );
-    for (const [index, jobId] of some.entries()) {
+    for (const [index, jobId] of batch.entries()) {
       const reason = reasons[index];
       if (reason === undefined) jobIds.push(jobId);
       else skipped.push({ jobId, reason });
@@ -161,14 +163,14 @@ async function act(
 }
 
 /** What is cut short must not look like the whole. */
-function checkGoesOn({ signal }: CallContext): void {
+function throwIfAborted({ signal }: CallContext): void {
   if (signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
 }
 
-function withStates(selection: Selection, { states, usualStates = states }: Action): Selection {
+function withStates(selection: Selection, { states, defaultStates = states }: Action): Selection {
   return selection.filter.states.length > 0
     ? selection
-    : { ...selection, filter: { ...selection.filter, states: usualStates } };
+    : { ...selection, filter: { ...selection.filter, states: defaultStates } };
 }
 
 /** Ends as soon as there are more than one call takes. */
@@ -182,7 +184,7 @@ async function find(
   for await (const jobs of matchingJobs(modules, filter, call)) {
     for (const job of jobs) if (denialOf(job, action) === undefined) jobIds.push(job.jobId);
     if (jobIds.length > BULK_MAX_JOBS) break;
-    checkGoesOn(call);
+    throwIfAborted(call);
   }
   return jobIds;
 }
@@ -192,12 +194,12 @@ async function actOn(
   job: JobRecord | undefined,
   { filter, dryRun }: Selection,
   action: Action,
-  changing: EndedJobModules,
+  jobModules: EndedJobModules,
 ): Promise<string | undefined> {
   if (job === undefined) return 'there is no such job';
   if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
   const denial = denialOf(job, action) ?? (matchesFilter(job, filter) ? undefined : 'the filter does not find it');
-  return denial !== undefined || dryRun ? denial : action.apply(changing, job);
+  return denial !== undefined || dryRun ? denial : action.apply(jobModules, job);
 }
 
 function denialOf(job: JobRecord, { states, denial }: Action): string | undefined {

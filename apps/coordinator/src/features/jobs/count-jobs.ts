@@ -16,7 +16,7 @@ type CountModules = MatchingModules & Pick<RpcContext, 'reads'>;
 
 const MAX_GROUPS = 1_000;
 /** A count ends this long before its caller gives up. */
-const ANSWER_MS = 500;
+const DEADLINE_MARGIN_MS = 500;
 
 const GROUP_OF = {
   state: (job) => job.state,
@@ -34,7 +34,7 @@ export function countRpcs(modules: CountModules) {
         method: 'GET',
         path: '/v1/jobs:count',
         tag: 'jobs',
-        summary: 'How many jobs a filter finds',
+        summary: 'Count the jobs that match a filter',
         inQuery: ['groupBy'],
         restOfQuery: { field: 'filter', message: 'JobFilter', names: FILTER_FIELDS },
         times: SUBMITTED_TIMES,
@@ -60,7 +60,7 @@ async function countJobs(
     total += jobs.length;
     if (groupBy !== undefined)
       for (const key of jobs.map<string>(GROUP_OF[groupBy])) counts.set(key, (counts.get(key) ?? 0) + 1);
-    partial = call.signal.aborted || call.remainingMs < ANSWER_MS;
+    partial = call.signal.aborted || call.remainingMs < DEADLINE_MARGIN_MS;
     if (partial) break;
   }
   const groups = Array.from(counts, ([key, count]) => ({ key, count }));

@@ -2,7 +2,7 @@ import { jobWithoutSecrets } from '@synod/jobs';
 import type { CommandReply, JobRecord } from '@synod/jobs';
 import { retryJob } from './ended-jobs.js';
 
-it('a job that is kept without its secret values is not run again with their masks', async () => {
+it('a job stored without its secret values is not retried with the masked values', async () => {
   const task = { kind: 'handler', handler: 'charge', payload: btoa('a card'), secretPayload: true };
   const findJob = () => Promise.resolve(jobWithoutSecrets({ jobId: 'j', spec: { task } } as JobRecord));
   const unknown: CommandReply = { type: 'refused', refusal: { code: 'jobUnknown', jobId: 'j' } };

@@ -24,8 +24,8 @@ export function changingFor({ propose, findJob }: RpcContext, call: CallContext)
 /** Whether the job had ended before. */
 export async function cancelJob({ propose, findJob }: EndedJobModules, command: CancelJob): Promise<boolean> {
   const reply = await propose(command);
-  const hasLeft = isUnknown(reply) && (await findJob(command.jobId)) !== undefined;
-  return hasLeft || expectReply(reply, 'jobCancelled').alreadyFinal;
+  const isInHistory = isUnknown(reply) && (await findJob(command.jobId)) !== undefined;
+  return isInHistory || expectReply(reply, 'jobCancelled').alreadyFinal;
 }
 
 /** A job that has left comes back as history has it. Gives its revision. */
@@ -53,7 +53,7 @@ export function specToResubmit(job: JobRecord): JobSpec {
   if (job.part !== undefined)
     throw failedPrecondition(
       'JOB_STATE_UNFIT',
-      `Job ${job.jobId} is a part of ${job.part.parent}, and would run without its input: retry it, or resubmit the whole.`,
+      `Job ${job.jobId} is a child job of ${job.part.parent} and would run without its input: retry it, or resubmit its parent.`,
     );
   const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
   return spec;
@@ -64,7 +64,7 @@ function checkSecretsKept({ jobId, spec }: JobRecord): void {
   const why = 'it comes from the task store, or from a backup without a passphrase';
   throw failedPrecondition(
     'SECRETS_NOT_KEPT',
-    `Job ${jobId} no longer has its secret values, as ${why}: submit it anew.`,
+    `Job ${jobId} no longer has its secret values, as ${why}: submit it again.`,
   );
 }
 

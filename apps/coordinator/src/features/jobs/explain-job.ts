@@ -8,7 +8,7 @@ import { findJobFor } from '../../api/access/caller.js';
 import { patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
-import type { HeardWorkers } from '../workers/index.js';
+import type { LivenessReader } from '../workers/index.js';
 import { isChildName } from '../workflows/index.js';
 
 /** What jobs get that don't say it, by what is set of their queue as this replica knows it. */
@@ -24,27 +24,27 @@ export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) =>
 }
 
 interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
-  readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
+  readonly livenessReader: Pick<LivenessReader, 'ask'>;
 }
 
 /** Linearizable, but for what only the leader knows of workers: those of which it says nothing count as heard. */
 export function explainJobHandler(modules: ExplainModules): RpcHandlers['explainJob'] {
-  const { view, reads, findJob, heardWorkers } = modules;
+  const { view, reads, findJob, livenessReader } = modules;
   return unary(async (request, call) => {
     const jobId = jobIdFromWire(request);
     await reads.pass(patienceMs(call.remainingMs));
     const job = await findJobFor(call, findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     if (job.part !== undefined && job.state === 'waiting' && isChildName(job.jobId)) {
-      const hindrance = pendingReasonOfTurn(view, job.part);
+      const pendingReason = pendingReasonOfTurn(view, job.part);
       return {
         state: jobStates.toWire.waiting,
-        summary: hindrance.message,
-        hindrances: [pendingReasonToWire(hindrance)],
+        summary: pendingReason.message,
+        hindrances: [pendingReasonToWire(pendingReason)],
       };
     }
-    const heard = await heardWorkers.ask();
-    const explained = explainJob(view, job.jobId, (workerId) => heard.get(workerId)?.eligible ?? true);
+    const liveness = await livenessReader.ask();
+    const explained = explainJob(view, job.jobId, (workerId) => liveness.get(workerId)?.eligible ?? true);
     if (explained !== undefined) {
       const { state, jobsBefore, summary, hindrances } = explained;
       return {

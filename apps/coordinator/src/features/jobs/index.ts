@@ -17,7 +17,7 @@ export interface JobsOptions {
   readonly findJob: FindJob;
   /** Lists finished jobs, including those that only a task store has. */
   readonly finishedJobs: Pick<History, 'list'>;
-  readonly workers: Pick<Workers, 'heardWorkers'>;
+  readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /** Records a submission that is refused while its stream stays open. */
   readonly failed: JobRpcModules['failed'];
@@ -50,7 +50,7 @@ export function jobsFeature(
       history: finishedJobs,
       ownHistory: kernel.history,
       submissions: new Submissions({ view, propose, jobChanges, clock, timers, pacing }),
-      heardWorkers: workers.heardWorkers,
+      livenessReader: workers.livenessReader,
       relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),
     }),
     leaderTasks: [timeAdvancer],

@@ -34,7 +34,7 @@ import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
-import type { HeardWorkers } from '../workers/index.js';
+import type { LivenessReader } from '../workers/index.js';
 import { listChildren } from '../workflows/index.js';
 import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
@@ -57,7 +57,7 @@ export interface JobRpcModules extends RpcContext {
   readonly history: Pick<History, 'list'>;
   /** Without what only a task store has. */
   readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
-  readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
+  readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
   /** Told of a submission that fails while its stream goes on. */
   readonly failed: (call: CallContext, status: StatusDescription) => void;
@@ -121,7 +121,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'GET',
         path: '/v1/jobs/{jobId}',
         tag: 'jobs',
-        summary: 'One job with its attempts',
+        summary: 'Get a job with its attempts',
         inPath: ['jobId'],
         responseField: 'job',
         problems: [404],
@@ -140,7 +140,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'POST',
         path: '/v1/jobs/{jobId}:resubmit',
         tag: 'jobs',
-        summary: 'Submit a new job like this one',
+        summary: 'Submit a copy of a job',
         inPath: ['jobId'],
         problems: [404, 409],
       },
@@ -160,7 +160,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'GET',
         path: '/v1/jobs',
         tag: 'jobs',
-        summary: 'Jobs, newest first, a page at a time',
+        summary: 'List jobs, newest first, a page at a time',
         inQuery: ['pageSize', 'pageToken', ...FILTER_FIELDS, 'parent', 'view'],
         times: SUBMITTED_TIMES,
       },
@@ -175,7 +175,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'GET',
         path: '/v1/jobs/{jobId}/explain',
         tag: 'jobs',
-        summary: 'Why a job does not run, and what would start it',
+        summary: 'Explain why a job is not running, and what would let it start',
         inPath: ['jobId'],
         problems: [404],
       },
@@ -188,7 +188,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'POST',
         path: '/v1/jobs:plan',
         tag: 'jobs',
-        summary: 'What a submission would do now',
+        summary: 'Preview a submission without submitting it',
         bodyRequired: true,
         example: { specs: [{ exec: { command: 'true' }, resources: { cpu: 1 } }] },
       },
@@ -201,7 +201,7 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'GET',
         path: '/v1/jobs/{jobId}/fence',
         tag: 'jobs',
-        summary: 'Whether a fencing token may still write',
+        summary: 'Check whether a fencing token is still current',
         inPath: ['jobId'],
         inQuery: ['fencingToken'],
         required: ['fencingToken'],

@@ -1,4 +1,4 @@
-import { setImmediate as othersTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
@@ -12,7 +12,7 @@ export interface MatchingModules {
 }
 
 /** Some milliseconds. */
-const LOOKED_AT_ONCE = 2_000;
+const SCAN_BATCH_SIZE = 2_000;
 
 /** All jobs of a filter that the caller may see, each once, in portions that may be empty: the active state, then history. */
 export async function* matchingJobs(
@@ -28,11 +28,11 @@ export async function* matchingJobs(
   const seen = new Set<JobId>();
   let before: JobId | undefined;
   do {
-    const { jobs, next } = view.findJobs(filter, before, LOOKED_AT_ONCE, LOOKED_AT_ONCE);
+    const { jobs, next } = view.findJobs(filter, before, SCAN_BATCH_SIZE, SCAN_BATCH_SIZE);
     if (needsHistory) for (const { jobId } of jobs) seen.add(jobId);
     yield jobs.filter(isVisible);
     before = next;
-    await othersTurn();
+    await yieldToEventLoop();
   } while (before !== undefined);
   if (!needsHistory) return;
   for await (const jobs of ownHistory.scan(filter))
@@ -42,6 +42,6 @@ export async function* matchingJobs(
 export function historyIncomplete(): Error {
   return unavailable(
     'HISTORY_INCOMPLETE',
-    'this coordinator fetches records of finished jobs that it missed: ask another, or try again',
+    'this coordinator is still fetching records of finished jobs that it missed: ask another coordinator, or try again',
   );
 }

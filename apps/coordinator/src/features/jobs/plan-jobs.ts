@@ -14,7 +14,7 @@ import { queueDefaults } from './explain-job.js';
 import { readSubmission } from './read-submission.js';
 
 /** Jobs or steps that are held against all workers before others get their turn. */
-const LOOKED_AT_ONCE = 50;
+const CHECKS_PER_TURN = 50;
 
 /** What a submission would do; it is checked as one is. */
 export function planJobsHandler({
@@ -31,7 +31,7 @@ export function planJobsHandler({
     for (const spec of specs) checkSpec(call, spec);
     if (specs.reduce((sum, spec) => sum + (stepsOf(spec).length || 1), 0) > STEPS_MAX) {
       throw invalidArgument([
-        { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in parts` },
+        { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in several requests` },
       ]);
     }
     await reads.pass(patienceMs(call.remainingMs));
@@ -39,7 +39,7 @@ export function planJobsHandler({
     const jobs: WirePlannedJobInput[] = [];
     for (const [index, spec] of specs.entries()) {
       for (const planned of plan.outcomes(spec, Date.now())) {
-        if (jobs.push({ index, ...planned }) % LOOKED_AT_ONCE === 0) await othersTurn();
+        if (jobs.push({ index, ...planned }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
       }
     }
     return { jobs };
@@ -53,7 +53,7 @@ export async function checkHoldable(
   fieldOf: (index: number) => string,
 ): Promise<void> {
   const plan = new SubmissionPlan(view);
-  let looked = 0;
+  let checked = 0;
   for (const [index, spec] of specs.entries()) {
     let step = 0;
     for (const description of plan.refusals(spec)) {
@@ -65,7 +65,7 @@ export async function checkHoldable(
         );
       }
       step += 1;
-      if ((looked += 1) % LOOKED_AT_ONCE === 0) await othersTurn();
+      if ((checked += 1) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
     }
   }
 }
@@ -75,6 +75,6 @@ function demandOf({ task, resources, constraints }: JobSpec, step: number): stri
   return resources ? '.resources' : constraints ? '.constraints' : '.broadcast';
 }
 
-function othersTurn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -30,7 +30,7 @@ async function readBothWays(specs: readonly object[]) {
 }
 
 describe('a submission', () => {
-  it('of thousands of jobs is read as one of few, and others get their turns meanwhile', async () => {
+  it('of thousands of jobs gives the same command as a single-pass read, and yields to the event loop', async () => {
     const thousands = different(10_000);
     for (const specs of [same(1), same(10_000), thousands, [...same(3), ...different(70), ...same(3)]]) {
       const { results, decoded } = await readBothWays(specs);
@@ -40,7 +40,7 @@ describe('a submission', () => {
     }
   });
 
-  it('that says its key twice has no job more', async () => {
+  it('that repeats its key field gains no extra job', async () => {
     const key = codec.serialize({ idempotencyKey: 'k' });
     const request = Buffer.concat([codec.serialize({ specs: same(1) }), key, key]);
     expect(await readEncodedSubmission(request, defaults, pacer)).toMatchObject({ idempotencyKey: 'k', specs: [{}] });
@@ -49,7 +49,7 @@ describe('a submission', () => {
   it.each([
     ['no job', [], 'specs: is empty'],
     ['more jobs than are allowed', same(10_001), 'specs: has 10001 jobs; at most 10000 are allowed'],
-    ['a wrong one far behind', [...same(7_777), {}, ...same(1)], 'specs[7777]: one of exec, http and handler'],
+    ['an invalid job near the end', [...same(7_777), {}, ...same(1)], 'specs[7777]: one of exec, http and handler'],
     [
       'more bytes than are allowed',
       Array.from({ length: 40 }, (_, at) => ({ handler: { handler: `h${at}`, payload: Buffer.alloc(100_000) } })),
@@ -60,7 +60,7 @@ describe('a submission', () => {
   });
 });
 
-it('a large workflow is read in slices, as the same that it is at once', async () => {
+it('a large workflow is read in slices, with the same result as a single-pass read', async () => {
   const { serialize, deserialize } = loadWire().messages.SubmitJobsRequest;
   const steps = Array.from({ length: 1_000 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: `c${at}` } } }));
   const bytes = serialize({ specs: [{ queue: 'q', priority: 3, workflow: { steps } }], idempotencyKey: 'k' });

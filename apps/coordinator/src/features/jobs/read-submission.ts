@@ -9,7 +9,7 @@ import { MAX_UNSTAGED_JOBS } from './submissions.js';
 /** Jobs that are read before others get their turn, at about 10 µs each. */
 const SLICE_JOBS = 50;
 /** The same for jobs that are like the one before. */
-const SLICE_ALIKE_JOBS = 2_000;
+const SLICE_IDENTICAL_JOBS = 2_000;
 /** A job of this size may be a workflow of hundreds of steps. */
 const LARGE_JOB_BYTES = 8_192;
 /** Numbers of SubmitJobsRequest.specs and JobSpec.workflow. */
@@ -29,13 +29,13 @@ export async function readEncodedSubmission(
   const reader = new SubmissionReader(defaults);
   let last: Buffer | undefined;
   let read = 0;
-  let alike = 0;
+  let identical = 0;
   for (const field of messageFields(request)) {
     const bytes = Buffer.from(field.buffer, field.byteOffset, field.length);
     if (last?.equals(bytes)) {
       reader.addSame();
-      alike += 1;
-      if (alike % SLICE_ALIKE_JOBS === 0) await pacer.rest();
+      identical += 1;
+      if (identical % SLICE_IDENTICAL_JOBS === 0) await pacer.rest();
       continue;
     }
     read += 1;
@@ -68,7 +68,7 @@ export async function readSubmission(
 /** To be called before a workflow is read. */
 export async function checkStepsInSlices(spec: WireJobSpec, defaults: SpecDefaults): Promise<void> {
   const steps = readStepsAhead(spec, defaults);
-  for (let read = 1; !steps.next().done; read += 1) if (read % SLICE_JOBS === 0) await nextTurn();
+  for (let read = 1; !steps.next().done; read += 1) if (read % SLICE_JOBS === 0) await yieldToEventLoop();
 }
 
 async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
@@ -81,16 +81,16 @@ async function decodeInSlices(job: Uint8Array): Promise<WireJobSpec> {
   const steps: WireStep[] = [];
   for (let from = 0; from < encoded.length && steps.length <= STEPS_MAX; from += SLICE_JOBS) {
     steps.push(...WorkflowTask.deserialize(Buffer.concat(encoded.slice(from, from + SLICE_JOBS))).steps);
-    await nextTurn();
+    await yieldToEventLoop();
   }
   return { ...spec, workflow: { steps } };
 }
 
 /** A submission that is small enough for one command is in a hurry; a larger one gives way. */
 function pauseAfter(jobsRead: number, pacer: Pacer): Promise<void> {
-  return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : nextTurn();
+  return jobsRead > MAX_UNSTAGED_JOBS ? pacer.rest() : yieldToEventLoop();
 }
 
-function nextTurn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

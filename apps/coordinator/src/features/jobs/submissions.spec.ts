@@ -46,14 +46,14 @@ describe('a large submission (N=3)', () => {
   const slicesStaged = (node: TestNode) =>
     node.applied.flatMap(({ replies }) => replies).filter(({ type }) => type === 'jobsStaged').length;
 
-  it('is answered when all its jobs can be read, in their order, and no entry made more than a slice of them', async () => {
+  it('is answered once all its jobs are readable, in order, and no log entry creates more than a slice of them', async () => {
     const node = follower();
     const readable = submit(node).then(({ jobIds }) => jobIds.map((id) => node.replication.state.view.job(id)?.spec));
     expect(await group.outcome('the ids', readable)).toEqual(SPECS);
     expect(Math.max(...node.applied.map(({ events }) => events.length))).toBeLessThanOrEqual(JOBS / 4);
   });
 
-  it('lets a single job through that comes after it has begun', async () => {
+  it('does not block a single job that is submitted later', async () => {
     const node = follower();
     const large = submit(node);
     await group.until('a slice', () => slicesStaged(node) > 0);
@@ -72,7 +72,7 @@ describe('a large submission (N=3)', () => {
     expect(group.all.map(ready)).toEqual([0, 0]);
   });
 
-  it('is made whole by the next leader when its own dies after the first jobs, and is the same when it is sent again', async () => {
+  it('is completed by the next leader if the leader dies after the first jobs, and is replayed when it is resent', async () => {
     const node = group.theLeader();
     void submit(node).catch(codeOf);
     await group.until('the first jobs', () => ready(node) > 0);
@@ -87,7 +87,7 @@ describe('a large submission (N=3)', () => {
     expect([ready(other), slicesStaged(other)]).toEqual([JOBS, before]);
   });
 
-  it('goes on when its caller has too little time, so that a later try finds it done', async () => {
+  it('continues after its caller times out, so that a retry finds it complete', async () => {
     const node = follower();
     const tooShortMs = 100 + 12;
     expect(await group.outcome('the first try', submit(node, LARGE, tooShortMs).catch(codeOf))).toBe('outcomeUnknown');
@@ -103,7 +103,7 @@ describe('a large submission (N=3)', () => {
     expect([slicesStaged(node) > 0, ready(node)]).toEqual([true, 0]);
   });
 
-  it('makes new jobs under a key that has expired while the log stood still', async () => {
+  it('creates new jobs under a key that expired while the log was idle', async () => {
     const node = follower();
     const shortLived = { ...LARGE, idempotencyKeyLifetimeMs: 1_000 };
     await group.outcome('the first ids', submit(node, shortLived));
@@ -120,7 +120,7 @@ describe('a large submission (N=3)', () => {
     expect([await group.outcome('the refusal', refusal), slicesStaged(node)]).toEqual(['wrongQueue', 0]);
   });
 
-  it('is made once when two coordinators stage it under one key at the same time', async () => {
+  it('is created once when two coordinators stage it under the same key at the same time', async () => {
     const [first, second] = await group.outcome('both', Promise.all(group.followers().map((node) => submit(node))));
     expect(first?.jobIds).toEqual(second?.jobIds);
     expect(ready(follower())).toBe(JOBS);

@@ -33,7 +33,7 @@ const STAGING_LIMIT_MS = 30_000;
 
 /** Brings submissions into the log: small ones as one command, large ones in slices between which others get their turn (ADR 0023). */
 export class Submissions {
-  private readonly turns = new ConcurrencyLimiter(MAX_STAGING);
+  private readonly stagingLimiter = new ConcurrencyLimiter(MAX_STAGING);
 
   constructor(private readonly modules: SubmissionsModules) {}
 
@@ -45,7 +45,7 @@ export class Submissions {
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');
     const lastJobId = submitted.jobIds.at(-1);
-    if (lastJobId !== undefined && view.isStillStaged(lastJobId)) await this.made(lastJobId, call, endMs);
+    if (lastJobId !== undefined && view.isStillStaged(lastJobId)) await this.untilCreated(lastJobId, call, endMs);
     return submitted;
   }
 
@@ -53,15 +53,15 @@ export class Submissions {
     const { timers } = this.modules;
     // Each slice is checked again. But the slices before a refused one would stay for a minute, and take the room of others.
     for (const spec of submission.specs) checkSpec(call, spec);
-    const leave = await this.turns.enter({ timers, atMostMs: this.leftMs(endMs), signal: call.signal });
-    if (leave === undefined) throw overloaded();
+    const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
+    if (release === undefined) throw overloaded();
     try {
       const reply = await this.stage(submission, call, endMs);
       // Slices were left out for a key that this replica knew, and the entry found it expired: time stands still in an idle log.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
       return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
     } finally {
-      leave();
+      release();
     }
   }
 
@@ -90,19 +90,19 @@ export class Submissions {
   }
 
   /** Ids are told only when their jobs can be read. */
-  private async made(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
+  private async untilCreated(jobId: JobId, call: CallContext, endMs: number): Promise<void> {
     const { view, clock, jobChanges } = this.modules;
     while (view.isStillStaged(jobId)) {
       if (call.cancelled || clock.monotonicMs() >= endMs) throw new RequestRefusedError({ code: 'outcomeUnknown' });
-      await jobChanges.next(jobId, call.signal, this.leftMs(endMs));
+      await jobChanges.next(jobId, call.signal, this.remainingMs(endMs));
     }
   }
 
   private propose(command: Command, call: CallContext, endMs: number): Promise<CommandReply> {
-    return this.modules.propose(command, { sheddable: true, timeoutMs: this.leftMs(endMs) }, call);
+    return this.modules.propose(command, { sheddable: true, timeoutMs: this.remainingMs(endMs) }, call);
   }
 
-  private leftMs(endMs: number): number {
+  private remainingMs(endMs: number): number {
     return Math.max(1, Math.ceil(endMs - this.modules.clock.monotonicMs()));
   }
 }

@@ -24,7 +24,7 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
   const spec = schemas.inRequest('JobSpec');
   const several = {
     type: 'object',
-    description: 'Several jobs: all of them or none.',
+    description: 'Several jobs that are submitted atomically: all of them or none.',
     properties: { jobs: { type: 'array', items: spec, minItems: 1, maxItems: SUBMIT_MAX_JOBS } },
     required: ['jobs'],
     additionalProperties: false,
@@ -34,7 +34,7 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
     'SubmitJobRequest',
     'idempotencyKeyLifetimeMs',
   );
-  const location = { description: 'Where the job is, when it is one.', schema: { type: 'string' } };
+  const location = { description: 'The URL of the job, if a single job was submitted.', schema: { type: 'string' } };
   const content = { 'application/json': { anyOf: [SUBMITTED_ONE, SUBMITTED_MANY] } };
   return {
     method: 'POST',
@@ -43,13 +43,13 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
     tag: 'jobs',
     summary: 'Submit a job, or several together',
     description:
-      'The body is one job, or {"jobs": […]}: then all are submitted or none. It is answered when a majority of the coordinators has it on disk. ' +
-      'With an Idempotency-Key the request can be repeated safely: the same key with the same jobs gives the first answer again, with status 200.',
+      'The body is one job, or {"jobs": […]} to submit several atomically. The response is sent once a majority of the coordinators has the submission on disk. ' +
+      'With an Idempotency-Key the request can be repeated safely: the same key with the same jobs returns the first response again, with status 200.',
     headers: {
       'Idempotency-Key': { schema: { ...key, maxLength: IDEMPOTENCY_KEY_MAX_CHARACTERS }, ...textOf(keyDescription) },
       'Idempotency-Key-Lifetime-Ms': { schema: lifetime, ...textOf(lifetimeDescription) },
-      'Synod-Submitter': { schema: TEXT, description: 'Who submits it, such as anna@web1: kept with the job.' },
-      'Synod-File': { schema: TEXT, description: 'The file that it stands in: kept with the job.' },
+      'Synod-Submitter': { schema: TEXT, description: 'Who submits the job, such as anna@web1. Stored with the job.' },
+      'Synod-File': { schema: TEXT, description: 'The file that defines the job. Stored with the job.' },
     },
     body: {
       schema: { anyOf: [spec, several] },
@@ -61,7 +61,7 @@ export function submitRoute({ schemas, call }: RouteTools): Route {
     responses: {
       201: { description: 'Submitted.', content, headers: { Location: location } },
       200: {
-        description: 'An earlier request had this Idempotency-Key; this was its answer.',
+        description: 'An earlier request had this Idempotency-Key; this is the response to that request.',
         content,
         headers: { Location: location },
       },

@@ -36,7 +36,7 @@ function setUp() {
 }
 
 describe('the time advancer of a leader', () => {
-  it('tells the log that a time has come, within a millisecond of it, and nothing before', async () => {
+  it('advances the time within a millisecond of a due time, and not before', async () => {
     const { clock, advancer, proposed, submit, stateOf } = setUp();
     startLeaderTask(advancer);
     const startMs = clock.wallMs();
@@ -51,7 +51,7 @@ describe('the time advancer of a leader', () => {
     expect(stateOf(late)).toBe('ready');
   });
 
-  it('is told by a new entry that something is due sooner', async () => {
+  it('wakes up when a new entry makes something due sooner', async () => {
     const { clock, advancer, proposed, submit } = setUp();
     startLeaderTask(advancer);
     submit(900);
@@ -61,7 +61,7 @@ describe('the time advancer of a leader', () => {
     expect(proposed).toHaveLength(1);
   });
 
-  it('proposes at once what was due when it began to lead, and nothing while it does not lead', async () => {
+  it('proposes immediately for overdue jobs when it becomes leader, and proposes nothing as a follower', async () => {
     const { clock, advancer, proposed, submit, stateOf } = setUp();
     const [jobId] = submit(100);
     await advance(clock, 1_000, 100);
@@ -76,7 +76,7 @@ describe('the time advancer of a leader', () => {
     expect(clock.pendingEvents).toBe(0);
   });
 
-  it('goes on at once while more is due than one command takes, and otherwise leaves 10 ms between two', async () => {
+  it('proposes again immediately while more is due than one command handles, and otherwise waits 10 ms', async () => {
     const { clock, state, advancer, proposed } = setUp();
     state.nowMs = clock.wallMs();
     state.submit(2_500, { delayMs: 10 });
@@ -94,7 +94,7 @@ describe('the time advancer of a leader', () => {
     expect(proposed).toHaveLength(4);
   });
 
-  it('tries again a little later when the log refused it', async () => {
+  it('retries shortly after a proposal fails', async () => {
     const { clock, advancer, proposed, log, submit, stateOf } = setUp();
     log.refuses = true;
     const [jobId] = submit(10);
@@ -107,7 +107,7 @@ describe('the time advancer of a leader', () => {
     expect(stateOf(jobId)).toBe('ready');
   });
 
-  it('whose clock is behind applied time finds due what applied time has reached', async () => {
+  it('uses the applied time when its own clock is behind', async () => {
     const { clock, state, advancer, proposed, stateOf } = setUp();
     // The leader before had a clock that was ahead.
     state.nowMs = clock.wallMs() + 5_000;

@@ -16,7 +16,7 @@ export interface TimeAdvancerModules {
 /**
  * A wall clock may be set, so no wait relies on it for longer; an entry that changes what is due wakes the keeper at once.
  */
-const LOOK_AGAIN_MS = 1_000;
+const MAX_SLEEP_MS = 1_000;
 /**
  * Between two commands, unless one says that more is due. A queue that gets a thousand tokens a second is due each millisecond: it is
  * looked at a hundred times a second, and starts ten jobs each time.
@@ -36,7 +36,7 @@ export class TimeAdvancer implements LeaderTask {
   private awaitedDueMs: number | undefined;
 
   constructor(private readonly modules: TimeAdvancerModules) {
-    this.loop = new LeaderLoop(() => this.look(), modules);
+    this.loop = new LeaderLoop(() => this.check(), modules);
     this.loops = [this.loop];
   }
 
@@ -46,7 +46,7 @@ export class TimeAdvancer implements LeaderTask {
     if (nextDueMs !== undefined && nextDueMs !== this.awaitedDueMs) this.loop.wake();
   }
 
-  private look(): number | Promise<number> {
+  private check(): number | Promise<number> {
     const { clock, view } = this.modules;
     const dueMs = view.nextDueMs;
     this.awaitedDueMs = undefined;
@@ -55,7 +55,7 @@ export class TimeAdvancer implements LeaderTask {
     const waitMs = dueMs - Math.max(clock.wallMs(), view.timeMs);
     if (waitMs <= 0) return this.propose();
     this.awaitedDueMs = dueMs;
-    return Math.min(waitMs, LOOK_AGAIN_MS);
+    return Math.min(waitMs, MAX_SLEEP_MS);
   }
 
   private async propose(): Promise<number> {
@@ -64,7 +64,7 @@ export class TimeAdvancer implements LeaderTask {
       const reply = await propose({ type: 'advanceTime' });
       return reply.type === 'timeAdvanced' && reply.moreDue ? 0 : MIN_INTERVAL_MS;
     } catch (error) {
-      logger.info({ error }, 'what is due was not told to the log; it is tried again, by whoever leads');
+      logger.info({ error }, 'could not propose advancing the time; the leader will retry');
       return RETRY_AFTER_MS;
     }
   }

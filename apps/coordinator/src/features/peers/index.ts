@@ -19,9 +19,9 @@ export interface PeersOptions {
   readonly needsTokens: () => boolean;
 }
 
-/** For features that serve other coordinators. */
+/** Helpers for other features whose RPCs are called by coordinators. */
 export interface Peers {
-  /** Throws unless the caller is a member of this group, with the data directory that it is known by. */
+  /** Throws unless the caller is a member of this group and still has its known data directory. */
   readonly checkMember: (asker: Parameters<typeof checkMember>[1], call: CallContext) => void;
   /** Describes this group to a coordinator that isn't a member yet. */
   readonly groupIdentity: (members: MemberSet) => WireGroupIdentityInput;
@@ -52,7 +52,7 @@ export function peersFeature(
       if (address !== '') members.foundAt(from, address);
       return transport.heard(from, answer);
     },
-    // The log has the storage id of a member that joined. For a founder, the first message from it counts.
+    // The log holds the storage id of a member that joined. For a founding member, use the id in its first message.
     storageIdOf: (peer) =>
       members.set.members.find(({ nodeId }) => nodeId === peer)?.storageId || host.storageIdOf(peer),
   };
@@ -78,7 +78,7 @@ export function forwardingOf(
     compareStates: (member, hashes) => comparison.report(member, hashes),
     heard: workers.heard,
     gone: (workerId, incarnation) => workers.liveness.disconnected(workerId, incarnation),
-    workersHeard: (workerId) => workers.heardWorkers.known(workerId),
+    workersHeard: (workerId) => workers.livenessReader.known(workerId),
     nodesRenewed,
   };
 }

@@ -5,14 +5,10 @@ const PASS_BUCKETS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025
 
 /** For the planner loop: told of each pass. */
 export function plannerMetrics(metrics: ExposedMetrics): (assignments: number, durationMs: number) => void {
-  const passes = metrics.histogram(
-    'synod_planner_pass_duration_seconds',
-    'Time of one pass of the planner',
-    PASS_BUCKETS,
-  );
+  const passes = metrics.histogram('synod_planner_pass_duration_seconds', 'Duration of one planner pass', PASS_BUCKETS);
   const assignments = metrics.counter('synod_planner_assignments_total', 'Assignments that the planner proposed');
-  return (made, durationMs) => {
+  return (count, durationMs) => {
     passes.observe(durationMs / 1_000);
-    if (made > 0) assignments.add(made);
+    if (count > 0) assignments.add(count);
   };
 }

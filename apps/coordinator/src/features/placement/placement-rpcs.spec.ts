@@ -48,7 +48,7 @@ describe('the placement service', () => {
     return (facts?.violations ?? []).map(({ field }) => field);
   };
 
-  it('names the owner of a key and those behind it', async () => {
+  it('returns the owner of a key and the rest of its preference list', async () => {
     open('w1', 'w2', 'w3');
     const shown = await show({ key: 'customer-1' });
     expect(shown.preferred.map(({ workerId }) => workerId).sort()).toEqual(['w1', 'w2', 'w3']);
@@ -58,7 +58,7 @@ describe('the placement service', () => {
     expect((await show({ key: 'customer-1', count: 2 })).preferred).toHaveLength(2);
   });
 
-  it('says what would move: workers to add are like those that are there', async () => {
+  it('reports which keys would move, modelling added workers on the existing ones', async () => {
     open('w1', 'w2', 'new-1');
     for (let at = 0; at < 10; at += 1) state.submit(1, { placement: 'consistentHash', placementKey: `key-${at}` });
     const simulated = await simulate({ add: 2, addCapacity: 8, remove: ['w1'] });
@@ -74,7 +74,7 @@ describe('the placement service', () => {
     expect(simulated.moves).toHaveLength(simulated.movedKeys);
   });
 
-  it('refuses what makes no sense, and says what does', async () => {
+  it('refuses invalid requests and names the field or the reason', async () => {
     expect(await violations(show({ key: '' }))).toEqual(['key']);
     expect(await violations(show({ key: 'k', count: 1_001 }))).toEqual(['count']);
     expect(await violations(simulate({}))).toEqual(['add']);

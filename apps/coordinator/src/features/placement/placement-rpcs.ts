@@ -23,7 +23,7 @@ export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'
         method: 'POST',
         path: '/v1/placement:show',
         tag: 'placement',
-        summary: 'Who owns a key, and where a job of it would go now',
+        summary: 'Show which worker owns a key, and where a job with that key would run now',
         problems: [404, 409],
         example: { key: 'customer-1' },
       },
@@ -53,7 +53,7 @@ export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'
         method: 'POST',
         path: '/v1/placement:simulate',
         tag: 'placement',
-        summary: 'What would move if workers came or went',
+        summary: 'Simulate which keys would move if workers were added or removed',
         problems: [404, 409],
         example: { add: 1 },
       },
@@ -95,7 +95,10 @@ function joining(view: JobsView, { add, addCapacity, addLabels, remove }: Simula
   const online = view.workers().filter(({ state }) => state === 'online');
   const model = online.find(({ workerId }) => !remove.includes(workerId)) ?? online[0];
   if (model === undefined) {
-    throw failedPrecondition('NO_WORKERS', 'No worker is online that those to add could be like: start one first.');
+    throw failedPrecondition(
+      'NO_WORKERS',
+      'No worker is online to serve as a template for the added workers: start one first.',
+    );
   }
   const joined: WorkerRecord[] = [];
   for (let number = 1; joined.length < add; number += 1) {

@@ -52,7 +52,7 @@ class TestLoop {
 
   open(workerId: string, capacity = 4): void {
     this.state.apply({ type: 'openAgentSession', worker: aWorker(workerId, { capacity }), held: [] });
-    this.liveness.heardFrom(workerId, 1);
+    this.liveness.recordHeartbeat(workerId, 1);
   }
 
   get assigned(): number[] {
@@ -68,17 +68,17 @@ class TestLoop {
   }
 
   /** Time during which the leader runs and hears of `heard`. */
-  async pass(durationMs: number, heard: readonly string[] = []): Promise<void> {
+  async pass(durationMs: number, liveWorkerIds: readonly string[] = []): Promise<void> {
     for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
       this.clock.advance(100);
-      for (const workerId of heard) this.liveness.heardFrom(workerId, 1);
+      for (const workerId of liveWorkerIds) this.liveness.recordHeartbeat(workerId, 1);
       await settled();
     }
   }
 }
 
 describe('planner loop', () => {
-  it('many wakes of one turn make one pass', async () => {
+  it('many wake-ups in one event loop turn cause one pass', async () => {
     const test = new TestLoop();
     startLeaderTask(test.loop);
     test.open('w1');
@@ -88,7 +88,7 @@ describe('planner loop', () => {
     expect(test.assigned).toEqual([3]);
   });
 
-  it('a follower plans nothing, and a leader that yielded neither', async () => {
+  it('neither a follower nor a former leader plans', async () => {
     const test = new TestLoop();
     test.open('w1');
     test.state.submit(1);
@@ -102,7 +102,7 @@ describe('planner loop', () => {
     expect(test.proposed).toEqual([]);
   });
 
-  it('a job and a worker that nobody told of meet within 200 ms', async () => {
+  it('a ready job is assigned within 200 ms even without a wake-up', async () => {
     const test = new TestLoop();
     startLeaderTask(test.loop);
     test.open('w1');
@@ -111,19 +111,19 @@ describe('planner loop', () => {
     expect(test.assigned).toEqual([1]);
   });
 
-  it('a worker that is not heard gets nothing until it is', async () => {
+  it('a worker gets no jobs until its first heartbeat', async () => {
     const test = new TestLoop();
     test.open('w1');
     startLeaderTask(test.loop);
     test.state.submit(1);
     await test.pass(1_000);
     expect(test.proposed).toEqual([]);
-    if (test.liveness.heardFrom('w1', 1)) test.loop.wake();
+    if (test.liveness.recordHeartbeat('w1', 1)) test.loop.wake();
     await settled();
     expect(test.assigned).toEqual([1]);
   });
 
-  it('four passes of a thousand are under way at most; each that is applied makes room for the next', async () => {
+  it('at most four passes of a thousand are in flight; each applied pass makes room for the next', async () => {
     const test = new TestLoop();
     startLeaderTask(test.loop);
     test.open('w1', 10_000);
@@ -139,7 +139,7 @@ describe('planner loop', () => {
     expect(test.state.machine.counts()).toMatchObject({ ready: 0, assigned: 6_500 });
   });
 
-  it('a pass that takes long is cut short, and the next goes on behind it', async () => {
+  it('a slow pass is cut short, and the next pass continues where it stopped', async () => {
     const test = new TestLoop();
     test.msPerRead = 1;
     startLeaderTask(test.loop);
@@ -166,7 +166,7 @@ describe('planner loop', () => {
     expect(test.loop.passesInFlight).toBe(1);
   });
 
-  it('what an earlier leadership had under way counts for nothing in the next, even when it is settled then', async () => {
+  it('passes in flight from an earlier leadership do not affect the next one, even when they settle later', async () => {
     const test = new TestLoop();
     startLeaderTask(test.loop);
     test.open('w1');
@@ -176,7 +176,7 @@ describe('planner loop', () => {
     const old = test.proposed.shift();
     stopLeaderTask(test.loop);
     startLeaderTask(test.loop);
-    test.liveness.heardFrom('w1', 1);
+    test.liveness.recordHeartbeat('w1', 1);
     test.loop.wake();
     await settled();
     expect([test.assigned, test.loop.passesInFlight]).toEqual([[2], 1]);
@@ -223,16 +223,16 @@ describe('declaring lost', () => {
     expect(test.proposed).toEqual([]);
   });
 
-  it('a worker that is heard during the confirmation keeps its work', async () => {
+  it('a worker whose heartbeat arrives during the confirmation keeps its work', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(4_000);
-    test.liveness.heardFrom('w1', 1);
+    test.liveness.recordHeartbeat('w1', 1);
     test.confirms[0]?.resolve();
     await settled();
     expect(test.proposed).toEqual([]);
   });
 
-  it('what a silent worker lost is not given to it again, though it has room for it now', async () => {
+  it('a lost job is not reassigned to the silent worker, although the worker has free capacity now', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(3_200);
     test.confirms[0]?.resolve();
@@ -240,7 +240,7 @@ describe('declaring lost', () => {
     await test.applyNext();
     await test.pass(2_000);
     expect(test.proposed).toEqual([]);
-    test.liveness.heardFrom('w1', 1);
+    test.liveness.recordHeartbeat('w1', 1);
     await test.pass(200);
     expect(test.assigned).toEqual([1]);
   });
@@ -254,7 +254,7 @@ describe('declaring lost', () => {
     expect(test.proposed).toEqual([]);
   });
 
-  it('one declaration is under way at a time; what it left is found again', async () => {
+  it('only one declaration is in flight at a time; a failed one is retried by the next check', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(5_000);
     expect(test.confirms).toHaveLength(1);
@@ -268,7 +268,7 @@ describe('declaring lost', () => {
     expect(test.confirms).toHaveLength(2);
   });
 
-  it('a leader that was paused for a minute asks for nothing when it wakes', async () => {
+  it('a leader that was paused for a minute starts no declaration when it resumes', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(1_000, ['w1']);
     test.pausedMs += 60_000;
@@ -276,14 +276,14 @@ describe('declaring lost', () => {
     expect(test.confirms).toHaveLength(0);
   });
 
-  it('a slow declaration is no absence of the leader: others who fell silent meanwhile are found in time', async () => {
+  it('a slow declaration does not count as a pause of the leader, so silence is still measured in full', async () => {
     const test = await assigned(1, 3_000);
     await test.pass(4_000);
     await test.pass(5_000);
     expect(test.liveness.silentForMs('w1')).toBe(9_000);
   });
 
-  it('any number of lost attempts goes out in commands that a log entry holds', async () => {
+  it('lost attempts are split into commands that fit a log entry', async () => {
     const test = await assigned(11_000, 3_000);
     await test.pass(4_000);
     test.confirms[0]?.resolve();
@@ -292,7 +292,7 @@ describe('declaring lost', () => {
     expect(sizes).toEqual([5_000, 5_000, 1_000]);
   });
 
-  it('an idle worker is closed after ten seconds, and its jobs of a longer patience keep it', async () => {
+  it('an idle silent worker is closed after ten seconds, but a job with a longer lostAfter keeps its worker online', async () => {
     const test = await assigned(1, 600_000);
     test.open('w2');
     await test.pass(9_800);

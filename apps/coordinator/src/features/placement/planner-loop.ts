@@ -9,7 +9,7 @@ export interface PlannerLoopModules {
   readonly planner: Planner;
   readonly liveness: WorkerLiveness;
   readonly declarer: LostDeclarer;
-  readonly evictor: Pick<WorkerEvictor, 'look'>;
+  readonly evictor: Pick<WorkerEvictor, 'check'>;
   readonly view: JobsView;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
@@ -26,19 +26,19 @@ const MAX_PASS_MS = 2;
 /** Passes whose commands are not yet applied, at most. */
 const MAX_PASSES_IN_FLIGHT = 4;
 /** How often the leader looks for lost workers, and plans even if nothing woke it. */
-const LOOK_INTERVAL_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 
 /** What only the leader does: plans when something changed, and looks for what was unheard too long or drains for too long. */
 export class PlannerLoop implements LeaderTask {
   readonly loops: readonly LeaderLoop[];
   private readonly planning: LeaderLoop;
-  private readonly looking: LeaderLoop;
+  private readonly monitoring: LeaderLoop;
   private inFlight = 0;
 
   constructor(private readonly modules: PlannerLoopModules) {
     this.planning = new LeaderLoop(() => this.plan(), modules);
-    this.looking = new LeaderLoop(() => this.look(), modules);
-    this.loops = [this.planning, this.looking];
+    this.monitoring = new LeaderLoop(() => this.checkWorkers(), modules);
+    this.loops = [this.planning, this.monitoring];
   }
 
   /** Passes whose command is neither applied nor refused. */
@@ -65,12 +65,12 @@ export class PlannerLoop implements LeaderTask {
     const { planner, view, liveness, clock } = this.modules;
     if (this.inFlight >= MAX_PASSES_IN_FLIGHT || view.readyCount() === 0) return Infinity;
     const startedMs = clock.monotonicMs();
-    let isCut = false;
+    let isOutOfTime = false;
     const assignments = planner.plan(
       view,
       (workerId) => liveness.eligible(workerId, view.worker(workerId)?.incarnation ?? 0),
       MAX_ASSIGNMENTS_PER_PASS,
-      () => !(isCut = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
+      () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
     );
     this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
     if (assignments.length === 0) return Infinity;
@@ -83,15 +83,15 @@ export class PlannerLoop implements LeaderTask {
       this.wake();
     };
     this.modules.propose({ type: 'assignJobs', assignments }).then(settle, settle);
-    return isCut || assignments.length === MAX_ASSIGNMENTS_PER_PASS ? 0 : Infinity;
+    return isOutOfTime || assignments.length === MAX_ASSIGNMENTS_PER_PASS ? 0 : Infinity;
   }
 
-  private look(): number {
+  private checkWorkers(): number {
     const { liveness, declarer, evictor, view } = this.modules;
-    liveness.look(view);
-    evictor.look();
-    void declarer.look(this.looking.stillLeading());
+    liveness.tick(view);
+    evictor.check();
+    void declarer.check(this.monitoring.stillLeading());
     this.wake();
-    return LOOK_INTERVAL_MS;
+    return CHECK_INTERVAL_MS;
   }
 }

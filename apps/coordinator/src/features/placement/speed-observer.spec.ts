@@ -10,11 +10,11 @@ const STEPS = 40;
 class TwoWorkers {
   readonly clock = new VirtualClock();
   readonly state = new TestState();
-  readonly told: string[] = [];
+  readonly logged: string[] = [];
   readonly observer = new SpeedObserver({
     view: this.state.machine,
     clock: this.clock,
-    logger: { ...quiet, info: (facts) => this.told.push(String((facts as { workerId?: string }).workerId)) },
+    logger: { ...quiet, info: (facts) => this.logged.push(String((facts as { workerId?: string }).workerId)) },
   });
   readonly planner = new Planner({ speeds: this.observer });
   readonly takesMs: Record<string, number> = { w1: 100, w2: 100 };
@@ -93,7 +93,7 @@ describe('the leader that measures speed', () => {
     const recovered = workers.run(60).slice(30);
     expect(shareOf2(recovered)).toBeCloseTo(0.5, 1);
     // Told once as it began, and once as it ended.
-    expect(workers.told).toEqual(['w2', 'w2']);
+    expect(workers.logged).toEqual(['w2', 'w2']);
     // Without oscillation: in no second does it have far more or less than half.
     for (const second of recovered) expect(Math.abs(shareOf2([second]) - 0.5)).toBeLessThan(0.15);
   });
@@ -103,7 +103,7 @@ describe('the leader that measures speed', () => {
     ['a cluster with little to do', 4, 100],
     ['one job a second', 1, 100],
     ['long jobs, some at a time', 2, 2_000],
-  ])('takes a recovered worker for what it is within 30 s: %s', (_load, perSecond, usualMs) => {
+  ])('notices that a worker has recovered within 30 s: %s', (_load, perSecond, usualMs) => {
     const workers = new TwoWorkers();
     Object.assign(workers.takesMs, { w1: usualMs, w2: usualMs });
     workers.run(10, perSecond);
@@ -114,18 +114,18 @@ describe('the leader that measures speed', () => {
     const after = workers.run(45, perSecond).slice(30);
     expect(workers.observer.slowWorkers()).toEqual([]);
     expect(shareOf2(after)).toBeCloseTo(0.5, 1);
-    expect(workers.told).toEqual(['w2', 'w2']);
+    expect(workers.logged).toEqual(['w2', 'w2']);
   });
 
-  it('is not led astray by noise: two workers whose attempts take between half and twice as long by chance stay equal', () => {
+  it('tolerates noise: two workers whose attempts randomly take half to twice the usual time stay equal', () => {
     const workers = new TwoWorkers();
     const random = new SeededRandom(7);
     workers.noise = () => 0.5 * 4 ** random.between(0, 1);
     workers.run(60);
-    expect(workers.told).toEqual([]);
+    expect(workers.logged).toEqual([]);
   });
 
-  it('keeps a slow worker slow over a new session, and measures one again that left', () => {
+  it('remembers a slow worker across sessions, and forgets a worker that left', () => {
     const workers = new TwoWorkers();
     workers.takesMs['w2'] = 400;
     workers.run(10);
@@ -137,7 +137,7 @@ describe('the leader that measures speed', () => {
     expect(workers.observer.slowWorkers()).toEqual([]);
   });
 
-  it('learns from success alone', () => {
+  it('measures only successful attempts', () => {
     const { observer, state } = new TwoWorkers();
     for (let at = 0; at < 10; at += 1) {
       const [jobId = ''] = state.submit(1);

@@ -42,12 +42,12 @@ export class SpeedObserver implements SpeedView {
 
   slowWorkers(): readonly SlowWorker[] {
     const slow = this.speeds.slowWorkers(this.modules.clock.monotonicMs());
-    if (slow !== this.slow) this.tellChanges(slow);
+    if (slow !== this.slow) this.logChanges(slow);
     this.slow = slow;
     return slow;
   }
 
-  private tellChanges(slow: readonly SlowWorker[]): void {
+  private logChanges(slow: readonly SlowWorker[]): void {
     const { logger } = this.modules;
     const before = new Set(this.slow.map(({ workerId }) => workerId));
     for (const { workerId, speed } of slow) {
@@ -55,7 +55,7 @@ export class SpeedObserver implements SpeedView {
         logger.info({ workerId, speed }, 'attempts take longer on this worker than on others: it gets less work');
       }
     }
-    for (const workerId of before) logger.info({ workerId }, 'this worker is as fast as others again, or gone');
+    for (const workerId of before) logger.info({ workerId }, 'this worker is no longer slow, or is no longer online');
   }
 }
 

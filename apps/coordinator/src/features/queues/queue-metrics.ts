@@ -9,42 +9,52 @@ export function addQueueMetrics(
   clock: Pick<Clock, 'wallMs'>,
 ): void {
   addHeadMetric(metrics, view, clock);
-  const ofQueues = (name: string, help: string, read: (queue: QueueRecord) => number | undefined): void => {
+  const addQueueGauge = (name: string, help: string, read: (queue: QueueRecord) => number | undefined): void => {
     metrics.observed(name, help, ['queue'], () => eachQueue(view.queues(), read));
   };
-  metrics.observed('synod_queue_jobs', 'Jobs of the active state, by queue and state', ['queue', 'state'], () =>
+  metrics.observed('synod_queue_jobs', 'Jobs in the active state, by queue and job state', ['queue', 'state'], () =>
     view
       .queues()
       .flatMap(({ queue, counts }) =>
         (Object.entries(counts) as [JobState, number][]).map(([state, value]) => ({ value, labels: { queue, state } })),
       ),
   );
-  ofQueues('synod_queue_depth_jobs', 'Jobs that wait or are ready', ({ counts }) => counts.waiting + counts.ready);
-  ofQueues(
+  addQueueGauge(
+    'synod_queue_depth_jobs',
+    'Jobs that are waiting or ready',
+    ({ counts }) => counts.waiting + counts.ready,
+  );
+  addQueueGauge(
     'synod_queue_running_jobs',
-    'Jobs with an attempt under way',
+    'Jobs that are assigned or running',
     ({ counts }) => counts.assigned + counts.running,
   );
-  ofQueues('synod_queue_running_limit_jobs', 'Attempts at the same time; absent without a limit', ({ settings }) =>
-    settings.maxRunning === 0 ? undefined : settings.maxRunning,
+  addQueueGauge(
+    'synod_queue_running_limit_jobs',
+    'Limit on concurrent attempts; absent without a limit',
+    ({ settings }) => (settings.maxRunning === 0 ? undefined : settings.maxRunning),
   );
-  ofQueues(
+  addQueueGauge(
     'synod_queue_key_limit_jobs',
-    'Attempts of one limit key at the same time; absent without a limit',
+    'Limit on concurrent attempts per limit key; absent without a limit',
     ({ settings }) => (settings.maxRunningPerKey === 0 ? undefined : settings.maxRunningPerKey),
   );
-  ofQueues(
+  addQueueGauge(
     'synod_queue_waiting_for_key_jobs',
-    'Ready, but held by the limit of their key',
+    'Ready jobs that are held back by the limit of their key',
     ({ waitingForKey }) => waitingForKey,
   );
-  ofQueues('synod_queue_rate_tokens', 'Starts that the rate allows now; absent without a rate', ({ tokens }) => tokens);
-  ofQueues(
+  addQueueGauge(
+    'synod_queue_rate_tokens',
+    'Job starts that the rate limit allows now; absent without a rate limit',
+    ({ tokens }) => tokens,
+  );
+  addQueueGauge(
     'synod_queue_dead_letter_jobs',
-    'Failed or expired, and still to be redriven',
+    'Failed or expired jobs that can be redriven',
     ({ counts }) => counts.failed + counts.expired,
   );
-  ofQueues('synod_queue_paused', '1 while nothing of it is assigned', ({ paused }) => (paused ? 1 : 0));
+  addQueueGauge('synod_queue_paused', '1 while the queue is paused', ({ paused }) => (paused ? 1 : 0));
 }
 
 function* eachQueue(
@@ -65,7 +75,7 @@ function addHeadMetric(
 ): void {
   metrics.observed(
     'synod_queue_head_wait_seconds',
-    'How long the longest waiting of the next jobs could have run already: since its submission, its time or its last attempt',
+    'Longest wait among the jobs that are next in the queue, counted from submission, due time or last attempt',
     ['queue'],
     () =>
       [...headWaitsMs(view, clock.wallMs())].map(([queue, waitMs]) => ({ value: waitMs / 1_000, labels: { queue } })),

@@ -25,7 +25,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
     const reply = await propose(command, { sheddable: false, timeoutMs: patienceMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
-  const shown = (records: readonly QueueRecord[]) => {
+  const queuesToWire = (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
     // Behind thousands of older jobs that aren't ready, the one that is next stands for the oldest.
     const heads = headWaitsMs(view, nowMs);
@@ -43,11 +43,11 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'GET',
         path: '/v1/queues',
         tag: 'queues',
-        summary: 'Queues with their limits and how many jobs they hold',
+        summary: 'List queues with their limits and job counts',
       },
       handler: unary(async (_, call) => {
         await reads.pass(patienceMs(call.remainingMs));
-        return { queues: shown(view.queues().filter(({ queue }) => maySee(call, queue))) };
+        return { queues: queuesToWire(view.queues().filter(({ queue }) => maySee(call, queue))) };
       }),
     },
 
@@ -57,7 +57,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'GET',
         path: '/v1/queues/{queue}',
         tag: 'queues',
-        summary: 'One queue',
+        summary: 'Get a queue',
         inPath: ['queue'],
         responseField: 'queue',
         problems: [404],
@@ -68,7 +68,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         await reads.pass(patienceMs(call.remainingMs));
         const record = view.queue(queue);
         if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
-        return { queue: shown([record])[0] };
+        return { queue: queuesToWire([record])[0] };
       }),
     },
 
@@ -93,7 +93,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'POST',
         path: '/v1/queues/{queue}:pause',
         tag: 'queues',
-        summary: 'Start nothing more of a queue',
+        summary: 'Pause a queue, so that no more of its jobs start',
         inPath: ['queue'],
         problems: [409],
         example: { reason: 'the server is down' },
@@ -107,7 +107,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'POST',
         path: '/v1/queues/{queue}:resume',
         tag: 'queues',
-        summary: 'End a pause',
+        summary: 'Resume a paused queue',
         inPath: ['queue'],
         problems: [409],
       },
@@ -120,7 +120,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'DELETE',
         path: '/v1/queues/{queue}',
         tag: 'queues',
-        summary: 'Take off all that is set of a queue; its jobs stay',
+        summary: 'Reset all settings of a queue; its jobs are kept',
         inPath: ['queue'],
         inQuery: ['ifRevision'],
         problems: [409],
@@ -137,7 +137,7 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         method: 'POST',
         path: '/v1/queues/{queue}:redrive',
         tag: 'queues',
-        summary: 'Run failed and expired jobs of a queue again',
+        summary: 'Retry the failed and expired jobs of a queue',
         inPath: ['queue'],
         problems: [409],
       },

@@ -1,4 +1,4 @@
-import { setImmediate as othersTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CommandRefusedError } from '@synod/contracts';
 import type { CalendarQuery } from '@synod/contracts';
 import { MAX_KEPT_DECISIONS } from '@synod/jobs';
@@ -15,7 +15,7 @@ interface CalendarModules extends Pick<RpcContext, 'view' | 'findJob'> {
 }
 
 const PAGE_SCHEDULES = 100;
-const MAX_COMING = 200;
+const MAX_UPCOMING_TIMES = 200;
 
 /** What past times became, and which are to come. */
 export async function calendar(
@@ -35,7 +35,7 @@ export async function calendar(
   const schedules: WireCalendarRowInput[] = [];
   for (const record of page.filter(({ spec }) => maySeeSpec(call, spec.job))) {
     schedules.push(await rowOf(modules, record, query));
-    await othersTurn();
+    await yieldToEventLoop();
   }
   return { schedules, nextPageToken: found.length > page.length ? page.at(-1)?.scheduleId : '' };
 }
@@ -55,7 +55,7 @@ async function rowOf(
   const nominal = times.of(record);
   const comingMs: number[] = [];
   let nextMs = paused ? Infinity : (nominal.next(Math.max(fromMs - 1, decidedThroughMs)) ?? Infinity);
-  for (; nextMs < toMs && comingMs.length < MAX_COMING; nextMs = nominal.next(nextMs) ?? Infinity)
+  for (; nextMs < toMs && comingMs.length < MAX_UPCOMING_TIMES; nextMs = nominal.next(nextMs) ?? Infinity)
     comingMs.push(nextMs);
   const oldestMs = ledger.find(({ origin }) => origin === 'timer')?.fromMs ?? decidedThroughMs;
   return {

@@ -45,7 +45,7 @@ function setUp() {
 }
 
 describe('the schedule loop of a leader', () => {
-  it('decides each second within some milliseconds of it', async () => {
+  it('fires each second within a few milliseconds of its nominal time', async () => {
     const { clock, newLeader, set, record } = setUp();
     newLeader();
     set('tick');
@@ -58,7 +58,7 @@ describe('the schedule loop of a leader', () => {
     }
   });
 
-  it('is followed by another that goes on exactly behind it, also when an answer was lost', async () => {
+  it('is succeeded by a leader that continues exactly where it stopped, even after failed proposals', async () => {
     const { clock, newLeader, set, record, log } = setUp();
     const first = newLeader();
     set('tick');
@@ -85,7 +85,7 @@ describe('the schedule loop of a leader', () => {
     expect(record('tick')?.ledger).toHaveLength(fired);
   });
 
-  it('takes up changes at once: paused, changed, deleted', async () => {
+  it('reacts immediately when a schedule is paused, changed or deleted', async () => {
     const { clock, newLeader, set, record, apply } = setUp();
     newLeader();
     set('tick');
@@ -105,7 +105,7 @@ describe('the schedule loop of a leader', () => {
     expect(record('tick')).toBeUndefined();
   });
 
-  it('catches up with a long past in portions', async () => {
+  it('catches up on a long backlog in batches', async () => {
     const { clock, newLeader, set, record } = setUp();
     set('tick', { catchUp: 'none' });
     await advance(clock, 3_600_000, 600_000);
@@ -117,7 +117,7 @@ describe('the schedule loop of a leader', () => {
     expect(record('tick')?.ledger.length).toBeLessThanOrEqual(12);
   });
 
-  it('passes over a schedule whose times it can’t read, and serves the others', async () => {
+  it('skips a schedule whose timing it can’t parse, and fires the others', async () => {
     const { clock, newLeader, set, record } = setUp();
     newLeader();
     set('strange', { timing: 'of a newer program' });

@@ -17,11 +17,11 @@ export interface ScheduleLoopModules {
 }
 
 /** A wall clock may be set, so no wait relies on it for longer. */
-const LOOK_AGAIN_MS = 1_000;
+const MAX_SLEEP_MS = 1_000;
 /** After a command whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
 /** Schedules whose next time is computed in one go, each in some 60 us (120 us when its expression isn't at hand). */
-const SETTLED_AT_ONCE = 20;
+const SETTLE_BATCH_SIZE = 20;
 
 /**
  * On the leader: computes when schedules are due and proposes to decide what is. Calendars and time zones are known here and not in
@@ -39,7 +39,7 @@ export class ScheduleLoop implements LeaderTask {
   constructor(private readonly modules: ScheduleLoopModules) {
     this.due = new DueSchedules((timing) => this.timesOf(timing));
     this.settling = new LeaderLoop(() => {
-      const isMore = this.due.settle(modules.view, SETTLED_AT_ONCE);
+      const isMore = this.due.settle(modules.view, SETTLE_BATCH_SIZE);
       this.deciding.wake();
       return isMore ? 0 : Infinity;
     }, modules);
@@ -72,7 +72,7 @@ export class ScheduleLoop implements LeaderTask {
     // Applied time may be ahead of this clock, when the leader before had one that was.
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const waitMs = (this.due.nextFireMs ?? Infinity) - nowMs;
-    if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, LOOK_AGAIN_MS);
+    if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
     const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND);
     return due.length > 0 ? this.propose({ type: 'fireSchedules', due }) : 0;
   }
@@ -80,18 +80,18 @@ export class ScheduleLoop implements LeaderTask {
   private async propose(command: Extract<Command, { type: 'fireSchedules' }>): Promise<number> {
     const { logger, propose } = this.modules;
     const stillLeading = this.deciding.stillLeading();
-    let restMs = RETRY_AFTER_MS;
+    let delayMs = RETRY_AFTER_MS;
     try {
       const reply = await propose(command);
-      if (reply.type === 'schedulesFired') restMs = 0;
+      if (reply.type === 'schedulesFired') delayMs = 0;
     } catch (error) {
-      logger.info({ error }, 'due schedules were not told to the log; it is tried again, by whoever leads');
+      logger.info({ error }, 'could not propose firing the due schedules; the leader will retry');
     }
     if (stillLeading()) {
       for (const { scheduleId } of command.due) this.due.answered(scheduleId);
       this.settling.wake();
     }
-    return restMs;
+    return delayMs;
   }
 
   /** Refused when it was set; so what can't be read came from a newer program, or from one with other time zone data. */
@@ -100,7 +100,10 @@ export class ScheduleLoop implements LeaderTask {
       return this.times.of(timing);
     } catch (error) {
       if (!(error instanceof CronError)) throw error;
-      this.modules.logger.error({ error, timing }, 'the times of a schedule are unknown here: it does not fire');
+      this.modules.logger.error(
+        { error, timing },
+        'this coordinator cannot parse the timing of a schedule: it will not fire',
+      );
       return undefined;
     }
   }

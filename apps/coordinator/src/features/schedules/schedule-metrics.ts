@@ -12,7 +12,7 @@ export function addScheduleMetrics(
   clock: Pick<Clock, 'wallMs'>,
 ): void {
   const times = new ScheduleTimes();
-  const ofSchedules = (
+  const addScheduleGauge = (
     name: string,
     help: string,
     read: (schedule: ScheduleRecord) => number | boolean | undefined,
@@ -24,28 +24,28 @@ export function addScheduleMetrics(
       }),
     );
   };
-  ofSchedules(
+  addScheduleGauge(
     'synod_schedule_last_success_timestamp_seconds',
-    'When a job of it last succeeded; absent before the first',
+    'When a job of the schedule last succeeded; absent before the first success',
     ({ results }) => results?.lastSuccessMs && results.lastSuccessMs / 1_000,
   );
-  ofSchedules('synod_schedule_failed', '1 when its last job failed or expired', ({ results }) =>
+  addScheduleGauge('synod_schedule_failed', '1 when the last job of the schedule failed or expired', ({ results }) =>
     ['failed', 'expired'].includes(results?.lastResult?.state ?? ''),
   );
-  ofSchedules(
+  addScheduleGauge(
     'synod_schedule_late',
-    '1 while it is late',
+    '1 while the schedule is late',
     (record) => times.lateSinceMs(record, clock.wallMs()) !== undefined,
   );
-  ofSchedules('synod_schedule_paused', '1 while it is paused', ({ paused }) => paused);
-  ofSchedules(
+  addScheduleGauge('synod_schedule_paused', '1 while the schedule is paused', ({ paused }) => paused);
+  addScheduleGauge(
     'synod_schedule_missed_times',
     'Nominal times that were decided too late to fire',
     ({ counts }) => counts.missed,
   );
-  ofSchedules(
+  addScheduleGauge(
     'synod_schedule_skipped_times',
-    'Nominal times that its overlap policy or a limit was against',
+    'Nominal times that were skipped because of the overlap policy or a limit',
     ({ counts }) => counts.skipped,
   );
 }

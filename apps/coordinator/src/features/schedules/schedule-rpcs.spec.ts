@@ -72,7 +72,7 @@ describe('the schedule service', () => {
   });
   const every = (everyMs: number): WireScheduleSpecInput => ({ timing: { interval: { everyMs } } });
 
-  it('says when a schedule is due next, unless it is paused, over, or of times that are unknown here', async () => {
+  it('returns when a schedule is next due, unless it is paused, has ended, or has a timing that can’t be parsed', async () => {
     await set('nightly', cron('30 2 * * *'));
     expect(Number((await get('nightly'))?.nextNominalMs)).toBe(Date.UTC(2026, 2, 30, 0, 30));
     await set('over', { ...every(SECOND), endAtMs: NOW_MS - 1 });
@@ -116,7 +116,7 @@ describe('the schedule service', () => {
     expect(commands).toEqual([]);
   });
 
-  it('refuses what is not there, and a change of what somebody else has changed', async () => {
+  it('refuses an unknown schedule, and a change at an outdated revision', async () => {
     for (const method of ['getSchedule', 'pauseSchedule', 'triggerSchedule', 'deleteSchedule'] as const) {
       expect(await refused(call(method, { scheduleId: 'none' }))).toEqual(['SCHEDULE_UNKNOWN']);
     }
@@ -130,7 +130,7 @@ describe('the schedule service', () => {
     ).toEqual(['REVISION_MISMATCH']);
   });
 
-  it('previews the times of a schedule within its bounds, and of a timing that is none yet', async () => {
+  it('previews the times of a schedule within its bounds, and of a timing that is not saved yet', async () => {
     const preview = async (request: object) =>
       (await callPatiently(pool.get(address), 'previewSchedule', request)).nominalMs.map(Number);
     const nights = { timing: cron('30 2 * * *').timing, count: 2, afterMs: Date.UTC(2026, 2, 28, 12) };
@@ -146,7 +146,7 @@ describe('the schedule service', () => {
     expect(await refused(preview({ cron: '* * *' }))).toEqual(['INVALID_REQUEST', 'cron']);
   });
 
-  it('takes times beside the job, as files have them, and shows them in the one form that answers have', async () => {
+  it('accepts the flat timing fields that files use, and returns them in the nested form', async () => {
     await set('cron', NIGHTLY);
     expect((await get('cron'))?.spec).toMatchObject({
       timing: { cron: { expression: NIGHTLY.cron, dst: 'DST_RULE_CRON' } },
@@ -156,7 +156,7 @@ describe('the schedule service', () => {
     expect((await get('cron'))?.spec?.timing?.interval).toMatchObject({ everyMs: '1000', offsetMs: '5' });
   });
 
-  it('backfills in commands of bounded size, within the bounds, and not what is still to come', async () => {
+  it('backfills in commands of bounded size, within the schedule’s bounds, and refuses future times', async () => {
     await set('tick', { ...every(SECOND), startAtMs: NOW_MS - 1_500 * SECOND });
     commands = [];
     const span = { scheduleId: 'tick', fromMs: NOW_MS - 10_000 * SECOND, toMs: NOW_MS };

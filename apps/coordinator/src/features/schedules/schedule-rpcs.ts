@@ -39,7 +39,7 @@ export interface ScheduleRpcModules extends RpcContext {
 }
 
 const MAX_PAGE_BYTES = 4 * 2 ** 20;
-const SHOWN_AT_ONCE = 20;
+const SCHEDULES_PER_TURN = 20;
 
 /** ScheduleService as clients see it. */
 export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
@@ -55,7 +55,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'PUT',
         path: '/v1/schedules/{scheduleId}',
         tag: 'schedules',
-        summary: 'Make a schedule, or replace its definition',
+        summary: 'Create a schedule, or replace its definition',
         inPath: ['scheduleId'],
         bodyRequired: true,
         problems: [409],
@@ -81,7 +81,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'GET',
         path: '/v1/schedules/{scheduleId}',
         tag: 'schedules',
-        summary: 'One schedule with its ledger of firings',
+        summary: 'Get a schedule with its ledger of firings',
         inPath: ['scheduleId'],
         responseField: 'schedule',
         problems: [404],
@@ -89,9 +89,9 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const scheduleId = scheduleIdFromWire(request);
         await reads.pass(patienceMs(call.remainingMs));
-        const record = known(modules, scheduleId);
+        const record = requireSchedule(modules, scheduleId);
         checkSpec(call, record.spec.job);
-        return { schedule: shown(modules, record, view.scheduleJobs(scheduleId)) };
+        return { schedule: toWire(modules, record, view.scheduleJobs(scheduleId)) };
       }),
     },
 
@@ -101,7 +101,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'GET',
         path: '/v1/schedules',
         tag: 'schedules',
-        summary: 'Schedules in order of their ids, a page at a time',
+        summary: 'List schedules by id, a page at a time',
         inQuery: ['pageSize', 'pageToken'],
       },
       handler: unary(async (request, call) => {
@@ -111,7 +111,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         const records = fitting(page.slice(0, limit));
         const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
         const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
-        return { schedules: await allShown(modules, visible), nextPageToken };
+        return { schedules: await allToWire(modules, visible), nextPageToken };
       }),
     },
 
@@ -121,7 +121,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'DELETE',
         path: '/v1/schedules/{scheduleId}',
         tag: 'schedules',
-        summary: 'Delete a schedule; its jobs go on',
+        summary: 'Delete a schedule; its jobs keep running',
         inPath: ['scheduleId'],
         inQuery: ['ifRevision'],
         problems: [404, 409],
@@ -138,7 +138,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'POST',
         path: '/v1/schedules/{scheduleId}:pause',
         tag: 'schedules',
-        summary: 'Fire no more until it is resumed',
+        summary: 'Pause a schedule, so that it does not fire until it is resumed',
         inPath: ['scheduleId'],
         problems: [404, 409],
         example: { reason: 'holidays' },
@@ -155,7 +155,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'POST',
         path: '/v1/schedules/{scheduleId}:resume',
         tag: 'schedules',
-        summary: 'End a pause',
+        summary: 'Resume a paused schedule',
         inPath: ['scheduleId'],
         problems: [404, 409],
       },
@@ -171,7 +171,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'POST',
         path: '/v1/schedules/{scheduleId}:trigger',
         tag: 'schedules',
-        summary: 'Fire now',
+        summary: 'Fire a schedule now',
         inPath: ['scheduleId'],
         problems: [404, 409],
       },
@@ -188,7 +188,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'POST',
         path: '/v1/schedules/{scheduleId}:backfill',
         tag: 'schedules',
-        summary: 'Fire for the nominal times of a stretch of time',
+        summary: 'Fire a schedule for each of its nominal times in a past period',
         inPath: ['scheduleId'],
         bodyRequired: true,
         problems: [404, 409],
@@ -197,7 +197,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const query = backfillScheduleFromWire(request, modules.wallMs());
         await reads.pass(patienceMs(call.remainingMs));
-        checkSpec(call, known(modules, query.scheduleId).spec.job);
+        checkSpec(call, requireSchedule(modules, query.scheduleId).spec.job);
         return backfill(modules, query, (command) => propose(command, call));
       }),
     },
@@ -208,10 +208,13 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'GET',
         path: '/v1/schedules:calendar',
         tag: 'schedules',
-        summary: 'Past and coming times of schedules',
+        summary: 'Get the past and upcoming times of schedules',
         inQuery: ['scheduleId', 'pageToken'],
         problems: [404],
-        times: { from: time('Nominal times from this one on'), to: time('Nominal times before this one', true) },
+        times: {
+          from: time('Only nominal times at or after this time'),
+          to: time('Only nominal times before this time', true),
+        },
       },
       handler: unary(async (request, call) => {
         const query = calendarFromWire(request, modules.wallMs());
@@ -226,7 +229,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         method: 'POST',
         path: '/v1/schedules:preview',
         tag: 'schedules',
-        summary: 'The next times of a schedule, or of a timing',
+        summary: 'Preview the next times of a schedule, a cron expression or an interval',
         bodyRequired: true,
         problems: [404],
         example: { cron: '30 2 * * *', timeZone: 'Europe/Berlin', count: 5 },
@@ -234,7 +237,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
       handler: unary(async (request, call) => {
         const query = previewScheduleFromWire(request);
         await reads.pass(patienceMs(call.remainingMs));
-        if ('scheduleId' in query.of) checkSpec(call, known(modules, query.of.scheduleId).spec.job);
+        if ('scheduleId' in query.of) checkSpec(call, requireSchedule(modules, query.of.scheduleId).spec.job);
         return { nominalMs: preview(modules, query) };
       }),
     },
@@ -248,13 +251,13 @@ function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] 
   return beyond === -1 ? records : records.slice(0, Math.max(1, beyond));
 }
 
-function known(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {
+function requireSchedule(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {
   const record = modules.view.schedule(scheduleId);
   if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
   return record;
 }
 
-function shown(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof scheduleToWire>[3]) {
+function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof scheduleToWire>[3]) {
   const timing = timingOfRecord(record.spec.timing);
   const after = Math.max(record.decidedThroughMs, modules.wallMs());
   const next = record.paused ? undefined : modules.times.of(record).next(after);
@@ -265,11 +268,11 @@ function shown(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof
 }
 
 /** In portions: the next time of each is computed, and between them the event loop is free. */
-async function allShown(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
+async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): Promise<WireScheduleInput[]> {
   const schedules: WireScheduleInput[] = [];
   for (const [at, record] of records.entries()) {
-    if (at > 0 && at % SHOWN_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
-    schedules.push(shown(modules, record, undefined));
+    if (at > 0 && at % SCHEDULES_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+    schedules.push(toWire(modules, record, undefined));
   }
   return schedules;
 }
@@ -277,7 +280,7 @@ async function allShown(modules: Modules, records: readonly ScheduleRecord[]): P
 function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) return previewTimes(timesOfRequest(of.when), after, count);
-  return previewTimes(modules.times.of(known(modules, of.scheduleId)), after, count);
+  return previewTimes(modules.times.of(requireSchedule(modules, of.scheduleId)), after, count);
 }
 
 /** In commands of bounded size, each of which fires all of its times or none. */
@@ -286,7 +289,7 @@ async function backfill(
   { scheduleId, overlap, fromMs, toMs }: BackfillQuery,
   propose: (command: Command) => Promise<CommandReply>,
 ): Promise<{ fired: number; skipped: number }> {
-  const record = known(modules, scheduleId);
+  const record = requireSchedule(modules, scheduleId);
   const times = modules.times.of(record);
   const total = { fired: 0, skipped: 0 };
   let next = times.next(fromMs - 1);

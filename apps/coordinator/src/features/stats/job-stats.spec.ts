@@ -34,7 +34,7 @@ function statsOf(history: readonly JobRecord[] = [], active: readonly JobRecord[
 }
 
 describe('statistics', () => {
-  it('have each job in the minute of its end, by queue, and name the last failure', () => {
+  it('count each job in the minute when it ended, by queue, and name the last failure', () => {
     const stats = statsOf();
     stats.ended([ended(0, 'succeeded'), ended(2, 'failed', 1, 'b'), ended(0.5, 'expired')]);
     expect(stats.read(BY_MINUTE, [])).toMatchObject({
@@ -47,7 +47,7 @@ describe('statistics', () => {
     });
   });
 
-  it('have percentiles that are right to a tenth', () => {
+  it('have percentiles that are accurate to 10 %', () => {
     const stats = statsOf();
     stats.ended(Array.from({ length: 1_000 }, (_, at) => ended(at % 3, 'succeeded', 10 * (at + 1))));
     const { p50Ms, p95Ms, ...exact } = stats.read(BY_MINUTE, []).total?.duration ?? {};
@@ -55,7 +55,7 @@ describe('statistics', () => {
     expect(Math.max(Math.abs(Number(p50Ms) / 5_000 - 1), Math.abs(Number(p95Ms) / 9_500 - 1))).toBeLessThan(0.1);
   });
 
-  it('count once what ended before a start, in its very millisecond, and after it', async () => {
+  it('count each job once, whether it ended before, at or after the time of the loaded state', async () => {
     const later = [ended(1, 'succeeded'), ended(2, 'succeeded')];
     const stats = statsOf([ended(0, 'succeeded'), ...later], [ended(0, 'failed')]);
     stats.replaced();

@@ -31,7 +31,7 @@ export class JobStats {
   private minutes = new Map<number, Minute>();
   private queueTallies = 0;
   /** What is still to be read; undefined: nothing. */
-  private earlier: { isBegun: boolean } | undefined;
+  private earlier: { isStarted: boolean } | undefined;
   private earlierThroughMs = 0;
 
   constructor(private readonly modules: JobStatsModules) {}
@@ -45,15 +45,15 @@ export class JobStats {
     this.minutes = new Map();
     this.queueTallies = 0;
     this.earlierThroughMs = this.modules.view.timeMs;
-    this.earlier = { isBegun: false };
+    this.earlier = { isStarted: false };
   }
 
   /** Resolves when what ended earlier is read; at once when that was begun before. Never rejects. */
   async readEarlier(): Promise<void> {
     const { earlier } = this;
     const { view, history, logger } = this.modules;
-    if (earlier === undefined || earlier.isBegun || history.missing !== undefined) return;
-    earlier.isBegun = true;
+    if (earlier === undefined || earlier.isStarted || history.missing !== undefined) return;
+    earlier.isStarted = true;
     const take = (jobs: readonly JobRecord[]): void => {
       for (const job of jobs) if (this.isEarlier(job)) this.add(job);
     };
@@ -65,7 +65,10 @@ export class JobStats {
       }
       if (this.earlier === earlier) this.earlier = undefined;
     } catch (error) {
-      logger.warn({ error }, 'history could not be read: statistics lack what ended before the start');
+      logger.warn(
+        { error },
+        'could not read the history: statistics omit jobs that ended before this coordinator loaded its state',
+      );
     }
   }
 

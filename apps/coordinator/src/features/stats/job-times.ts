@@ -6,11 +6,11 @@ const MAX_CLASSES = 10_000;
 /** The jobs that ended with this entry, which has just been applied. */
 export function endedJobs({ events, retired }: AppliedEntry, view: Pick<JobsView, 'job'>): readonly JobRecord[] {
   const ended: JobRecord[] = [];
-  let left: ReadonlyMap<string, JobRecord> | undefined;
+  let retiredById: ReadonlyMap<string, JobRecord> | undefined;
   for (const event of events) {
     if (event.type !== 'jobFinished') continue;
-    left ??= new Map(retired.map((job) => [job.jobId, job]));
-    const job = left.get(event.jobId) ?? view.job(event.jobId);
+    retiredById ??= new Map(retired.map((job) => [job.jobId, job]));
+    const job = retiredById.get(event.jobId) ?? view.job(event.jobId);
     if (job?.finishedAtMs !== undefined) ended.push(job);
   }
   return ended;
@@ -44,9 +44,9 @@ export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
 /** By queue: the longest wait of the jobs that are next. */
 export function headWaitsMs(view: Pick<JobsView, 'readyClasses' | 'job'>, nowMs: number): ReadonlyMap<string, number> {
   const waits = new Map<string, number>();
-  let looked = 0;
+  let visited = 0;
   for (const readyClass of view.readyClasses()) {
-    if ((looked += 1) > MAX_CLASSES) break;
+    if ((visited += 1) > MAX_CLASSES) break;
     const { queue } = readyClass;
     waits.set(queue, Math.max(waits.get(queue) ?? 0, readyForMs(view.job(readyClass.first().jobId), nowMs)));
   }

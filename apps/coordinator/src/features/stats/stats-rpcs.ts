@@ -15,7 +15,7 @@ export interface StatsRpcModules extends Pick<RpcContext, 'reads'> {
 }
 
 /** A short history is waited for; a long one is read behind the answer. */
-const HISTORY_PATIENCE_MS = 200;
+const HISTORY_WAIT_MS = 200;
 
 export function statsRpcs(modules: StatsRpcModules) {
   const { reads, stats } = modules;
@@ -26,18 +26,18 @@ export function statsRpcs(modules: StatsRpcModules) {
         method: 'GET',
         path: '/v1/stats',
         tag: 'jobs',
-        summary: 'Outcomes, waits and durations over time',
+        summary: 'Get job outcomes, wait times and durations over time',
         inQuery: ['queue'],
         times: {
-          since: time('From this time on, within the last 24 hours'),
-          step: duration('Of each point: whole minutes, such as 5m.'),
+          since: time('The start of the period, within the last 24 hours'),
+          step: duration('The time that each point covers, in whole minutes, such as 5m.'),
         },
       },
       handler: unary(async (request, call) => {
         const query = statsFromWire(request, modules.wallMs());
         if (query.queue !== '') checkQueue(call, query.queue);
         await reads.pass(patienceMs(call.remainingMs));
-        await Promise.race([stats.readEarlier(), setTimeout(HISTORY_PATIENCE_MS, undefined, { ref: false })]);
+        await Promise.race([stats.readEarlier(), setTimeout(HISTORY_WAIT_MS, undefined, { ref: false })]);
         return stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
       }),
     },

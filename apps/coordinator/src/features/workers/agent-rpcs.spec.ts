@@ -36,7 +36,7 @@ describe('services over gRPC', () => {
     hub = new HeartbeatHub({
       timers: clock,
       serving: () => true,
-      heard: () => undefined,
+      recordHeartbeat: () => undefined,
       gone: () => undefined,
       confirmHere: () => Promise.resolve(ballot(7)),
       confirmAtLeader: () => Promise.reject(new Error('leads itself')),
@@ -108,7 +108,7 @@ describe('services over gRPC', () => {
     return { call, messages, seen, status };
   }
 
-  it('a refused hello says why: the status is that of the refusal, not an orderly end', async () => {
+  it('a refused hello ends the stream with the status of the refusal, not with OK', async () => {
     state.apply({ type: 'openAgentSession', worker: aWorker('w1', { incarnation: 5 }), held: [] });
     const { status, messages } = openSession({ incarnation: 4 });
     expect(await status).toMatchObject({ code: 9 });
@@ -123,7 +123,7 @@ describe('services over gRPC', () => {
     expect(sessions.count).toBe(0);
   });
 
-  it('goodbye ends the stream in order, and the worker has left', async () => {
+  it('goodbye ends the stream with OK and marks the worker as left', async () => {
     const { call, seen, status } = openSession({});
     await seen('welcome');
     call.write({ goodbye: {} });
@@ -152,7 +152,7 @@ describe('services over gRPC', () => {
     call.cancel();
   });
 
-  it('a heartbeat for another cluster is not answered: it would prolong leases that are not given here', async () => {
+  it('a heartbeat for another cluster is refused: an acknowledgement would extend leases of that cluster', async () => {
     const call = pool.get(address).heartbeat();
     const refused = new Promise((resolve) => call.on('error', resolve));
     call.write({ workerId: 'w1', incarnation: 1, clusterId: 'k2', sequence: 42 });
@@ -187,7 +187,7 @@ describe('services over gRPC', () => {
       return { abort, first, chunks, tailId };
     }
 
-    it('a reader that leaves a silent log ends the worker’s call with CANCELLED', async () => {
+    it('a reader that disconnects from an idle log ends the worker’s call with CANCELLED', async () => {
       const { abort, first, chunks, tailId } = reader();
       const { call, answer } = push();
       call.write({ tailId });
@@ -211,7 +211,7 @@ describe('services over gRPC', () => {
       expect(await answer).toBeNull();
     });
 
-    it('a worker that is lost in the middle is no end of its log', async () => {
+    it('losing the worker mid-stream is not reported as the end of the log', async () => {
       const { first, chunks, tailId } = reader();
       const { call } = push();
       call.write({ tailId });
@@ -225,7 +225,7 @@ describe('services over gRPC', () => {
       expect(await next).not.toBe('end');
     });
 
-    it('a stream that nobody asked for, or that names no tail, is turned away', async () => {
+    it('a stream with an unknown tail id, or without one, is refused', async () => {
       const unknown = push();
       unknown.call.write({ tailId: 'nobody' });
       expect((await unknown.answer)?.code).toBe(1);

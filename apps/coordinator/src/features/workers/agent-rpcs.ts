@@ -85,7 +85,11 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
   let streams = 0;
   return bidi(async (stream, call) => {
     if (streams >= MAX_SESSIONS) {
-      throw resourceExhausted('TOO_MANY_SESSIONS', 'this coordinator serves enough workers', RETRY_AFTER_MS);
+      throw resourceExhausted(
+        'TOO_MANY_SESSIONS',
+        'this coordinator has reached its limit of worker sessions',
+        RETRY_AFTER_MS,
+      );
     }
     streams += 1;
     const session = new AgentSession(

@@ -2,11 +2,11 @@ import { encodeCommand } from '@synod/contracts';
 import type { ActiveAttempt, Command } from '@synod/jobs';
 import type { WireSessionRequest } from '@synod/wire';
 import { anEnd, aSpec, aWorker, settled, watched } from '../../testing/basics.spec-support.js';
-import { assignmentMessages, reportParts } from './session-messages.js';
+import { assignmentMessages, reportChunks } from './session-messages.js';
 import { TestStream, TestCoordinator, nothing, hello, goodbye, reports, endOf } from './agent-session.spec-support.js';
 
 describe('agent session', () => {
-  it('the welcome comes first, then what the worker does not hold, then what came since', async () => {
+  it('the welcome comes first, then the assignments that the worker does not hold, then later ones', async () => {
     const coordinator = new TestCoordinator();
     await coordinator.open();
     const [before = '', after = ''] = coordinator.state.submit(2);
@@ -17,7 +17,7 @@ describe('agent session', () => {
     expect(stream.assigned).toEqual([before, after]);
   });
 
-  it('entries applied between the hello and its reply are in the welcome, and not told twice', async () => {
+  it('an assignment applied between the hello and its reply is sent exactly once', async () => {
     const coordinator = new TestCoordinator();
     const stream = new TestStream();
     watched(coordinator.session(stream).receive(hello()));
@@ -29,7 +29,7 @@ describe('agent session', () => {
     expect(stream.assigned).toEqual([jobId]);
   });
 
-  it('what the worker holds is not assigned again; what is no longer current it is told to end', async () => {
+  it('attempts that the worker holds are not assigned again, and outdated ones are listed in the welcome', async () => {
     const coordinator = new TestCoordinator();
     await coordinator.open();
     const [kept = '', gone = ''] = coordinator.state.submit(2);
@@ -44,24 +44,24 @@ describe('agent session', () => {
     expect(stream.written[0]?.welcome?.outdated?.map(({ jobId }) => jobId)).toEqual([gone]);
   });
 
-  it('a worker that was given a later token by this very cluster is refused: the disks are older copies', async () => {
+  it('a worker with a fencing token that its own cluster does not know is refused: the disks are older copies', async () => {
     const coordinator = new TestCoordinator();
     await coordinator.open();
     const [jobId = ''] = coordinator.state.submit(1);
     coordinator.assign(jobId);
     const { counter } = coordinator.state.refOf(jobId).fencingToken;
-    const says = (servedClusterId: string, servedToken: number): WireSessionRequest => {
+    const helloServing = (servedClusterId: string, servedToken: number): WireSessionRequest => {
       const request = hello('w2');
       return { ...request, hello: { ...request.hello, servedClusterId, servedToken: String(servedToken) } as never };
     };
-    for (const taken of [says('k1', counter), says('another', counter + 1)]) {
+    for (const taken of [helloServing('k1', counter), helloServing('another', counter + 1)]) {
       const stream = new TestStream();
       watched(coordinator.session(stream).receive(taken));
       await coordinator.applyNext();
       expect(stream.kinds).toEqual(['welcome']);
     }
     expect(coordinator.sessions.outdated).toBeUndefined();
-    const refused = watched(coordinator.session(new TestStream()).receive(says('k1', counter + 1)));
+    const refused = watched(coordinator.session(new TestStream()).receive(helloServing('k1', counter + 1)));
     await settled();
     // It is closed without having been opened: else it would be given jobs meanwhile.
     expect(coordinator.proposed.map(({ command }) => command.type)).toEqual(['closeWorker']);
@@ -71,26 +71,29 @@ describe('agent session', () => {
     expect(coordinator.state.machine.worker('w2')?.state).not.toBe('online');
   });
 
-  it('a worker that has served a cluster which began later is refused, and never registered', async () => {
+  it('a worker that has served a newer cluster is refused and never registered', async () => {
     const coordinator = new TestCoordinator();
     const request = hello();
-    const says = { ...request, hello: { ...request.hello, servedClusterId: 'k2', servedBase: '1' } as never };
-    const refused = watched(coordinator.session(new TestStream()).receive(says));
+    const helloWithHistory = {
+      ...request,
+      hello: { ...request.hello, servedClusterId: 'k2', servedBase: '1' } as never,
+    };
+    const refused = watched(coordinator.session(new TestStream()).receive(helloWithHistory));
     await settled();
     expect([refused.state, coordinator.proposed]).toEqual(['CLUSTER_OUTDATED', []]);
     expect(coordinator.sessions.outdated).toBe('leftBehind');
   });
 
-  it('a worker that was given its token by what this replica has yet to apply is taken in', async () => {
+  it('a worker whose fencing token is in an entry that this replica has not applied yet is accepted', async () => {
     const coordinator = new TestCoordinator();
     await coordinator.open();
     const [jobId = ''] = coordinator.state.submit(1);
     coordinator.catchUp = () => coordinator.assign(jobId);
     const servedToken = String(coordinator.state.machine.lastFencingToken.counter + 1);
     const request = hello('w2');
-    const says = { ...request, hello: { ...request.hello, servedClusterId: 'k1', servedToken } as never };
+    const helloWithHistory = { ...request, hello: { ...request.hello, servedClusterId: 'k1', servedToken } as never };
     const stream = new TestStream();
-    watched(coordinator.session(stream).receive(says));
+    watched(coordinator.session(stream).receive(helloWithHistory));
     await settled();
     await coordinator.applyNext();
     expect(stream.kinds).toEqual(['welcome']);
@@ -109,7 +112,7 @@ describe('agent session', () => {
     expect(coordinator.disconnected).toEqual([]);
   });
 
-  it('nor is one whose worker went to another coordinator while the reply was on its way', async () => {
+  it('a session is not registered if its worker moved to another coordinator before the reply arrived', async () => {
     const coordinator = new TestCoordinator();
     const stream = new TestStream();
     const opening = watched(coordinator.session(stream).receive(hello()));
@@ -128,7 +131,7 @@ describe('agent session', () => {
     expect(opening.state).toBe('incarnationOutdated');
   });
 
-  it('the first message is Hello, and there is one only', async () => {
+  it('Hello must be the first message, and may be sent only once', async () => {
     const coordinator = new TestCoordinator();
     const early = watched(coordinator.session(new TestStream()).receive(reports(1, [])));
     const { session } = await coordinator.open();
@@ -155,7 +158,7 @@ describe('agent session', () => {
       expect(coordinator.state.machine.counts()).toMatchObject({ succeeded: 2 });
     });
 
-    it('of one message that no log entry holds become several commands, acknowledged with the last', async () => {
+    it('that are too large for one log entry are split into several commands and acknowledged after the last', async () => {
       const coordinator = new TestCoordinator();
       const { stream, session } = await coordinator.open();
       const jobIds = coordinator.state.submit(60);
@@ -173,10 +176,10 @@ describe('agent session', () => {
         const envelope = { groupId: 0, version: 1, stampMs: 0, principal: '', traceContext: '', origin, body };
         expect(() => encodeCommand(envelope)).not.toThrow();
       }
-      const told = coordinator.proposed.flatMap(({ command }) =>
+      const reported = coordinator.proposed.flatMap(({ command }) =>
         command.type === 'reportAttempts' ? command.reports.map(({ jobId }) => jobId) : [],
       );
-      expect(told).toEqual(jobIds);
+      expect(reported).toEqual(jobIds);
       while (coordinator.proposed.length > 0) {
         expect(stream.acknowledged).toEqual([]);
         coordinator.proposed.shift()?.resolve({ type: 'attemptsReported', outcomes: [] });
@@ -185,7 +188,7 @@ describe('agent session', () => {
       expect(stream.acknowledged).toEqual(['1']);
     });
 
-    it('64 messages are under way at most: then the stream is not read until one is applied', async () => {
+    it('are limited to 64 messages in flight: then the stream is not read until one is applied', async () => {
       const coordinator = new TestCoordinator();
       const { session } = await coordinator.open();
       for (let sequence = 1; sequence < 64; sequence += 1) await session.receive(reports(sequence, []));
@@ -216,7 +219,7 @@ describe('agent session', () => {
   });
 
   describe('goodbye', () => {
-    it('waits for the reports under way, closes the worker, and ends the stream in order', async () => {
+    it('waits for reports in flight, closes the worker, and ends the stream cleanly', async () => {
       const coordinator = new TestCoordinator();
       const { stream, session } = await coordinator.open();
       const [jobId = ''] = coordinator.state.submit(1);
@@ -237,7 +240,7 @@ describe('agent session', () => {
       expect(coordinator.state.machine.worker('w1')?.state).toBe('left');
     });
 
-    it('of a session that breaks meanwhile still closes the worker', async () => {
+    it('still closes the worker if the session breaks meanwhile', async () => {
       const coordinator = new TestCoordinator();
       const { session } = await coordinator.open();
       const [jobId = ''] = coordinator.state.submit(1);
@@ -290,7 +293,7 @@ describe('agent sessions', () => {
     expect(first.kinds).toEqual(['welcome', 'assignments']);
   });
 
-  it('an assignment that the same entry takes back is not sent', async () => {
+  it('an assignment that the same entry revokes is not sent', async () => {
     const coordinator = new TestCoordinator();
     const { stream } = await coordinator.open('w1');
     const [jobId = ''] = coordinator.state.submit(1);
@@ -334,7 +337,7 @@ describe('agent sessions', () => {
     expect(stream.cancelled).toEqual([a, b]);
   });
 
-  it('a job whose cancel was asked for before the worker came is cancelled at its welcome', async () => {
+  it('a cancellation requested before the worker connected is sent after its welcome', async () => {
     const coordinator = new TestCoordinator();
     await coordinator.open('w1');
     const [jobId = ''] = coordinator.state.submit(1);
@@ -344,7 +347,7 @@ describe('agent sessions', () => {
     expect([stream.assigned, stream.cancelled]).toEqual([[jobId], [jobId]]);
   });
 
-  it('a new session of the same worker ends the old one, which is no disconnection', async () => {
+  it('a new session of the same worker ends the old one without reporting a disconnection', async () => {
     const coordinator = new TestCoordinator();
     const { stream: old, session: oldSession } = await coordinator.open('w1');
     const { session } = await coordinator.open('w1');
@@ -381,7 +384,7 @@ describe('agent sessions', () => {
     expect(coordinator.state.machine.worker('w1')?.state).toBe('online');
   });
 
-  it('stop ends all, and a session that opens then', async () => {
+  it('stop ends all sessions, including those that open later', async () => {
     const coordinator = new TestCoordinator();
     const { stream } = await coordinator.open('w1');
     coordinator.sessions.stop(new Error('stopping'));
@@ -394,7 +397,7 @@ describe('a session of a worker that is drained', () => {
   const schedule = { type: 'setWorkerScheduling', workerId: 'w1', incarnation: undefined, reason: '' } as const;
   const overdue: Command = { ...schedule, scheduling: 'draining', evictAtMs: 0 };
 
-  it('tells it what is evicted, and the next session once more', async () => {
+  it('sends evictions, and repeats them in the next session', async () => {
     const coordinator = new TestCoordinator();
     const { stream } = await coordinator.open();
     const [jobId = ''] = coordinator.state.submit(1);
@@ -406,7 +409,7 @@ describe('a session of a worker that is drained', () => {
     expect(next.evicted).toEqual([jobId]);
   });
 
-  it('has it drained for as long as it lives when it says so', async () => {
+  it('drains the worker at its own request, for the current incarnation only', async () => {
     const coordinator = new TestCoordinator();
     const { session } = await coordinator.open();
     watched(session.receive({ ...nothing, draining: { reason: 'restart' } }));
@@ -417,25 +420,25 @@ describe('a session of a worker that is drained', () => {
     expect(worker()?.scheduling).toBe('active');
   });
 
-  it('has it take work again when it says so, unless an operator closed it', async () => {
+  it('reactivates the worker at its own request, unless an operator cordoned it', async () => {
     const coordinator = new TestCoordinator();
     const { session } = await coordinator.open();
-    const say = async (word: Partial<Parameters<typeof session.receive>[0]>): Promise<void> => {
-      watched(session.receive({ ...nothing, ...word }));
+    const send = async (message: Partial<Parameters<typeof session.receive>[0]>): Promise<void> => {
+      watched(session.receive({ ...nothing, ...message }));
       await coordinator.applyNext();
     };
     const worker = () => coordinator.state.machine.worker('w1');
-    await say({ draining: { reason: 'no disk' } });
+    await send({ draining: { reason: 'no disk' } });
     expect(worker()).toMatchObject({ scheduling: 'draining', closedByItself: true });
-    await say({ ready: {} });
+    await send({ ready: {} });
     expect(worker()).toMatchObject({ scheduling: 'active', closedByItself: false });
     coordinator.apply({ ...schedule, scheduling: 'cordoned', evictAtMs: undefined });
-    await say({ draining: { reason: 'no disk' } });
-    await say({ ready: {} });
+    await send({ draining: { reason: 'no disk' } });
+    await send({ ready: {} });
     expect(worker()).toMatchObject({ scheduling: 'cordoned', closedByItself: false });
   });
 
-  it('acknowledges what the worker says behind that when it is decided, and all that was assigned before has been sent', async () => {
+  it('acknowledges a message that follows a drain request only once the drain is applied and earlier assignments are sent', async () => {
     const coordinator = new TestCoordinator();
     const { session, stream } = await coordinator.open();
     // As a stream is read: the next message when the one before has been dealt with.
@@ -469,7 +472,7 @@ describe('session messages', () => {
     expect(messagesOf(Array.from({ length: 1_000 }, () => attempt('')))).toHaveLength(1);
   });
 
-  it('a hundred large ones are as many as the transport needs, none lost, in order', () => {
+  it('a hundred large assignments are split to fit the transport, complete and in order', () => {
     const payload = Buffer.alloc(256 * 1024).toString('base64');
     const attempts = Array.from({ length: 100 }, (_none, index) => ({ ...attempt(payload), attempt: index + 1 }));
     const messages = messagesOf(attempts);
@@ -479,10 +482,10 @@ describe('session messages', () => {
     expect(order).toEqual(attempts.map(({ attempt: of }) => of));
   });
 
-  it('a report that fills a part by itself is one, and nothing is nothing', () => {
+  it('an oversized report gets its own chunk, and no reports give no chunks', () => {
     const report = { jobId: 'j', attempt: 1, fencingToken: { generation: 0, counter: 1 } };
     const large = { ...report, startedAtMs: 1, finishedAtMs: 2, end: anEnd({ result: 'x'.repeat(3 * 1024 * 1024) }) };
-    expect(reportParts([large, large]).map((part) => part.length)).toEqual([1, 1]);
-    expect(reportParts([])).toEqual([]);
+    expect(reportChunks([large, large]).map((chunk) => chunk.length)).toEqual([1, 1]);
+    expect(reportChunks([])).toEqual([]);
   });
 });

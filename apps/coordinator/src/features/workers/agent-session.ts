@@ -13,7 +13,7 @@ import { clusterOutdated, failedPrecondition, invalidArgument, resourceExhausted
 import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
-import { assignmentMessages, reportParts } from './session-messages.js';
+import { assignmentMessages, reportChunks } from './session-messages.js';
 
 /** The stream of one worker, as the session sees it. */
 export interface SessionStream {
@@ -117,7 +117,7 @@ export class AgentSession {
   /** The log says that this worker is gone: unless it said goodbye, it opens a session anew. */
   workerClosed(): void {
     if (this.state === 'closing') return;
-    this.end(rpcError('ABORTED', 'WORKER_CLOSED', 'this worker was unheard for too long: open another session'));
+    this.end(rpcError('ABORTED', 'WORKER_CLOSED', 'this worker sent no heartbeat for too long: open another session'));
   }
 
   /** Another session of this worker took over, or the stream is gone. */
@@ -213,7 +213,7 @@ export class AgentSession {
     const worker = this.description;
     if (worker === undefined) return;
     const { workerId, incarnation } = worker;
-    const commands = reportParts(attemptReportsFromWire(message.reports)).map((reports) =>
+    const commands = reportChunks(attemptReportsFromWire(message.reports)).map((reports) =>
       this.modules.propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS),
     );
     this.reportsInFlight += 1;
@@ -255,8 +255,8 @@ export class AgentSession {
     const worker = this.description;
     if (worker === undefined) return;
     const { workerId, incarnation } = worker;
-    const word = { scheduling, evictAtMs: undefined, incarnation, reason: reason.slice(0, 200) };
-    await this.modules.propose({ type: 'setWorkerScheduling', workerId, ...word }, CLOSE_TIMEOUT_MS);
+    const change = { scheduling, evictAtMs: undefined, incarnation, reason: reason.slice(0, 200) };
+    await this.modules.propose({ type: 'setWorkerScheduling', workerId, ...change }, CLOSE_TIMEOUT_MS);
   }
 
   private async goodbye(): Promise<void> {
@@ -286,6 +286,6 @@ function keyOf(ref: AttemptRef): string {
 }
 
 /** proto-loader leaves the members of a oneof that were not sent undefined, or null. */
-function isSet<Part>(part: Part | null | undefined): part is Part {
-  return part !== undefined && part !== null;
+function isSet<T>(field: T | null | undefined): field is T {
+  return field !== undefined && field !== null;
 }

@@ -15,19 +15,19 @@ export interface AgentSessionsModules {
 export class AgentSessions {
   private readonly sessions = new Map<string, AgentSession>();
   private stopped: unknown;
-  private found: OutdatedCluster | undefined;
+  private outdatedCluster: OutdatedCluster | undefined;
 
   constructor(private readonly modules: AgentSessionsModules) {}
 
   /** What a worker that has served a later cluster than this has shown; undefined: nothing. */
   get outdated(): OutdatedCluster | undefined {
-    return this.found;
+    return this.outdatedCluster;
   }
 
   /** Gives true for the first one. */
   noteOutdated(found: OutdatedCluster): boolean {
-    const isFirst = this.found === undefined;
-    this.found ??= found;
+    const isFirst = this.outdatedCluster === undefined;
+    this.outdatedCluster ??= found;
     return isFirst;
   }
 
@@ -70,7 +70,7 @@ export class AgentSessions {
   applied(entry: AppliedEntry): void {
     if (this.sessions.size === 0) return;
     const messages: Messages = { assigned: new Map(), cancelled: new Map(), evicted: new Map() };
-    for (const event of entry.events) this.sort(event, messages);
+    for (const event of entry.events) this.collect(event, messages);
     for (const [session, attempts] of messages.assigned) session.assign(attempts);
     for (const [session, attempts] of messages.cancelled) session.cancel(attempts);
     for (const [session, attempts] of messages.evicted) session.evict(attempts);
@@ -92,7 +92,7 @@ export class AgentSessions {
     this.sessions.clear();
   }
 
-  private sort(event: JobEvent, messages: Messages): void {
+  private collect(event: JobEvent, messages: Messages): void {
     switch (event.type) {
       case 'attemptAssigned':
         return this.assigned(event, messages);

@@ -13,7 +13,7 @@ const mark = (workerId: string, sequence: number, incarnation = 1): HeartbeatMar
 class TestHub {
   readonly clock = new VirtualClock();
   serving = true;
-  readonly heard: string[] = [];
+  readonly recorded: string[] = [];
   readonly gone: string[] = [];
   readonly here: ((ballot: Ballot) => void)[] = [];
   readonly relayed: {
@@ -26,7 +26,7 @@ class TestHub {
   readonly hub = new HeartbeatHub({
     timers: this.clock,
     serving: () => this.serving,
-    heard: (workerId, incarnation) => this.heard.push(`${workerId}.${String(incarnation)}`),
+    recordHeartbeat: (workerId, incarnation) => this.recorded.push(`${workerId}.${String(incarnation)}`),
     gone: (workerId, incarnation) => this.gone.push(`${workerId}.${String(incarnation)}`),
     confirmHere: () => new Promise((resolve) => this.here.push(resolve)),
     confirmAtLeader: (marks, gone) =>
@@ -55,7 +55,7 @@ class TestHub {
 }
 
 describe('heartbeat hub', () => {
-  it('P8: a heartbeat is acknowledged by a round that began after it arrived, never by one under way', async () => {
+  it('P8: a heartbeat is acknowledged by a round that started after it arrived, never by one already in flight', async () => {
     const test = new TestHub();
     test.beat('w1', 1);
     await test.round();
@@ -79,10 +79,10 @@ describe('heartbeat hub', () => {
     test.here[0]?.(ballot(5));
     await settled();
     expect(test.acknowledged).toEqual(['w1.1 #2 by 5', 'w2.1 #1 by 5']);
-    expect(test.heard).toEqual(['w1.1', 'w2.1', 'w1.1']);
+    expect(test.recorded).toEqual(['w1.1', 'w2.1', 'w1.1']);
   });
 
-  it('nobody leads: nothing is acknowledged, and the next heartbeat asks again', async () => {
+  it('without a leader nothing is acknowledged, and the next heartbeat tries again', async () => {
     const test = new TestHub();
     test.serving = false;
     test.beat('w1', 1);
@@ -95,7 +95,7 @@ describe('heartbeat hub', () => {
     expect(test.relayed[1]?.marks).toEqual([mark('w1', 2)]);
   });
 
-  it('a follower acknowledges what the leader covered, by its ballot, and nothing else', async () => {
+  it('a follower acknowledges only the heartbeats that the leader confirmed, with the leader’s ballot', async () => {
     const test = new TestHub();
     test.serving = false;
     test.beat('w1', 1);
@@ -105,20 +105,20 @@ describe('heartbeat hub', () => {
     test.relayed[0]?.confirm({ covered: [mark('w1', 1), mark('w2', 8), mark('w3', 1)], ballot: ballot(9, 'c2') });
     await settled();
     expect(test.acknowledged).toEqual(['w1.1 #1 by 9']);
-    expect(test.heard).toEqual([]);
+    expect(test.recorded).toEqual([]);
   });
 
-  it('heartbeats that came just before this node led count as heard from then on', async () => {
+  it('heartbeats that arrived just before this node became leader are recorded in the next round', async () => {
     const test = new TestHub();
     test.serving = false;
     test.beat('w1', 1);
     test.hub.disconnected('w2', 1);
     test.serving = true;
     await test.round();
-    expect([test.heard, test.gone]).toEqual([['w1.1'], ['w2.1']]);
+    expect([test.recorded, test.gone]).toEqual([['w1.1'], ['w2.1']]);
   });
 
-  it('a process that was replaced and lives on does not take the place of its successor', async () => {
+  it('a heartbeat of a replaced incarnation does not displace that of its successor', async () => {
     const test = new TestHub();
     test.beat('w1', 1, 2);
     test.beat('w1', 99, 1);
@@ -128,7 +128,7 @@ describe('heartbeat hub', () => {
     expect(test.acknowledged).toEqual(['w1.2 #1 by 5']);
   });
 
-  it('a session that ended: its heartbeat is not acknowledged, and the leader hears that it is gone', async () => {
+  it('when a session ends, its heartbeat is not acknowledged and the disconnection is reported to the leader', async () => {
     const test = new TestHub();
     test.serving = false;
     test.beat('w1', 1);
@@ -143,7 +143,7 @@ describe('heartbeat hub', () => {
     expect(test.gone).toEqual(['w3.4']);
   });
 
-  it('a leader that says nothing is asked ten times; what arrives then gathers, and goes out once it answers', async () => {
+  it('at most ten rounds are sent to an unresponsive leader; later heartbeats wait until one of them settles', async () => {
     const test = new TestHub();
     test.serving = false;
     for (let sequence = 1; sequence <= 20; sequence += 1) {
@@ -158,7 +158,7 @@ describe('heartbeat hub', () => {
     expect(test.relayed[10]?.marks).toEqual([mark('w1', 20)]);
   });
 
-  it('rounds go on once, also when started twice, and end with stop', async () => {
+  it('starting twice does not duplicate rounds, and stop ends them', async () => {
     const test = new TestHub();
     test.hub.start();
     test.beat('w1', 1);

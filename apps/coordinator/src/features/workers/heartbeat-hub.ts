@@ -21,7 +21,7 @@ export interface HeartbeatHubModules {
   readonly timers: Timers;
   readonly serving: () => boolean;
   /** The leader's memory; called at once for each heartbeat that arrives while this node leads. */
-  readonly heard: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
+  readonly recordHeartbeat: (workerId: string, incarnation: number, load: WorkerLoad | undefined) => void;
   readonly gone: (workerId: string, incarnation: number) => void;
   /** Resolves with the ballot of this leader after a quorum confirmed it in a round sent after the call. */
   readonly confirmHere: () => Promise<Ballot>;
@@ -39,13 +39,13 @@ interface Arrived {
   readonly mark: HeartbeatMark;
   readonly acknowledge: Acknowledge;
   /** This node led when it arrived, and knows of it. */
-  readonly told: boolean;
+  readonly recorded: boolean;
 }
 
 /** One confirmation round is shared by all heartbeats of so long. */
 const ROUND_MS = 100;
 /** Rounds without an answer, at most: a leader that says nothing is asked no more; what arrives gathers, one mark a worker. */
-const MAX_ROUNDS_UNDER_WAY = 10;
+const MAX_ROUNDS_IN_FLIGHT = 10;
 
 /**
  * Heartbeats of the workers connected here. None is acknowledged before a quorum confirmed the leader in a round that began
@@ -54,7 +54,7 @@ const MAX_ROUNDS_UNDER_WAY = 10;
 export class HeartbeatHub {
   private arrived = new Map<string, Arrived>();
   private gone: HeartbeatMark[] = [];
-  private roundsUnderWay = 0;
+  private roundsInFlight = 0;
   private started = false;
   private cancelRound: CancelTimer | undefined;
 
@@ -62,7 +62,7 @@ export class HeartbeatHub {
 
   start(): void {
     this.started = true;
-    this.planRound();
+    this.scheduleRound();
   }
 
   stop(): void {
@@ -73,14 +73,14 @@ export class HeartbeatHub {
 
   received(mark: HeartbeatMark, acknowledge: Acknowledge): void {
     const { workerId, incarnation, load } = mark;
-    const told = this.modules.serving();
-    if (told) this.modules.heard(workerId, incarnation, load);
+    const recorded = this.modules.serving();
+    if (recorded) this.modules.recordHeartbeat(workerId, incarnation, load);
     const known = this.arrived.get(workerId);
     // A process that was replaced and lives on must not take its successor's place.
     if (known === undefined || known.mark.incarnation <= incarnation) {
-      this.arrived.set(workerId, { mark, acknowledge, told });
+      this.arrived.set(workerId, { mark, acknowledge, recorded });
     }
-    this.planRound();
+    this.scheduleRound();
   }
 
   /** The worker's session here ended: the leader should give it no new work until it is heard again. */
@@ -89,10 +89,10 @@ export class HeartbeatHub {
     if (known !== undefined && known.mark.incarnation <= incarnation) this.arrived.delete(workerId);
     if (this.modules.serving()) this.modules.gone(workerId, incarnation);
     else if (this.gone.length < MAX_GONE) this.gone.push({ workerId, incarnation, sequence: 0 });
-    this.planRound();
+    this.scheduleRound();
   }
 
-  private planRound(): void {
+  private scheduleRound(): void {
     if (!this.started || (this.arrived.size === 0 && this.gone.length === 0)) return;
     this.cancelRound ??= this.modules.timers.after(ROUND_MS, () => {
       this.cancelRound = undefined;
@@ -101,11 +101,11 @@ export class HeartbeatHub {
   }
 
   private round(): void {
-    if (this.roundsUnderWay >= MAX_ROUNDS_UNDER_WAY) return this.planRound();
+    if (this.roundsInFlight >= MAX_ROUNDS_IN_FLIGHT) return this.scheduleRound();
     const { arrived: batch, gone } = this;
     this.arrived = new Map();
     this.gone = [];
-    this.roundsUnderWay += 1;
+    this.roundsInFlight += 1;
     this.confirm(batch, gone)
       .then(
         ({ covered, ballot }) => {
@@ -119,7 +119,7 @@ export class HeartbeatHub {
         () => undefined,
       )
       .finally(() => {
-        this.roundsUnderWay -= 1;
+        this.roundsInFlight -= 1;
       });
   }
 
@@ -128,8 +128,8 @@ export class HeartbeatHub {
     if (!this.modules.serving()) return this.modules.confirmAtLeader(covered, gone);
     for (const { workerId, incarnation } of gone) this.modules.gone(workerId, incarnation);
     // This node began to lead since they arrived: later than they came is on the safe side.
-    for (const { mark, told } of batch.values())
-      if (!told) this.modules.heard(mark.workerId, mark.incarnation, mark.load);
+    for (const { mark, recorded } of batch.values())
+      if (!recorded) this.modules.recordHeartbeat(mark.workerId, mark.incarnation, mark.load);
     return this.modules.confirmHere().then((ballot) => ({ covered, ballot }));
   }
 }

@@ -6,7 +6,7 @@ describe('heartbeat pace', () => {
     [1_500, 1_000],
     [1_501, 2_000],
     [10_000, 2_000],
-  ])('%i workers are wanted to send one each %i ms', (onlineWorkers, intervalMs) => {
+  ])('%i workers are asked to send a heartbeat every %i ms', (onlineWorkers, intervalMs) => {
     expect(new HeartbeatPace({ onlineWorkers }).intervalMs).toBe(intervalMs);
   });
 });

@@ -9,9 +9,9 @@ import type { Feature } from '../feature.js';
 import { agentRpcs } from './agent-rpcs.js';
 import type { AgentSessionModules } from './agent-session.js';
 import { AgentSessions } from './agent-sessions.js';
-import { HeardWorkers } from './heard-workers.js';
 import { HeartbeatHub } from './heartbeat-hub.js';
 import { HeartbeatPace } from './heartbeat-pace.js';
+import { LivenessReader } from './liveness-reader.js';
 import { LostDeclarer } from './lost-declarer.js';
 import { WorkerEvictor } from './worker-evictor.js';
 import { WorkerLiveness } from './worker-liveness.js';
@@ -19,7 +19,7 @@ import { addWorkerMetrics } from './worker-metrics.js';
 import { workerRpcs } from './worker-rpcs.js';
 
 export { AgentSession } from './agent-session.js';
-export { HeardWorkers } from './heard-workers.js';
+export { LivenessReader } from './liveness-reader.js';
 export { LostDeclarer } from './lost-declarer.js';
 export { WorkerEvictor } from './worker-evictor.js';
 export { WorkerLiveness } from './worker-liveness.js';
@@ -38,7 +38,7 @@ export interface Workers {
   /** The leader's record of when each worker last sent a heartbeat. */
   readonly liveness: WorkerLiveness;
   /** The same record, from any member. */
-  readonly heardWorkers: HeardWorkers;
+  readonly livenessReader: LivenessReader;
   readonly declarer: LostDeclarer;
   readonly evictor: WorkerEvictor;
   /** On the leader: records a heartbeat, whether it arrived here or was relayed by a follower. */
@@ -53,12 +53,12 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   const liveness = new WorkerLiveness(clock);
   const availableListeners: (() => void)[] = [];
   const heard: Workers['heard'] = (workerId, incarnation, load) => {
-    if (!liveness.heardFrom(workerId, incarnation, load)) return;
+    if (!liveness.recordHeartbeat(workerId, incarnation, load)) return;
     for (const listener of availableListeners) listener();
   };
   const heartbeats = createHeartbeatHub(kernel, liveness, heard);
   const pace = new HeartbeatPace(view, options.manyWorkers);
-  const heardWorkers = new HeardWorkers({
+  const livenessReader = new LivenessReader({
     view,
     liveness,
     timers,
@@ -75,7 +75,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     // Opening a session is a sign of life, too.
     for (const event of applied.events) {
       if (event.type === 'workerChanged' && event.state === 'online')
-        liveness.heardFrom(event.workerId, event.incarnation);
+        liveness.recordHeartbeat(event.workerId, event.incarnation);
     }
     sessions.applied(applied);
   });
@@ -86,7 +86,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     heartbeats,
     pace,
     liveness,
-    heardWorkers,
+    livenessReader,
     heard,
     declarer: new LostDeclarer({
       liveness,
@@ -102,7 +102,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
   return {
     rpcs: defineRpcs({
-      ...workerRpcs({ view, reads, propose: options.propose, heardWorkers, wallMs: () => clock.wallMs() }),
+      ...workerRpcs({ view, reads, propose: options.propose, livenessReader, wallMs: () => clock.wallMs() }),
       ...agentRpcs({ session, sessions, heartbeats, pace, propose: session.propose, proposeFor: options.propose }),
     }),
     exports,
@@ -118,12 +118,12 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
 function createHeartbeatHub(
   { leadership, timers }: Kernel,
   liveness: WorkerLiveness,
-  heard: Workers['heard'],
+  recordHeartbeat: Workers['heard'],
 ): HeartbeatHub {
   return new HeartbeatHub({
     timers,
     serving: () => leadership.serving,
-    heard,
+    recordHeartbeat,
     gone: (workerId, incarnation) => liveness.disconnected(workerId, incarnation),
     confirmHere: () => leadership.confirmBallot(),
     confirmAtLeader: async (marks, gone) => {
@@ -149,7 +149,10 @@ function sessionModules(
     readPoint: () => reads.pass(READ_PATIENCE_MS),
     foundOutdated: (workerId, found) => {
       if (!sessions.noteOutdated(found)) return;
-      logger.error({ worker: workerId, found }, 'a worker has served a later cluster than this: see its status');
+      logger.error(
+        { worker: workerId, found },
+        'a worker has served a newer state of the cluster than this one: see synod cluster status',
+      );
     },
     opened: (session) => sessions.opened(session),
   };

@@ -31,7 +31,7 @@ export class LostDeclarer {
   constructor(private readonly modules: LostDeclarerModules) {}
 
   /** One declaration is under way at a time; what it leaves is found again. */
-  async look(stillLeading: () => boolean): Promise<void> {
+  async check(stillLeading: () => boolean): Promise<void> {
     const { liveness, view, logger } = this.modules;
     if (this.busy || isEmpty(liveness.findLost(view))) return;
     this.busy = true;
@@ -43,7 +43,7 @@ export class LostDeclarer {
       const { attempts, workers } = found;
       logger.warn(
         { attempts: attempts.length, workers: workers.length },
-        'workers were unheard too long: what they ran is lost',
+        'workers missed their heartbeats for too long: declaring their attempts lost',
       );
       await Promise.all(commandsFor(found).map((command) => this.modules.propose(command)));
     } catch (error) {

@@ -17,7 +17,7 @@ export function assignmentMessages(
   attempts: readonly ActiveAttempt[],
   view: Pick<JobsView, 'partInput'>,
 ): WireSessionResponseInput[] {
-  const told = attempts.map((active): AssignedAttempt => {
+  const assigned = attempts.map((active): AssignedAttempt => {
     const { jobId, attempt, fencingToken, spec, part, gpus } = active;
     return part === undefined ? active : { jobId, attempt, fencingToken, spec, gpus, input: view.partInput(part) };
   });
@@ -28,9 +28,9 @@ export function assignmentMessages(
     if (last === undefined || isNew) last = { spec, input, bytes: specBytesBound(spec) };
     return last.bytes + ESCAPED_BYTES * ((input?.item?.length ?? 0) + (isNew ? unitsOf(input?.results) : 0));
   };
-  return inParts(told, MAX_ASSIGNMENT_BYTES, bytesOf).map((some) => ({
+  return inChunks(assigned, MAX_ASSIGNMENT_BYTES, bytesOf).map((chunk) => ({
     assignments: {
-      assignments: some.map((attempt, at) => assignmentToWire(attempt, at === 0 ? undefined : some[at - 1])),
+      assignments: chunk.map((attempt, at) => assignmentToWire(attempt, at === 0 ? undefined : chunk[at - 1])),
     },
   }));
 }
@@ -42,8 +42,8 @@ function unitsOf(results: PartInput['results']): number {
 }
 
 /** These reports in parts of which each fits a command, in order. */
-export function reportParts(reports: readonly AttemptReport[]): (readonly AttemptReport[])[] {
-  return inParts(reports, MAX_REPORT_BYTES, reportBytesBound);
+export function reportChunks(reports: readonly AttemptReport[]): (readonly AttemptReport[])[] {
+  return inChunks(reports, MAX_REPORT_BYTES, reportBytesBound);
 }
 
 function reportBytesBound({ end }: AttemptReport): number {
@@ -53,19 +53,19 @@ function reportBytesBound({ end }: AttemptReport): number {
 }
 
 /** Parts of at most `maxBytes`, or of one item that is larger by itself. */
-function inParts<T>(items: readonly T[], maxBytes: number, bytesOf: (item: T) => number): (readonly T[])[] {
-  const parts: (readonly T[])[] = [];
+function inChunks<T>(items: readonly T[], maxBytes: number, bytesOf: (item: T) => number): (readonly T[])[] {
+  const chunks: (readonly T[])[] = [];
   let from = 0;
   let bytes = 0;
   for (const [index, item] of items.entries()) {
     const size = bytesOf(item);
     if (index > from && bytes + size > maxBytes) {
-      parts.push(items.slice(from, index));
+      chunks.push(items.slice(from, index));
       from = index;
       bytes = 0;
     }
     bytes += size;
   }
-  if (from < items.length) parts.push(from === 0 ? items : items.slice(from));
-  return parts;
+  if (from < items.length) chunks.push(from === 0 ? items : items.slice(from));
+  return chunks;
 }

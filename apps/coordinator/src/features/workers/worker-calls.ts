@@ -52,7 +52,8 @@ function boundTo(token: TokenRecord, command: Command): Command {
     throw invalidArgument([
       {
         field: 'hello.incarnation',
-        description: 'is the time of the start in Unix milliseconds, and lies in the future: set the clock',
+        description:
+          'is the worker’s start time in Unix milliseconds, but is in the future: correct the worker’s clock',
       },
     ]);
   }

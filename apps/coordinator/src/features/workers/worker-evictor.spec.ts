@@ -25,41 +25,41 @@ function draining(modes: readonly ('oneLiveHolder' | 'atMostOnce')[], evictAtMs:
 }
 
 describe('the leader', () => {
-  it('evicts a draining worker when its deadline has passed, and not again while that is under way', async () => {
+  it('evicts a draining worker when its deadline has passed, and not again while the eviction is in flight', async () => {
     const { state, evictor, clock, proposed } = draining(['oneLiveHolder', 'atMostOnce'], DEADLINE_MS);
     clock.nowMs = DEADLINE_MS - 1;
-    evictor.look();
+    evictor.check();
     expect(proposed).toEqual([]);
     clock.nowMs = DEADLINE_MS;
-    evictor.look();
-    evictor.look();
+    evictor.check();
+    evictor.check();
     expect(proposed.map(({ command }) => command)).toEqual([{ type: 'evictWorker', workerId: 'w1' }]);
     const [reply] = state.apply({ type: 'evictWorker', workerId: 'w1' }).replies;
     expect(reply).toEqual({ type: 'workerEvicted', evicting: 1 });
     proposed[0]?.resolve(reply as CommandReply);
     await settled();
     // What is left may run at most once: it is left to finish.
-    evictor.look();
+    evictor.check();
     expect(proposed).toHaveLength(1);
   });
 
-  it('tries again when it could not', async () => {
+  it('retries an eviction that failed', async () => {
     const { evictor, proposed } = draining(['oneLiveHolder'], DEADLINE_MS);
-    evictor.look();
+    evictor.check();
     proposed[0]?.reject(new Error('no longer leading'));
     await settled();
-    evictor.look();
+    evictor.check();
     expect(proposed).toHaveLength(2);
   });
 
   it.each([
     ['without a deadline', ['oneLiveHolder'], undefined],
     ['that runs nothing', [], DEADLINE_MS],
-    ['that runs only what may run once', ['atMostOnce'], DEADLINE_MS],
+    ['that runs only at-most-once jobs', ['atMostOnce'], DEADLINE_MS],
   ] as const)('leaves a draining worker %s alone', (_, modes, evictAtMs) => {
     const { evictor, clock, proposed } = draining(modes, evictAtMs);
     clock.nowMs = 1e12;
-    evictor.look();
+    evictor.check();
     expect(proposed).toHaveLength(0);
   });
 });

@@ -12,15 +12,15 @@ export interface WorkerEvictorModules {
 
 /** On the leader: finds draining workers whose deadline has passed, and has what still runs there evicted. */
 export class WorkerEvictor {
-  private readonly underWay = new Set<string>();
+  private readonly inFlight = new Set<string>();
 
   constructor(private readonly modules: WorkerEvictorModules) {}
 
   /** One eviction of a worker is under way at a time; one that failed is found again by the next look, of whoever leads. */
-  look(): void {
+  check(): void {
     const nowMs = this.modules.clock.wallMs();
     for (const worker of this.modules.view.workers()) {
-      if (isDue(worker, nowMs) && !this.underWay.has(worker.workerId) && this.hasWork(worker)) this.evict(worker);
+      if (isDue(worker, nowMs) && !this.inFlight.has(worker.workerId) && this.hasWork(worker)) this.evict(worker);
     }
   }
 
@@ -34,14 +34,14 @@ export class WorkerEvictor {
     const { logger, propose } = this.modules;
     logger.info(
       { worker: workerId, active: activeAttempts },
-      'the time of a draining worker is over: its attempts end',
+      'the drain deadline of a worker has passed: evicting its attempts',
     );
-    this.underWay.add(workerId);
+    this.inFlight.add(workerId);
     propose({ type: 'evictWorker', workerId })
       .catch((error: unknown) => {
-        logger.info({ error, worker: workerId }, 'a worker was not evicted; whoever leads tries again');
+        logger.info({ error, worker: workerId }, 'could not evict a worker; the leader will retry');
       })
-      .finally(() => this.underWay.delete(workerId));
+      .finally(() => this.inFlight.delete(workerId));
   }
 }
 

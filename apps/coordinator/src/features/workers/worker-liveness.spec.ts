@@ -10,7 +10,7 @@ function setUp() {
   const run = (durationMs: number): void => {
     for (let passedMs = 0; passedMs < durationMs; passedMs += 200) {
       clock.advance(Math.min(200, durationMs - passedMs));
-      liveness.look(state.machine);
+      liveness.tick(state.machine);
     }
   };
   const open = (workerId: string): void => {
@@ -20,24 +20,24 @@ function setUp() {
 }
 
 describe('worker liveness', () => {
-  it('remembers the load that a worker last spoke of, and forgets it with its leadership', () => {
+  it('remembers the load that a worker last reported, and forgets it on reset', () => {
     const { liveness } = setUp();
     const load = { running: 3, loadPerProcessor: 0.5, freeMemoryBytes: 1_000 };
     expect(liveness.loadOf('w1')).toBeUndefined();
-    liveness.heardFrom('w1', 1, load);
-    liveness.heardFrom('w1', 1);
+    liveness.recordHeartbeat('w1', 1, load);
+    liveness.recordHeartbeat('w1', 1);
     expect(liveness.loadOf('w1')).toEqual(load);
     liveness.reset();
     expect(liveness.loadOf('w1')).toBeUndefined();
   });
 
-  it('not eligible before the incarnation that is heard has opened its session', () => {
+  it('a worker is eligible only if its heartbeats come from the incarnation of its session', () => {
     const { liveness } = setUp();
-    liveness.heardFrom('w1', 2);
+    liveness.recordHeartbeat('w1', 2);
     expect([1, 2].map((incarnation) => liveness.eligible('w1', incarnation))).toEqual([false, true]);
   });
 
-  it('counts from its own start where nobody leads yet, as in a group that is held', () => {
+  it('measures silence from its own creation until it is reset, as in a held cluster', () => {
     const clock = new VirtualClock();
     clock.advance(3_600_000);
     const liveness = new WorkerLiveness(clock);
@@ -45,38 +45,38 @@ describe('worker liveness', () => {
     expect(liveness.silentForMs('w1')).toBe(5);
   });
 
-  it('eligible from the first heartbeat until it is unheard for as long as the shortest attempt lasts', () => {
+  it('a worker is eligible from its first heartbeat until it has been silent for the minimum lostAfter', () => {
     const { clock, liveness } = setUp();
     expect(liveness.eligible('w1', 1)).toBe(false);
-    expect(liveness.heardFrom('w1', 1)).toBe(true);
-    expect(liveness.heardFrom('w1', 1)).toBe(false);
+    expect(liveness.recordHeartbeat('w1', 1)).toBe(true);
+    expect(liveness.recordHeartbeat('w1', 1)).toBe(false);
     clock.advance(2_999);
     expect(liveness.eligible('w1', 1)).toBe(true);
     clock.advance(1);
     expect(liveness.eligible('w1', 1)).toBe(false);
-    expect(liveness.heardFrom('w1', 1)).toBe(true);
+    expect(liveness.recordHeartbeat('w1', 1)).toBe(true);
   });
 
-  it('a worker whose session ended gets no new work until it is heard again, and is not silent for that', () => {
+  it('a disconnected worker gets no new work until its next heartbeat, and its silence is measured as before', () => {
     const { clock, liveness } = setUp();
-    liveness.heardFrom('w1', 2);
+    liveness.recordHeartbeat('w1', 2);
     clock.advance(100);
     liveness.disconnected('w1', 1);
     expect(liveness.eligible('w1', 2)).toBe(true);
     liveness.disconnected('w1', 2);
     expect([liveness.eligible('w1', 2), liveness.silentForMs('w1')]).toEqual([false, 100]);
-    expect(liveness.heardFrom('w1', 2)).toBe(true);
+    expect(liveness.recordHeartbeat('w1', 2)).toBe(true);
   });
 
-  it('an older incarnation that lives on is not heard', () => {
+  it('heartbeats of an older incarnation are ignored', () => {
     const { clock, liveness } = setUp();
-    liveness.heardFrom('w1', 2);
+    liveness.recordHeartbeat('w1', 2);
     clock.advance(500);
-    expect(liveness.heardFrom('w1', 1)).toBe(false);
+    expect(liveness.recordHeartbeat('w1', 1)).toBe(false);
     expect(liveness.silentForMs('w1')).toBe(500);
   });
 
-  it('a new leader counts all as heard when it began to lead', () => {
+  it('a new leader measures silence from the time when it became leader', () => {
     const { clock, liveness, state, open, run } = setUp();
     open('w1');
     clock.advance(60_000);
@@ -87,11 +87,11 @@ describe('worker liveness', () => {
     expect(liveness.findLost(state.machine).workers).toEqual([{ workerId: 'w1', incarnation: 1 }]);
   });
 
-  it('a leader that was paused blames nobody for it, heard before or never', () => {
+  it('a leader that was paused does not count the pause as silence, even for workers without a heartbeat so far', () => {
     const { clock, liveness, state, open, run } = setUp();
     open('w1');
     open('w2');
-    liveness.heardFrom('w1', 1);
+    liveness.recordHeartbeat('w1', 1);
     run(1_000);
     clock.advance(60_000);
     run(200);
@@ -100,7 +100,7 @@ describe('worker liveness', () => {
     expect(liveness.findLost(state.machine)).toEqual({ attempts: [], workers: [] });
   });
 
-  it('an attempt is lost after the patience of its own job; the worker stays while one of its jobs is patient', () => {
+  it('an attempt is lost after its job’s lostAfter; the worker stays online until all its attempts are lost', () => {
     const { liveness, state, open, run } = setUp();
     open('w1');
     const [quick = ''] = state.submit(1, { lostAfterMs: 3_000 });
@@ -117,11 +117,11 @@ describe('worker liveness', () => {
     expect(liveness.findLost(state.machine).workers).toEqual([{ workerId: 'w1', incarnation: 1 }]);
   });
 
-  it('ids that are no online worker are forgotten when there are many', () => {
+  it('records of ids that are not online workers are dropped when there are many', () => {
     const { liveness, open, run } = setUp();
     open('w1');
-    liveness.heardFrom('w1', 1);
-    for (let index = 0; index < 5_000; index += 1) liveness.heardFrom(`stranger-${String(index)}`, 1);
+    liveness.recordHeartbeat('w1', 1);
+    for (let index = 0; index < 5_000; index += 1) liveness.recordHeartbeat(`stranger-${String(index)}`, 1);
     run(200);
     expect(liveness.size).toBe(1);
     expect(liveness.eligible('w1', 1)).toBe(true);

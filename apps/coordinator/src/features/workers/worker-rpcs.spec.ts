@@ -13,7 +13,7 @@ const SECURITY = { insecure: true } as never;
 const NOW_MS = 1_700_000_000_000;
 
 const LOAD = { running: 3, loadPerProcessor: 0.5, freeMemoryBytes: 1_024 };
-const HEARD = { workerId: 'w1', heardAgoMs: 120, eligible: true, load: LOAD };
+const LIVENESS = { workerId: 'w1', heardAgoMs: 120, eligible: true, load: LOAD };
 
 /** Over a real connection on this host, in front of a real state machine. */
 describe('scheduling of workers and fences over gRPC', () => {
@@ -53,7 +53,7 @@ describe('scheduling of workers and fences over gRPC', () => {
         services.WorkerService,
         workerRpcs({
           ...context,
-          heardWorkers: { ask: () => Promise.resolve(new Map([['w1', HEARD]])) },
+          livenessReader: { ask: () => Promise.resolve(new Map([['w1', LIVENESS]])) },
           wallMs: () => NOW_MS,
         }),
       ),
@@ -81,7 +81,7 @@ describe('scheduling of workers and fences over gRPC', () => {
       (error: unknown) => codeOf(error),
     );
 
-  it('a drain has its deadline and reason, and ends with them; what is asked for is read back', async () => {
+  it('a drain stores its deadline and reason, and reactivating the worker clears both', async () => {
     await set({
       workerId: 'w1',
       scheduling: 'WORKER_SCHEDULING_DRAINING',
@@ -101,14 +101,14 @@ describe('scheduling of workers and fences over gRPC', () => {
     expect(after?.evictAtMs).toBeUndefined();
   });
 
-  it('it holds over a restart of the worker', async () => {
+  it('a cordon survives a restart of the worker', async () => {
     await set({ workerId: 'w1', scheduling: 'WORKER_SCHEDULING_CORDONED' });
     state.apply({ type: 'openAgentSession', worker: aWorker('w1', { incarnation: 2 }), held: [] });
     expect(await worker()).toMatchObject({ incarnation: '2', scheduling: 'WORKER_SCHEDULING_CORDONED' });
   });
 
   it.each([
-    ['a worker that is not there', { workerId: 'w9', scheduling: 'WORKER_SCHEDULING_CORDONED' }, 'WORKER_UNKNOWN'],
+    ['an unknown worker', { workerId: 'w9', scheduling: 'WORKER_SCHEDULING_CORDONED' }, 'WORKER_UNKNOWN'],
     ['no worker', { workerId: '', scheduling: 'WORKER_SCHEDULING_CORDONED' }, 'INVALID_REQUEST'],
     ['nothing to set', { workerId: 'w1' }, 'INVALID_REQUEST'],
     [
@@ -128,7 +128,7 @@ describe('scheduling of workers and fences over gRPC', () => {
       return (BigInt(generation) * 2n ** 48n + BigInt(counter)).toString();
     };
 
-    it('the newest token counts until its attempt has ended; an older one never does', async () => {
+    it('the newest token is current until its attempt ends; an older one never is', async () => {
       const [jobId = ''] = state.submit(1);
       expect(await check(jobId, '1')).toEqual({ current: false, jobState: 'JOB_STATE_READY' });
       state.assign(jobId, 'w1');
@@ -145,7 +145,7 @@ describe('scheduling of workers and fences over gRPC', () => {
       expect(await check(jobId, second)).toMatchObject({ current: false, jobState: 'JOB_STATE_SUCCEEDED' });
     });
 
-    it('is answered from what holds after the read was confirmed, not from what held before', async () => {
+    it('answers from the state after the read was confirmed, not from the state before', async () => {
       const [jobId = ''] = state.submit(1);
       state.assign(jobId, 'w1');
       const token = tokenOf(jobId);
@@ -156,7 +156,7 @@ describe('scheduling of workers and fences over gRPC', () => {
       expect(reads).toBe(1);
     });
 
-    it('a job that is not there is refused, and a token that nobody ever had is not current', async () => {
+    it('an unknown job is refused, and a token that was never issued is not current', async () => {
       const [jobId = ''] = state.submit(1);
       expect(await refusal(check('nowhere', '1'))).toBe('JOB_UNKNOWN');
       expect(await check(jobId, '0')).toMatchObject({ current: false });

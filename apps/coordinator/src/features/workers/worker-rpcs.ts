@@ -6,19 +6,19 @@ import { OPERATE, READ } from '../../api/access/permissions.js';
 import { expectReply, patienceMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import type { HeardWorkers } from './heard-workers.js';
+import type { LivenessReader } from './liveness-reader.js';
 
 export interface WorkerRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
-  readonly heardWorkers: Pick<HeardWorkers, 'ask'>;
+  readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
 }
 
-const NOTHING_HEARD: ReadonlyMap<string, WorkerHeard> = new Map();
+const NO_LIVENESS: ReadonlyMap<string, WorkerHeard> = new Map();
 
 export function workerRpcs(modules: WorkerRpcModules) {
-  const { view, reads, heardWorkers } = modules;
-  const shown = (worker: WorkerRecord, heard: ReadonlyMap<string, WorkerHeard>) => {
-    const { heardAgoMs, load } = heard.get(worker.workerId) ?? {};
+  const { view, reads, livenessReader } = modules;
+  const toWire = (worker: WorkerRecord, liveness: ReadonlyMap<string, WorkerHeard>) => {
+    const { heardAgoMs, load } = liveness.get(worker.workerId) ?? {};
     return workerToWire(worker, heardAgoMs, load);
   };
   return defineRpcs({
@@ -28,14 +28,14 @@ export function workerRpcs(modules: WorkerRpcModules) {
         method: 'GET',
         path: '/v1/workers',
         tag: 'workers',
-        summary: 'Workers as the scheduler knows them',
+        summary: 'List workers',
         inQuery: ['includeGone'],
       },
       handler: unary(async ({ includeGone }, call) => {
         await reads.pass(patienceMs(call.remainingMs));
-        const heard = await heardWorkers.ask();
+        const liveness = await livenessReader.ask();
         const workers = view.workers().filter((worker) => includeGone || worker.state === 'online');
-        return { workers: workers.map((worker) => shown(worker, heard)) };
+        return { workers: workers.map((worker) => toWire(worker, liveness)) };
       }),
     },
 
@@ -45,17 +45,17 @@ export function workerRpcs(modules: WorkerRpcModules) {
         method: 'GET',
         path: '/v1/workers/{workerId}',
         tag: 'workers',
-        summary: 'One worker',
+        summary: 'Get a worker',
         inPath: ['workerId'],
         responseField: 'worker',
         problems: [404],
       },
       handler: unary(async ({ workerId }, call) => {
         await reads.pass(patienceMs(call.remainingMs));
-        const heard = workerId === '' ? NOTHING_HEARD : await heardWorkers.ask(workerId);
+        const liveness = workerId === '' ? NO_LIVENESS : await livenessReader.ask(workerId);
         const worker = view.worker(workerId);
         if (worker === undefined) throw new RequestRefusedError({ code: 'workerUnknown', workerId });
-        return { worker: shown(worker, heard) };
+        return { worker: toWire(worker, liveness) };
       }),
     },
 
@@ -65,7 +65,7 @@ export function workerRpcs(modules: WorkerRpcModules) {
         method: 'PUT',
         path: '/v1/workers/{workerId}/scheduling',
         tag: 'workers',
-        summary: 'Whether a worker is given work: cordon, drain, or take back',
+        summary: 'Cordon, drain or reactivate a worker',
         inPath: ['workerId'],
         bodyRequired: true,
         problems: [404, 409],

@@ -37,10 +37,10 @@ export async function retryOfChild(modules: ChildChangeModules, command: RetryJo
   const { parent, index } = job.part;
   const step = (await modules.findJob(parent))?.part;
   if (step !== undefined) {
-    const whole = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
+    const retryCommand = `synod workflow retry ${step.parent} --from ${step.step ?? ''}`;
     throw failedPrecondition(
       'JOB_STATE_UNFIT',
-      `One item of a step can't run again alone. This runs all of them: ${whole}`,
+      `A single item of a step can't be retried. To retry all of its items, run: ${retryCommand}`,
     );
   }
   return { type: 'retryJob', jobId: parent, part: index, ifRevision: undefined };
@@ -61,6 +61,6 @@ function ownId(job: JobRecord): string {
   if (!isChildName(job.jobId) || isFinal(job)) return job.jobId;
   throw failedPrecondition(
     'JOB_STATE_UNFIT',
-    `The turn of ${job.jobId} has not come: until then it can only be cancelled.`,
+    `${job.jobId} is still waiting for its turn: until then it can only be cancelled.`,
   );
 }

@@ -69,7 +69,9 @@ export class ChildReader {
   }
 
   async at(index: number): Promise<JobRecord> {
-    return this.modules.view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.standIn(index);
+    return (
+      this.modules.view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.placeholder(index)
+    );
   }
 
   private async recordOf(index: number): Promise<JobRecord | undefined> {
@@ -98,12 +100,12 @@ export class ChildReader {
     return ended;
   }
 
-  private standIn(index: number): JobRecord {
+  private placeholder(index: number): JobRecord {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
     const part = { parent, index, ...(step && { step: step.name }) };
     const state = this.states.get(index);
-    const ofParent = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
+    const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {
       jobId: `${parent}.${childName(part)}`,
       part,
@@ -111,7 +113,7 @@ export class ChildReader {
       submittedAtMs,
       principal,
       spec: step === undefined ? arrayTaskSpec(spec) : stepSpec(spec, step),
-      cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? ofParent : ''),
+      cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? parentReason : ''),
       revision: 0,
       finishedAtMs: undefined,
       cancelRequested: false,

@@ -8,8 +8,8 @@ import { JOB_STATES, ChildReader } from './child-reader.js';
 import type { ChildReaderModules } from './child-reader.js';
 
 /** For one page; it may be short and not the last. */
-const MAX_LOOKED_AT = 2_000;
-const LOOKED_AT_ONCE = 100;
+const MAX_SCANNED = 2_000;
+const SCANNED_PER_TURN = 100;
 
 /** A page of a job's parts, by rising index. */
 export async function listChildren(
@@ -21,17 +21,17 @@ export async function listChildren(
   const reader = new ChildReader(modules, parent, parent.parts);
   const filter = { ...query.filter, parent: parent.jobId };
   const found: JobRecord[] = [];
-  let looked = 0;
+  let scanned = 0;
   let next: number | undefined;
   for (const index of indexesIn(reader.states, filter.states, Number(query.beforeJobId ?? 0))) {
-    if (found.length === query.limit || looked === MAX_LOOKED_AT) {
+    if (found.length === query.limit || scanned === MAX_SCANNED) {
       next = index;
       break;
     }
     const job = await reader.at(index);
     if (matchesFilter(job, filter)) found.push(query.summary ? summaryOf(job) : job);
-    looked += 1;
-    if (looked % LOOKED_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
+    scanned += 1;
+    if (scanned % SCANNED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
   const count = fitting(found, query.limit);
   return { jobs: found.slice(0, count), nextPageToken: String(found[count]?.part?.index ?? next ?? '') };

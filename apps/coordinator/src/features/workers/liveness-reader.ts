@@ -3,7 +3,7 @@ import type { WorkerHeard } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
 import type { WorkerLiveness } from './worker-liveness.js';
 
-export interface HeardWorkersModules {
+export interface LivenessReaderModules {
   readonly view: Pick<JobsView, 'worker' | 'workers'>;
   readonly liveness: Pick<WorkerLiveness, 'silentForMs' | 'eligible' | 'loadOf'>;
   readonly timers: Timers;
@@ -13,15 +13,15 @@ export interface HeardWorkersModules {
 }
 
 /** What people see is not worth a longer wait. */
-const PATIENCE_MS = 1_000;
+const LEADER_TIMEOUT_MS = 1_000;
 const NOTHING: ReadonlyMap<string, WorkerHeard> = new Map();
 
 /**
  * What the leader knows of workers beside the log (when each was heard, and its load), for those who ask any coordinator. For people to
  * see: no quorum confirms it, and nothing may be decided by it.
  */
-export class HeardWorkers {
-  constructor(private readonly modules: HeardWorkersModules) {}
+export class LivenessReader {
+  constructor(private readonly modules: LivenessReaderModules) {}
 
   /** As this node knows it, which must lead: of one worker, or of all that are online. */
   known(workerId?: string): WorkerHeard[] {
@@ -43,10 +43,10 @@ export class HeardWorkers {
     if (this.modules.serving()) return byId(this.known(workerId));
     const { timers, askLeader } = this.modules;
     return new Promise((resolve) => {
-      const cancel = timers.after(PATIENCE_MS, () => resolve(NOTHING));
-      const answered = (heard: ReadonlyMap<string, WorkerHeard>): void => {
+      const cancel = timers.after(LEADER_TIMEOUT_MS, () => resolve(NOTHING));
+      const answered = (result: ReadonlyMap<string, WorkerHeard>): void => {
         cancel();
-        resolve(heard);
+        resolve(result);
       };
       askLeader(workerId).then(
         (workers) => answered(byId(workers)),
